@@ -38,6 +38,15 @@ export const mixinVersion = "3.7.3";
 const prometheus = "github.com/prometheus/prometheus";
 const testData = "promql/promqltest/testdata";
 
+/** The programs of a release of etcd. `suffix` tells their binaries from those of other releases. */
+function etcdPackages(suffix: string): Record<string, string> {
+  return {
+    "go.etcd.io/etcd/server/v3": `etcd${suffix}`,
+    "go.etcd.io/etcd/etcdctl/v3": `etcdctl${suffix}`,
+    "go.etcd.io/etcd/etcdutl/v3": `etcdutl${suffix}`,
+  };
+}
+
 /** In build order: tools that the cluster needs come first. */
 export const goTools: GoTool[] = [
   {
@@ -59,15 +68,7 @@ export const goTools: GoTool[] = [
     copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
     seconds: 600,
   },
-  {
-    name: "etcd",
-    packages: {
-      "go.etcd.io/etcd/server/v3": "etcd",
-      "go.etcd.io/etcd/etcdctl/v3": "etcdctl",
-      "go.etcd.io/etcd/etcdutl/v3": "etcdutl",
-    },
-    seconds: 60,
-  },
+  { name: "etcd", packages: etcdPackages(""), seconds: 60 },
   {
     name: "pulumi-language-nodejs",
     packages: { "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs": "pulumi-language-nodejs" },
@@ -134,9 +135,9 @@ export const goTools: GoTool[] = [
     packages: { ".": "example-application" },
     seconds: 20,
   },
-  // Older releases, for the tests of upgrades and downgrades.
-  { name: "etcd-3.6", packages: { "go.etcd.io/etcd/server/v3": "etcd-3.6" }, seconds: 50 },
-  { name: "etcd-3.5", packages: { "go.etcd.io/etcd/server/v3": "etcd-3.5" }, seconds: 50 },
+  // Older releases, for the tests of upgrades, downgrades and restores.
+  { name: "etcd-3.6", packages: etcdPackages("-3.6"), seconds: 60 },
+  { name: "etcd-3.5", packages: etcdPackages("-3.5"), seconds: 60 },
   // Only for the end-to-end test of snapshots in a bucket.
   { name: "rclone", packages: { ".": "rclone" }, seconds: 120 },
   // Only for `make test-petsets`.

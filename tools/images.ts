@@ -94,13 +94,9 @@ function etcd(tool = "etcd"): Image {
   return {
     name: `localhost/etcd:${etcdVersion(tool)}`,
     key: keyOf(tool),
-    binaries: {
-      "usr/local/bin/etcd": binary(tool),
-      ...(tool === "etcd" && {
-        "usr/local/bin/etcdctl": binary("etcdctl"),
-        "usr/local/bin/etcdutl": binary("etcdutl"),
-      }),
-    },
+    binaries: Object.fromEntries(
+      ["etcd", "etcdctl", "etcdutl"].map((name) => [`usr/local/bin/${name}`, binary(tool.replace("etcd", name))]),
+    ),
     folders: { tmp: 0o1777, "var/etcd": 0o755, "var/lib/etcd": 0o755 },
     config: { Cmd: ["/usr/local/bin/etcd"], ExposedPorts: { "2379/tcp": {}, "2380/tcp": {} } },
   };

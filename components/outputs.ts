@@ -39,6 +39,8 @@ export interface TimedStep {
   /** The end of the step before, RFC 3339. */
   startedAt: string;
   durationMs: number;
+  /** The pass that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;
   /** What the step has changed, such as `database 2.1 GiB -> 310 MiB`. Present if the step was a defragmentation. */

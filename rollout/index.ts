@@ -24,8 +24,8 @@ export {
   type TrustOutputs,
   trustOutputs,
 } from "./checks";
-export type { RestartRecord, Timeline } from "./cluster";
-export { Cluster, DeadlineError, leaseName, markInstance, Refusal, readBundle } from "./cluster";
+export type { Effect, PlanStep, RestartRecord, Timeline } from "./cluster";
+export { Cluster, DeadlineError, leaseName, markInstance, Refusal, readBundle, textsOf } from "./cluster";
 export {
   bootstrapDrift,
   checkVolumes,
@@ -45,10 +45,13 @@ export {
   costLine,
   costOf,
   type EarlierHosts,
+  type Findings,
   type HandedLeaf,
   type HostsRequest,
   inspectMembership,
+  lossWarnings,
   type MembershipFacts,
+  notesWithoutLeader,
   type Outcome,
   type OutlineStage,
   outlineUpdate,
@@ -68,4 +71,4 @@ export {
   widenTrust,
 } from "./update";
 export { accountStepText, planAccounts, type SecretVersions, settleAccounts } from "./users";
-export { namesLeader, type Pass, type Plan, type PlanInput, planRollout, type Step } from "./walk";
+export { type Pass, type Plan, type PlanInput, planRollout, type Step } from "./walk";

@@ -1,10 +1,11 @@
 import { clientUrl, type EtcdSpec, memberName, peerUrl, type Scheme } from "../config";
 import { SERVER_PATH, TRUST_BUNDLE_KEY, TRUST_PATH } from "../manifests";
+import { textsOf } from "../rollout";
 import type { Walk, WalkStage } from "./walk";
 
 /** The steps of one stage, as Markdown. */
 export function stageText({ folder, before, after }: WalkStage): string {
-  const steps = [...before, "apply the objects in this folder", ...after];
+  const steps = [...textsOf(before), "apply the objects in this folder", ...textsOf(after)];
   return [`# ${folder}`, "", ...steps.map((step, index) => `${index + 1}. ${step}`), ""].join("\n");
 }
 
@@ -13,8 +14,8 @@ export function walkText({ from, to, stages, notes }: Walk): string {
   if (stages.length === 0) return "Nothing changes: the members keep running as they are.\n";
   const list = stages.map(({ folder }) => `- [${folder}](${folder}/README.md)`);
   const steps = stages.flatMap(({ before, after }) => [...before, ...after]);
-  const rows = commands(to).flatMap(([step, how]) =>
-    steps.some((each) => each.includes(step)) ? [`| ${step} | ${how} |`] : [],
+  const rows = commands(to).flatMap(([kind, step, how]) =>
+    steps.some((each) => each.kind === kind) ? [`| ${step} | ${how} |`] : [],
   );
   return `# Change of ${to.namespace}/${to.name}
 
@@ -52,31 +53,38 @@ function statusCommands(from: EtcdSpec, to: EtcdSpec): string {
   return `While some member has no TLS:\n\n${http}\n\nWhile all have TLS:\n\n${https}`;
 }
 
-/** How to do each kind of step, by a part of its text. */
-function commands(spec: EtcdSpec): [step: string, how: string][] {
+/** How to do each kind of step. */
+function commands(spec: EtcdSpec): [kind: string, step: string, how: string][] {
   const [http, https] = [peerUrl(spec, 0, "http"), peerUrl(spec, 0, "https")];
   const register = "`etcdctl member update ID --peer-urls=";
   return [
     [
+      "take-snapshot",
       "take a snapshot",
       `\`kubectl -n ${spec.namespace} create job --from=cronjob/${spec.name} NAME\`, then wait until the Job is complete`,
     ],
-    ["restart", `\`kubectl -n ${spec.namespace} delete pod NAME\`, then wait until the pod is Ready`],
-    ["move leadership", "`etcdctl move-leader ID`, sent to the leader"],
-    ["register the peer URLs", `${register}${http},${https}\``],
-    ["register the peer URL of", "the same with only the URL of this scheme"],
-    ["copy Secret", "create a Secret with the same `tls.crt`, `tls.key` and `ca.crt`"],
-    ["reissue Certificate", `\`cmctl renew -n ${spec.namespace} NAME\``],
+    ["restart", "restart", `\`kubectl -n ${spec.namespace} delete pod NAME\`, then wait until the pod is Ready`],
+    ["move-leader", "move leadership", "`etcdctl move-leader ID`, sent to the leader"],
+    ["register-both", "register the peer URLs", `${register}${http},${https}\``],
+    ["register-final", "register the peer URL of", "the same with only the URL of this scheme"],
+    ["copy-secret", "copy Secret", "create a Secret with the same `tls.crt`, `tls.key` and `ca.crt`"],
+    ["reissue", "reissue Certificate", `\`cmctl renew -n ${spec.namespace} NAME\``],
     [
+      "await-serving",
       "wait until every member serves",
       "the kubelet refreshes mounted Secrets within two minutes. Compare what `openssl s_client` shows on ports 2379 and 2380 of each member with its Secrets",
     ],
-    ["enable the downgrade", "`etcdctl downgrade enable VERSION`"],
+    ["version-downgrade", "enable the downgrade", "`etcdctl downgrade enable VERSION`"],
     [
+      "version-snapshot",
       "write a snapshot",
       "`etcdctl downgrade enable 3.5`, wait until `/version` on port 2379 shows 3.5 as `etcdcluster`, then `etcdctl downgrade cancel`",
     ],
-    ["wait until the cluster speaks", "`/version` on port 2379 of a member shows it as `etcdcluster`"],
+    [
+      "version-settle",
+      "wait until the cluster speaks",
+      "`/version` on port 2379 of a member shows it as `etcdcluster`",
+    ],
   ];
 }
 

@@ -1,15 +1,15 @@
 import { ConfigError, classify, type EtcdSpec } from "../config";
 import type { KubeObject } from "../manifests";
-import { outlineUpdate } from "../rollout";
+import { outlineUpdate, type PlanStep } from "../rollout";
 import { allObjects, settledObjects } from "./objects";
 
 /** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
 export interface WalkStage {
   /** Such as `2-bridge`. */
   folder: string;
-  before: string[];
+  before: PlanStep[];
   objects: KubeObject[];
-  after: string[];
+  after: PlanStep[];
 }
 
 /** The CAs that members trust, PEM; absent if they are not known. */

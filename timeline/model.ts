@@ -10,6 +10,7 @@ export interface Span {
 
 export interface Step extends Span {
   text: string;
+  pass?: string;
   restart?: RestartRecord;
 }
 
@@ -78,7 +79,7 @@ export function modelOf({ path, operation: last, members }: Found): Model {
 /** The steps with their own times, and the times in between. */
 function stepsOf(timed: TimedStep[], end: number): Step[] {
   let last = Date.parse(timed[0]?.startedAt ?? "");
-  const steps = timed.flatMap(({ step, startedAt, durationMs, restart, result }): Step[] => {
+  const steps = timed.flatMap(({ step, startedAt, durationMs, pass, restart, result }): Step[] => {
     const begun = Date.parse(startedAt);
     const to = begun + durationMs;
     const from = restart ? Math.max(begun, to - restart.durationMs) : begun;
@@ -89,7 +90,13 @@ function stepsOf(timed: TimedStep[], end: number): Step[] {
     last = to;
     return [
       ...before.filter(isLong),
-      { text: result === undefined ? step : `${step}: ${result}`, from, to, ...(restart && { restart }) },
+      {
+        text: result === undefined ? step : `${step}: ${result}`,
+        from,
+        to,
+        ...(pass && { pass }),
+        ...(restart && { restart }),
+      },
     ];
   });
   return [...steps, ...[{ text: BETWEEN.end, from: last, to: end }].filter(isLong)];
@@ -107,11 +114,12 @@ function leadersOf({ leaders }: Timeline, { from, to }: Span): (Span & { member:
   });
 }
 
-/** The steps of a pass begin with its label: `pass 1/2: restart etcd-0`. */
+/** In records of earlier releases, only the text of a step has its pass: `pass 1/2: restart etcd-0`. */
 function passesOf(steps: Step[]): Model["passes"] {
   const labels = new Set(steps.flatMap(({ restart }) => (restart ? [restart.pass] : [])));
+  const isEarlier = steps.every(({ pass }) => pass === undefined);
   return [...labels].map((label) => {
-    const own = steps.filter(({ text }) => text.startsWith(`${label}: `));
+    const own = steps.filter(({ text, pass }) => (isEarlier ? text.startsWith(`${label}: `) : pass === label));
     return { label, from: own[0]!.from, to: own.at(-1)!.to };
   });
 }

@@ -20,7 +20,7 @@ import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
-import { pageLines } from "./page";
+import { pageLines, warnOf } from "./page";
 import { EngineReport } from "./report";
 
 interface HostsInputs extends AwaitingInputs {
@@ -50,11 +50,12 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     }
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves]);
-    const { operation, plan, notes } = unknown
+    const { operation, plan, ...found } = unknown
       ? await previewHostsEarly(ports, news.spec)
       : await previewHosts(ports, requestOf(olds, news), earlierOf(olds));
-    const cost = unknown ? unforeseenCost(mayRun(olds, news)) : costOf(plan, notes, news.spec.replicas);
-    const page = { plan, notes, cost };
+    const cost = unknown ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
+    const page = { ...found, cost };
+    warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
     return { operation, plan, wholePlan: plan, cost: page.cost };
   },

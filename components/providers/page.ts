@@ -1,75 +1,100 @@
 import { changeLines, type EtcdSpec } from "../../config";
-import { type Cost, costLine, costOf, namesLeader } from "../../rollout";
-
-interface Part {
-  plan: string[];
-  notes: string[];
-}
+import {
+  type Cost,
+  costLine,
+  costOf,
+  type Findings,
+  lossWarnings,
+  notesWithoutLeader,
+  type PlanStep,
+  type Step,
+} from "../../rollout";
+import type { EngineReport } from "./report";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
-export interface Page extends Part {
+export interface Page extends Findings {
   cost: Cost;
 }
 
 /** The previews of TrustBundle, by cluster. The row of Rollout shows both plans as one. */
-const trust = new Map<string, Part>();
+const trust = new Map<string, Findings>();
 
 const placeOf = ({ namespace, name }: EtcdSpec) => `${namespace}/${name}`;
 
-export function rememberTrust(spec: EtcdSpec, part: Part): void {
+export function rememberTrust(spec: EtcdSpec, part: Findings): void {
   trust.set(placeOf(spec), part);
 }
 
 /** Joins the plan of TrustBundle and the plan of the rollout. */
-export function pageOf(spec: EtcdSpec, rollout: Part): Page {
-  const first = (spec.tls && trust.get(placeOf(spec))) ?? { plan: [], notes: [] };
-  const plan = [...first.plan, ...rollout.plan];
+export function pageOf(spec: EtcdSpec, rollout: Findings): Page {
+  const first = (spec.tls && trust.get(placeOf(spec))) ?? { steps: [], notes: [] };
+  const steps = [...first.steps, ...rollout.steps];
   // After restarts for the trust bundle the rollout's note names the expected leader, not the present one.
-  const hasLeader = first.notes.some(namesLeader);
-  const notes = [...new Set([...first.notes, ...rollout.notes.filter((note) => !hasLeader || !namesLeader(note))])];
-  return { plan, notes, cost: costOf(plan, notes, spec.replicas) };
+  const later = first.leaderNote === undefined ? rollout.notes : notesWithoutLeader(rollout);
+  const notes = [...new Set([...first.notes, ...later])];
+  const warnings = [...(first.warnings ?? []), ...(rollout.warnings ?? [])];
+  return { steps, notes, warnings, cost: costOf(steps) };
+}
+
+/** Prints the warnings, loss of data first. */
+export function warnOf(
+  report: Pick<EngineReport, "warn">,
+  { steps, warnings = [] }: Pick<Findings, "steps" | "warnings">,
+): void {
+  for (const line of new Set([...lossWarnings(steps), ...warnings])) report.warn(line);
 }
 
 /** The lines of the preview: changes of the config, plan, cost and notes. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
-  const cost = costLine(page.cost);
+  const cost = costLine(page.steps);
   return [
     ...(previous ? changeLines(previous, spec) : []),
-    ...planLines(page.plan),
+    ...planLines(page.steps),
     ...(cost ? [cost] : []),
     ...page.notes,
   ];
 }
 
-/** A step of a pass: `pass 1/2: restart etcd-0`. */
-const IN_PASS = /^(.+?): (?:set the member template|register the peer URLs?|move leadership|restart) /;
+/** The steps of a walk share lines. Those that touch data have a line each. */
+const WALK_KINDS: string[] = [
+  "template",
+  "register-both",
+  "register-final",
+  "move-leader",
+  "restart",
+] satisfies Step["kind"][];
 
-const passOf = (step: string) => IN_PASS.exec(step)?.[1];
+function passOf({ kind, pass }: PlanStep): string | undefined {
+  return WALK_KINDS.includes(kind) ? pass : undefined;
+}
 
 /**
  * The plan as lines: one for each pass, such as `settle: restart etcd-1; move leadership from etcd-0 to etcd-1; restart
  * etcd-0`, or one for each member if the peer URLs change. A change of the trust bundle is on the line of the step before.
  */
-export function planLines(plan: string[]): string[] {
-  const registering = new Set(plan.filter((step) => step.includes(": register the peer URL")).map(passOf));
-  const lines: string[][] = [];
+export function planLines(plan: PlanStep[]): string[] {
+  const registering = new Set(
+    plan.filter(({ kind }) => kind === "register-both" || kind === "register-final").map(passOf),
+  );
+  const lines: PlanStep[][] = [];
   for (const step of plan) {
     const line = lines.at(-1);
     if (line && goesOn(line, step, registering)) line.push(step);
     else lines.push([step]);
   }
-  return lines.map(([first = "", ...others]) => {
-    const label = `${passOf(first)}: `;
-    return [first, ...others.map((step) => (step.startsWith(label) ? step.slice(label.length) : step))].join("; ");
-  });
+  return lines.map((line) => line.map((step, index) => (index === 0 ? step.text : withoutLabel(step))).join("; "));
+}
+
+function withoutLabel({ text, pass }: PlanStep): string {
+  return pass === undefined ? text : text.slice(`${pass}: `.length);
 }
 
 /** Whether the step belongs on the line of the steps before it. */
-function goesOn(line: string[], step: string, registering: Set<string | undefined>): boolean {
+function goesOn(line: PlanStep[], step: PlanStep, registering: Set<string | undefined>): boolean {
   const [pass, lastPass] = [step, line.at(-1)!].map(passOf);
-  if (pass === undefined || pass !== lastPass) return step.startsWith("trust bundle: ") && lastPass === undefined;
-  const restarted = line.flatMap((each) => /: restart (\S+)$/.exec(each)?.[1] ?? [])[0];
-  return !registering.has(pass) || !restarted || step.includes(`: register the peer URL of ${restarted}:`);
+  if (pass === undefined || pass !== lastPass) return step.kind === "trust-bundle" && lastPass === undefined;
+  const restarted = line.find(({ kind }) => kind === "restart")?.member;
+  return !registering.has(pass) || !restarted || (step.kind === "register-final" && step.member === restarted);
 }
 
 /** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */

@@ -6,13 +6,14 @@ import {
   isGone,
   previewRollout,
   type RolloutRequest,
+  textsOf,
   unforeseenCost,
 } from "../../rollout";
 import type { LastOperation } from "../outputs";
 import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, pageLines, pageOf } from "./page";
+import { type LastRun, lastRun, pageLines, pageOf, warnOf } from "./page";
 import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
@@ -52,12 +53,14 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       ports.report.plan(missing);
       return {};
     }
-    const { operation, plan, notes } = await previewRollout(ports, requestOf(olds, news), olds.spec);
-    const page = pageOf(news.spec, { plan, notes });
+    const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), olds.spec);
+    const page = pageOf(news.spec, found);
+    // In an update, TrustBundle has warned of its own steps before it did them.
+    warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
     // An update reports its steps one by one, so only a preview prints the plan.
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
-    return { operation, plan, wholePlan: page.plan, cost: page.cost };
+    return { operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
   },
 
   unforeseen: (olds, { adopt }) => ({ cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined) }),

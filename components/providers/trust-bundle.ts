@@ -12,7 +12,7 @@ import { issuedFor } from "../issued-for";
 import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { rememberTrust } from "./page";
+import { rememberTrust, warnOf } from "./page";
 import type { ProviderPorts } from "./ports";
 import { rememberTimeline } from "./timeline";
 
@@ -41,11 +41,13 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   async check(ports, olds, news) {
     // The row of Rollout reports what is missing.
     if ((await notYet(ports, news)).length > 0) return { present: false };
-    const { plan, notes, settled, unfinished } = await previewTrust(ports, requestOf(olds, news));
+    const { plan, settled, unfinished, ...part } = await previewTrust(ports, requestOf(olds, news));
     const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
-    rememberTrust(news.spec, isDue ? { plan, notes } : { plan: [], notes: [] });
+    rememberTrust(news.spec, isDue ? part : { steps: [], notes: [], warnings: part.warnings });
+    // An update does these steps before it checks Rollout, whose warning would come too late.
+    if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps });
     return { plan: isDue ? plan : [], ...found };
   },
 

@@ -14,6 +14,7 @@ export { Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { type Restore, type RestoreRecord, readRestore, writeRestore } from "./restore";
 export { type Joining, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
+export { type Effect, needsEveryVoter, type PlanStep, textsOf, votersOf } from "./step";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export {
   type NamedCluster,

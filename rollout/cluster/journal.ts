@@ -1,5 +1,6 @@
 import type { OperationKind } from "../../config";
 import type { Condition, ConditionType, Ports, WorkloadEvent, WorkloadPlace } from "../ports";
+import type { PlanStep } from "./step";
 
 /** The restart of one member. */
 export interface RestartRecord {
@@ -17,13 +18,15 @@ export interface TimedStep {
   /** The end of the step before, RFC 3339. */
   startedAt: string;
   durationMs: number;
+  /** The pass that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;
   /** What the step has changed, such as `database 2.1 GiB -> 310 MiB`. Present if the step was a defragmentation. */
   result?: string;
 }
 
-type KeptWithStep = Pick<TimedStep, "restart" | "result">;
+type KeptWithStep = Pick<TimedStep, "pass" | "restart" | "result">;
 
 /** When an update did what. */
 export interface Timeline {
@@ -63,9 +66,10 @@ export class Journal {
     this.noted = this.started;
   }
 
-  note(step: string, detail: string, condition: ConditionType, restart?: RestartRecord): void {
+  note(done: PlanStep | string, detail: string, condition: ConditionType, restart?: RestartRecord): void {
+    const { text: step, pass } = typeof done === "string" ? { text: done, pass: restart?.pass } : done;
     if (restart) this.restarts.push(restart);
-    this.finish(step, detail, condition, restart && { restart });
+    this.finish(step, detail, condition, { ...(pass && { pass }), ...(restart && { restart }) });
     if (restart) this.tell("MemberRestarted", detail ? `${step}: ${detail}` : step);
   }
 

@@ -1,5 +1,5 @@
 import { type ConfigProblem, type EtcdSpec, memberName, quantityValue } from "../../config";
-import { type Cluster, type Observation, templateStorage } from "../cluster";
+import { type Cluster, type Observation, type PlanStep, templateStorage } from "../cluster";
 import { type Claim, claimName, keptOrdinals, readClaim } from "./claim";
 import { isMisplaced, ownStorage } from "./volume-class";
 
@@ -35,10 +35,15 @@ export async function smallVolumes(
   return ordinals.filter((_, index) => small[index]);
 }
 
-/** The text of the step, for preview and record. */
-export function growthStep(spec: EtcdSpec, ordinals: number[]): string {
+/** The step, for preview and record. */
+export function growthStep(spec: EtcdSpec, ordinals: number[]): PlanStep {
   const names = ordinals.map((ordinal) => memberName(spec, ordinal));
-  return `volumes: grow to ${spec.storage.size}: ${names.join(", ")}`;
+  return {
+    kind: "grow-volumes",
+    members: names,
+    effect: "none",
+    text: `volumes: grow to ${spec.storage.size}: ${names.join(", ")}`,
+  };
 }
 
 /** Asks the API server whether these volumes can grow: their StorageClass may not allow it, or a quota. */

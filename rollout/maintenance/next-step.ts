@@ -1,3 +1,4 @@
+import type { Effect, PlanStep } from "../cluster";
 import { type MemberState, nextToRestart, transferee } from "../walk";
 
 /** The members while they are being defragmented. */
@@ -51,6 +52,17 @@ export function afterStep(state: MaintenanceState, step: MaintenanceStep): Maint
     case "disarm":
       return { ...state, isFull: false };
   }
+}
+
+const EFFECTS: Record<MaintenanceStep["kind"], Effect> = {
+  compact: "none",
+  "move-leader": "none",
+  defragment: "unresponsive",
+  disarm: "none",
+};
+
+export function maintenancePlanStep(step: MaintenanceStep, voters: number): PlanStep {
+  return { ...step, voters, effect: EFFECTS[step.kind], text: maintenanceStepText(step) };
 }
 
 /** The text of a step. A preview prints it, and an update records it. */

@@ -73,7 +73,7 @@ class RepairWalker {
     const changes = this.observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hashOf(rendering, stage);
     await this.cluster.ports.kube.apply(renderStage(rendering, stage, true));
     const workload = await awaitTemplate(this.cluster);
-    if (changes) this.journal.note(this.steps.of({ kind: "template" }).text, "", "UpdateEtcdPetSet");
+    if (changes) this.journal.note(this.steps.of({ kind: "template" }), "", "UpdateEtcdPetSet");
     return workload;
   }
 

@@ -2,7 +2,7 @@ import { type Alias, certificateName } from "../../config";
 import type { KubeObject, MemberTls } from "../../manifests";
 import { CERT_MANAGER, ISSUED_FOR, refreshMounts, writeLeaf } from "../certificates";
 import { demandSecretRights } from "../checks";
-import { type Cluster, type Journal, type Observation, readBundle, startedBundles } from "../cluster";
+import { type Cluster, type Journal, type Observation, type PlanStep, readBundle, startedBundles } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, isAccepted } from "../x509";
 
@@ -110,8 +110,12 @@ export async function renewMounts(
   cluster.forgetCredentials();
 }
 
-function renewStep({ secretName, from }: ExpiredMount): string {
-  return `renew Secret ${secretName}, which members still mount, from ${from}`;
+function renewStep({ secretName, from }: ExpiredMount): PlanStep {
+  return {
+    kind: "renew-secret",
+    effect: "none",
+    text: `renew Secret ${secretName}, which members still mount, from ${from}`,
+  };
 }
 
 /**

@@ -190,7 +190,7 @@ export function repairStage(observation: Observation, { members }: Repair): Stag
 const LABEL = "repair";
 
 export function repairSteps(observation: Observation, repair: Repair): StepWording {
-  return new StepWording(1, LABEL, repairStage(observation, repair));
+  return new StepWording(LABEL, repairStage(observation, repair));
 }
 
 /** The order of the restarts: members that are down first, then from the highest ordinal down, the leader last. */

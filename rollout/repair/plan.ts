@@ -1,14 +1,14 @@
 import { TEMPLATE_HASH } from "../../manifests";
-import type { Observation } from "../cluster";
-import { afterRestarts, hashOf } from "../walk";
+import { needsEveryVoter, type Observation, type PlanStep, votersOf } from "../cluster";
+import { afterRestarts, hashOf, pauseNote } from "../walk";
 import { majorityOf, type Repair, repairOrder, repairRendering, repairStage, repairSteps } from "./find";
 
-/** The preview of a repair: its steps in the words of the record, notes, and the cluster afterwards. */
+/** The preview of a repair: its steps, notes, and the cluster afterwards. */
 export async function planRepair(
   owner: string,
   observation: Observation,
   repair: Repair,
-): Promise<{ steps: string[]; notes: string[]; after: Observation }> {
+): Promise<{ steps: PlanStep[]; notes: string[]; after: Observation }> {
   const steps = repairSteps(observation, repair);
   const rendering = repairRendering(owner, observation, repair);
   const { trustRevision } = rendering;
@@ -16,17 +16,20 @@ export async function planRepair(
   const hash = hashOf(rendering, stage);
   const changes = observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hash;
   const order = await repairOrder(observation, repair.members);
+  const voters = votersOf(observation);
+  const restart = (member: string): PlanStep => ({
+    ...steps.of({ kind: "restart", member }),
+    voters,
+    ...(repair.pauses && { effect: "pause" }),
+  });
   return {
-    steps: [
-      ...(changes ? [steps.of({ kind: "template" })] : []),
-      ...order.map((member) => steps.of({ kind: "restart", member })),
-    ].map(({ text }) => text),
-    notes: repairNotes(observation, repair),
+    steps: [...(changes ? [steps.of({ kind: "template" })] : []), ...order.map(restart)],
+    notes: repairNotes(observation, repair, voters),
     after: hash ? afterRestarts(observation, { hash, stage, trustRevision }, repair.members) : observation,
   };
 }
 
-function repairNotes({ cluster }: Observation, { members, pauses }: Repair): string[] {
+function repairNotes({ cluster }: Observation, { members, pauses }: Repair, voters: number): string[] {
   const { replicas } = cluster.spec;
   const why =
     "members do not trust the certificates in their own Secrets: no update ran after their CA was renewed, and since then the certificates were renewed with its new key, or the CA's old certificate has expired";
@@ -34,5 +37,6 @@ function repairNotes({ cluster }: Observation, { members, pauses }: Repair): str
     ? `repair: writes pause for about one restart, from the restart of member ${replicas - majorityOf(replicas) + 1} of ${replicas} until ${majorityOf(replicas)} members trust each other; no acknowledged write is lost, because every member keeps its volume`
     : "repair: members trust each other, so writes go on; members are restarted one at a time";
   const evidence = `repair: the update checks before each restart (${members.join(", ")}) that the member still has its own PersistentVolumeClaim, and afterwards that the member has the same ID`;
-  return [why, replicas === 1 ? "one member: reads and writes pause briefly while it restarts" : cost, evidence];
+  const pausesBySize = replicas === 1 || (needsEveryVoter(voters) && !pauses);
+  return [why, pausesBySize ? pauseNote(voters) : cost, evidence];
 }

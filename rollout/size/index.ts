@@ -9,7 +9,7 @@ export {
   planMigration,
   planRemoval,
 } from "./migration";
-export { type SizeStep, sizeStepText } from "./next-step";
+export { type SizeStep, sizePlanStep, sizeStepText } from "./next-step";
 export { withoutOldMembers } from "./old-members";
 export { OldMembersChange } from "./old-members-change";
 export { afterResize, NO_SIZE_PLAN, planSize, type SizePlan } from "./plan";

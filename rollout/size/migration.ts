@@ -7,12 +7,13 @@ import {
   type Observation,
   oldWorkload,
   ordinalOf,
+  type PlanStep,
   refuse,
   withFirstMember,
 } from "../cluster";
 import { usedVolumes } from "../data";
 import type { LivePod, Member } from "../ports";
-import { sizeStepText } from "./next-step";
+import { sizePlanStep } from "./next-step";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
 import { planSize } from "./plan";
 import { learnerProblem } from "./problems";
@@ -32,7 +33,7 @@ export function afterJoin(observation: Observation, spec: EtcdSpec): Observation
 export async function planRemoval(
   { cluster, workload, members = [], leader }: Pick<Observation, "cluster" | "workload" | "members" | "leader">,
   spec: EtcdSpec,
-): Promise<string[]> {
+): Promise<PlanStep[]> {
   if (!spec.migrate?.removeOld || (workload && isMigrated(workload, spec))) return [];
   const whole = cluster.withSpec(spec);
   const old = await oldWorkload(cluster.ports.kube, spec);
@@ -41,7 +42,7 @@ export async function planRemoval(
 }
 
 /** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
-export async function planMigration(cluster: Cluster): Promise<{ steps: string[]; notes: string[] }> {
+export async function planMigration(cluster: Cluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
   const { spec, ports } = cluster;
   const { steps } = planSize({ size: { members: 0, pods: 0 } }, spec);
   if (!(await hasCredentials(cluster))) {
@@ -50,14 +51,14 @@ export async function planMigration(cluster: Cluster): Promise<{ steps: string[]
     refuse(await plaintextProblems(cluster, pods[0]!));
     const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(pods), spec) : [];
     const notes = [...migrationNotes(spec, removal.length > 0), askedLater(spec)];
-    return { steps: [...steps.map(sizeStepText), ...removal], notes };
+    return { steps: [...steps.map(sizePlanStep), ...removal], notes };
   }
   const { problems, members } = await joinProblems(cluster);
   refuse(problems);
   const status = await cluster.askAny([], (address) => ports.etcd.status(address, CALL_DEADLINE_MS));
   const leader = members.find(({ id }) => id === status.leader)?.name;
   const removal = await planRemoval({ cluster, members, ...(leader && { leader }) }, spec);
-  return { steps: [...steps.map(sizeStepText), ...removal], notes: migrationNotes(spec, removal.length > 0) };
+  return { steps: [...steps.map(sizePlanStep), ...removal], notes: migrationNotes(spec, removal.length > 0) };
 }
 
 /** Before the first update with TLS, there is no certificate with which the other members could be asked. */

@@ -1,5 +1,5 @@
 import { type EtcdSpec, memberName } from "../../config";
-import type { Size } from "../cluster";
+import type { Effect, PlanStep, Size } from "../cluster";
 
 /** The members while their number is being changed. */
 export interface SizeState extends Size {
@@ -62,6 +62,20 @@ export function afterStep(state: SizeState, step: SizeStep): SizeState {
     case "stop":
       return { ...state, pods: pods - 1 };
   }
+}
+
+/** A member starts before it votes, stops after it has left, and keeps its volume. */
+const EFFECTS: Record<SizeStep["kind"], Effect> = {
+  add: "none",
+  start: "none",
+  promote: "none",
+  "move-leader": "none",
+  remove: "none",
+  stop: "none",
+};
+
+export function sizePlanStep(step: SizeStep): PlanStep {
+  return { ...step, effect: EFFECTS[step.kind], text: sizeStepText(step) };
 }
 
 const GROWS: SizeStep["kind"][] = ["add", "start", "promote"];

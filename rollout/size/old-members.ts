@@ -1,5 +1,5 @@
 import { type EtcdSpec, memberName } from "../../config";
-import { type Observation, ordinalOf } from "../cluster";
+import { type Effect, type Observation, ordinalOf, type PlanStep } from "../cluster";
 import type { LivePod, Member } from "../ports";
 import { allSteps } from "../walk";
 
@@ -69,10 +69,16 @@ export function oldMemberStepText(step: OldMemberStep): string {
     : `migrate: move leadership from ${step.member} to ${step.heir}`;
 }
 
-/** The texts of all steps until the old members have left. */
-export function planOldMembers(state: OldMembersState, spec: EtcdSpec): string[] {
+/** An old member stops after it has left, and keeps its volume. */
+const EFFECTS: Record<OldMemberStep["kind"], Effect> = {
+  "move-leader": "none",
+  remove: "none",
+};
+
+/** All steps until the old members have left. */
+export function planOldMembers(state: OldMembersState, spec: EtcdSpec): PlanStep[] {
   const { steps } = allSteps(state, (at) => nextOldMemberStep(at, spec), afterStep);
-  return steps.map(oldMemberStepText);
+  return steps.map((step) => ({ ...step, effect: EFFECTS[step.kind], text: oldMemberStepText(step) }));
 }
 
 /** The cluster without the old members. */

@@ -4,6 +4,7 @@ import {
   namedOrdinal,
   type Observation,
   ordinalOf,
+  type PlanStep,
   Refusal,
   type Replacement,
   readReplacement,
@@ -14,7 +15,7 @@ import type { LivePod } from "../ports";
 import { memberAt } from "./members";
 import { readState } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem } from "./replacement-problems";
-import { type ReplacementStep, replacementSteps, replacementStepText } from "./replacement-steps";
+import { type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /**
  * The replacements that are due: an interrupted one, and the one that the config asks for. `previous`: the spec of the
@@ -91,7 +92,7 @@ function isNew({ pods }: Observation, asked: string, previous: EtcdSpec | undefi
 }
 
 export interface ReplacementPlan {
-  steps: string[];
+  steps: PlanStep[];
   notes: string[];
   /** The cluster afterwards. */
   after: Observation;
@@ -106,7 +107,7 @@ export async function planReplacement(observation: Observation, replacement: Rep
   const found = membershipProblem(observation, replacement) ?? (await unhealthyProblem(observation, replacement));
   if (found) throw new Refusal([found]);
   return {
-    steps: steps.map(replacementStepText),
+    steps: steps.map(replacementPlanStep),
     notes: notesFor(observation, replacement, steps),
     after: afterReplacement(observation, replacement),
   };

@@ -1,3 +1,4 @@
+import type { Effect, PlanStep } from "../cluster";
 import type { VolumeState } from "../data";
 import { allSteps } from "../walk";
 
@@ -61,6 +62,21 @@ function afterStep(state: ReplacementState, { kind }: ReplacementStep): Replacem
 /** All steps that are left. */
 export function replacementSteps(observed: ReplacementState): ReplacementStep[] {
   return allSteps(observed, nextReplacementStep, afterStep).steps;
+}
+
+const EFFECTS: Record<ReplacementStep["kind"], Effect> = {
+  "move-leader": "none",
+  remove: "none",
+  "delete-volume": "delete-volume",
+  "create-volume": "none",
+  add: "none",
+  start: "restart",
+  promote: "none",
+};
+
+/** The member has no vote while it is away, so the others keep their quorum however few they are. */
+export function replacementPlanStep(step: ReplacementStep): PlanStep {
+  return { ...step, pass: "replace", effect: EFFECTS[step.kind], text: replacementStepText(step) };
 }
 
 /** The text of a step. A preview prints it, and an update records it. */

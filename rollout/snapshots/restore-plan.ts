@@ -4,11 +4,13 @@ import {
   type Cluster,
   MOST_MEMBERS,
   type Observation,
+  type PlanStep,
   type Restore,
   readRestore,
   refuse,
   withFirstMember,
 } from "../cluster";
+import { claimName } from "../data";
 import { recoveryProblems } from "./recovery-problems";
 import { memberClaims, readRestoreState } from "./restore-state";
 import { type RestoreState, restoreSteps } from "./restore-steps";
@@ -41,7 +43,7 @@ function continued(restoring: Restore, asked: string | undefined): Restore {
 }
 
 export interface RestorePlan {
-  steps: string[];
+  steps: PlanStep[];
   notes: string[];
   /** The cluster afterwards. */
   after: Observation;
@@ -50,9 +52,11 @@ export interface RestorePlan {
 /** Plans a restore. Throws `Refusal` if data would be lost that the config does not give up. */
 export async function planRestore(observation: Observation, restore: Restore, spec: EtcdSpec): Promise<RestorePlan> {
   const { cluster, workload, members } = observation;
-  const { state } = await readRestoreState(cluster, restore, workload!);
+  const { state, claims } = await readRestoreState(cluster, restore, workload!);
   refuse(await restoreProblems(observation, restore, state, spec));
-  const steps = restoreSteps({ ...state, saved: isSaved(observation, restore) });
+  const all = Array.from({ length: restore.members }, (_, ordinal) => memberName(spec, ordinal));
+  const withVolume = all.filter((_, ordinal) => claims.includes(claimName(spec, ordinal)));
+  const steps = restoreSteps({ ...state, saved: isSaved(observation, restore) }, all, withVolume);
   return { steps, notes: notesFor(restore, state, members !== undefined), after: afterRestore(observation) };
 }
 

@@ -1,5 +1,5 @@
 import { isSnapshot, memberName, withoutToken } from "../../config";
-import type { Restore } from "../cluster";
+import type { Effect, PlanStep, Restore } from "../cluster";
 import { allSteps } from "../walk";
 
 /** A restore at one moment. */
@@ -67,9 +67,33 @@ function afterStep(state: RestoreState, { kind }: RestoreStep): RestoreState {
   }
 }
 
-/** The texts of all steps that are left. */
-export function restoreSteps(observed: RestoreState): string[] {
-  return allSteps(observed, nextRestoreStep, afterStep).steps.map((step) => restoreStepText(observed, step));
+const EFFECTS: Record<RestoreStep["kind"], Effect> = {
+  verify: "none",
+  save: "none",
+  stop: "pause",
+  copy: "none",
+  "delete-volume": "delete-volume",
+  write: "replace-data",
+  start: "pause",
+  "delete-others": "delete-volume",
+};
+
+/** All steps that are left. `all`: the names of the members; `withVolume`: of those that have a volume. */
+export function restoreSteps(observed: RestoreState, all: string[] = [], withVolume: string[] = []): PlanStep[] {
+  const { first, phase, runs, former, others } = observed;
+  // A new cluster has no clients to keep waiting, and no data to lose.
+  const isNew = phase === undefined && !runs && !former && !others;
+  const several: Partial<Record<RestoreStep["kind"], string[]>> = {
+    stop: all,
+    "delete-others": withVolume.filter((name) => name !== first),
+  };
+  return allSteps(observed, nextRestoreStep, afterStep).steps.map(({ kind }) => ({
+    kind,
+    members: several[kind] ?? [first],
+    pass: "restore",
+    effect: isNew ? "none" : EFFECTS[kind],
+    text: restoreStepText(observed, { kind }),
+  }));
 }
 
 /** The text of a step. A preview prints it, and an update records it. */
@@ -100,7 +124,7 @@ function textOf(token: string, first: string, { kind }: RestoreStep): string {
 }
 
 /** The steps of a new cluster that begins with the data of a snapshot. */
-export function firstRestoreSteps(spec: Parameters<typeof memberName>[0], token: string): string[] {
+export function firstRestoreSteps(spec: Parameters<typeof memberName>[0], token: string): PlanStep[] {
   const nothing = { saved: true, runs: false, former: false, others: false, verified: false, serves: false };
   return restoreSteps({ token, first: memberName(spec, 0), ...nothing });
 }

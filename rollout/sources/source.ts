@@ -1,5 +1,5 @@
 import type { ConfigProblem, EtcdSpec, IssuerRef } from "../../config";
-import type { Cluster, Journal } from "../cluster";
+import type { Cluster, Journal, PlanStep } from "../cluster";
 import type { Right } from "../ports";
 
 /** The state that the certificates of a cluster are compared with. */
@@ -24,8 +24,8 @@ export interface CertificateSource {
    * exists.
    */
   cas(cluster: Cluster, ca: string | undefined, lookUp: LookUp<string | undefined>): Promise<string[] | undefined>;
-  /** Steps for the certificates in addition to Pulumi's own resources, as lines of a plan. */
-  preview(cluster: Cluster, request: LeafRequest): Promise<string[]>;
+  /** Steps for the certificates in addition to Pulumi's own resources. */
+  preview(cluster: Cluster, request: LeafRequest): Promise<PlanStep[]>;
   /** Does these steps, and waits until every certificate can be used. Returns whether any leaf certificate is new. */
   sync(cluster: Cluster, request: LeafRequest, journal: Journal): Promise<boolean>;
 }

@@ -8,17 +8,17 @@ import {
 } from "../../config";
 import { type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificates, CERT_MANAGER, checkNames, lifetimeFault } from "../certificates";
-import { type Cluster, contains, type Journal } from "../cluster";
+import { type Cluster, contains, type Journal, type PlanStep } from "../cluster";
 import { LeafGuard } from "./leaf-guard";
 import { failedBefore, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
 
 /** The steps for the certificates in addition to Pulumi's own resources. Changes nothing. */
-export async function previewCertificates(cluster: Cluster, { previous, settled }: LeafRequest): Promise<string[]> {
+export async function previewCertificates(cluster: Cluster, { previous, settled }: LeafRequest): Promise<PlanStep[]> {
   const { spec } = cluster;
   if (!previous?.tls) return [];
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
-  const steps: string[] = [];
+  const steps: PlanStep[] = [];
   for (const { certificate, rendered } of pairs(spec)) {
     const untouched = same(rendered, renderedOf(previous, certificate));
     if (untouched && (await isEdited(cluster, rendered))) steps.push(restoreStep(rendered));
@@ -31,7 +31,7 @@ export async function previewCertificates(cluster: Cluster, { previous, settled 
 }
 
 /** As `previewCertificates`, from the specs alone: for a cluster that nobody asks, whose certificates are in order. */
-export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): string[] {
+export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
   if (!wereIssued(previous)) return [];
   const isRotated = spec.tls?.rotate !== undefined && spec.tls.rotate !== previous.tls?.rotate;
   const due = pairs(spec).filter(({ certificate }) => {
@@ -93,12 +93,12 @@ function wereIssued(previous: EtcdSpec | undefined): boolean {
   return previous?.tls !== undefined && certificateSource(previous.tls) === "issuer";
 }
 
-function restoreStep({ metadata }: KubeObject): string {
-  return `restore Certificate ${metadata.name}`;
+function restoreStep({ metadata }: KubeObject): PlanStep {
+  return { kind: "restore-certificate", effect: "none", text: `restore Certificate ${metadata.name}` };
 }
 
-function reissueStep({ metadata }: KubeObject): string {
-  return `reissue Certificate ${metadata.name}`;
+function reissueStep({ metadata }: KubeObject): PlanStep {
+  return { kind: "reissue", effect: "none", text: `reissue Certificate ${metadata.name}` };
 }
 
 function pairs(spec: EtcdSpec): { certificate: CertificateSpec; rendered: KubeObject }[] {

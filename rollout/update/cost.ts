@@ -1,8 +1,8 @@
-import { UNKNOWN_CA } from "./steps";
+import { type Effect, needsEveryVoter, type PlanStep } from "../cluster";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
-  /** Restarts of members, one at a time. */
+  /** Members that are restarted, stopped or replaced, once for each pass. */
   restarts: number;
   /** Number of passes that restart members. */
   passes: number;
@@ -10,34 +10,94 @@ export interface Cost {
   pausesWrites: boolean;
   /** Whether the update may restart more members, for a reason that a preview cannot see. */
   mayBeMore: boolean;
+  /** Volumes of members that are deleted. */
+  deletedVolumes: number;
+  /** Whether the cluster continues with other data: that of a snapshot, or of a single member. */
+  replacesData: boolean;
 }
+
+/** Effects on data count as restarts, too: a check that knows only `restarts` must stop them. */
+const CONSEQUENCES: Record<Effect, { restarts: boolean; pauses: "never" | "without a quorum" | "always" }> = {
+  none: { restarts: false, pauses: "never" },
+  restart: { restarts: true, pauses: "without a quorum" },
+  unresponsive: { restarts: false, pauses: "without a quorum" },
+  pause: { restarts: true, pauses: "always" },
+  "delete-volume": { restarts: true, pauses: "never" },
+  "replace-data": { restarts: true, pauses: "always" },
+};
 
 /** The cost of an update that a preview cannot plan. `running`: whether there are members that it could restart. */
 export function unforeseenCost(running: boolean): Cost {
-  return { restarts: 0, passes: 0, pausesWrites: false, mayBeMore: running };
+  return { ...costOf([]), mayBeMore: running };
 }
 
-const RESTART = /^(?:(.+?): )?restart \S+$/;
-
-/**
- * Counts the restarts in the plan's own lines, so that plan and cost always agree. A repair's note says whether writes
- * pause.
- */
-export function costOf(plan: string[], notes: string[], replicas: number): Cost {
-  const labels = plan.flatMap((line) => {
-    const found = RESTART.exec(line);
-    return found ? [found[1] ?? ""] : [];
-  });
-  const repairs = notes.some((note) => note.startsWith("repair: writes pause"));
-  const pausesWrites = labels.length > 0 && (replicas === 1 || repairs);
-  const mayBeMore = notes.includes(UNKNOWN_CA);
-  return { restarts: labels.length, passes: new Set(labels).size, pausesWrites, mayBeMore };
+export function costOf(steps: PlanStep[]): Cost {
+  const restarting = steps.filter((step) => CONSEQUENCES[step.effect].restarts && membersOf(step).length > 0);
+  return {
+    restarts: countMembers(restarting),
+    passes: new Set(restarting.map(({ pass }) => pass)).size,
+    pausesWrites: steps.some(pauses),
+    mayBeMore: steps.some(({ mayRestart }) => mayRestart),
+    deletedVolumes: countMembers(having(steps, "delete-volume")),
+    replacesData: having(steps, "replace-data").length > 0,
+  };
 }
 
 /** A line for people; undefined if the plan costs nothing. */
-export function costLine({ restarts, passes, pausesWrites }: Cost): string | undefined {
-  if (restarts === 0) return undefined;
-  const members = restarts === 1 ? "1 restart" : `${restarts} restarts of members, one at a time`;
-  const ordered = passes > 1 ? `, in ${passes} passes` : "";
-  return `costs: ${members}${ordered}; ${pausesWrites ? "writes pause while a member restarts" : "reads and writes go on"}`;
+export function costLine(steps: PlanStep[]): string | undefined {
+  const { restarts, passes, deletedVolumes } = costOf(steps);
+  const held = countMembers(having(steps, "unresponsive"));
+  const order = steps.some(stopsCluster) ? "" : ", one at a time";
+  const parts = [
+    ...counted(restarts, "restart", `restarts of members${order}${passes > 1 ? `, in ${passes} passes` : ""}`),
+    ...counted(held, "member holds requests", "members hold requests, one at a time"),
+    ...counted(deletedVolumes, "volume is deleted", "volumes are deleted"),
+  ];
+  return parts.length > 0 ? `costs: ${[...parts, writesText(steps)].join("; ")}` : undefined;
+}
+
+/** What the steps destroy, the worst first. */
+export function lossWarnings(steps: PlanStep[]): string[] {
+  const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
+  const volumes = members.length === 1 ? "volume" : "volumes";
+  return [
+    ...having(steps, "replace-data").map(
+      ({ text }) => `this update replaces the data of the cluster, which loses all newer writes (${text})`,
+    ),
+    ...(members.length > 0 ? [`this update deletes the ${volumes} of ${members.join(", ")}`] : []),
+  ];
+}
+
+function writesText(steps: PlanStep[]): string {
+  if (steps.some(stopsCluster)) return "reads and writes pause until a member serves again";
+  const reasons = steps.filter(pauses).map(({ effect }) => (effect === "unresponsive" ? "holds requests" : "restarts"));
+  if (reasons.length === 0) return "reads and writes go on";
+  return `writes pause while a member ${[...new Set(reasons)].join(" or ")}`;
+}
+
+function pauses({ effect, voters }: PlanStep): boolean {
+  const when = CONSEQUENCES[effect].pauses;
+  return when === "always" || (when === "without a quorum" && voters !== undefined && needsEveryVoter(voters));
+}
+
+function stopsCluster({ effect, members }: PlanStep): boolean {
+  return effect === "replace-data" || (effect === "pause" && members !== undefined);
+}
+
+function having(steps: PlanStep[], effect: Effect): PlanStep[] {
+  return steps.filter((step) => step.effect === effect);
+}
+
+/** A step that names nobody must not be free of cost. */
+function membersOf({ member = "a member", members = [member] }: PlanStep): string[] {
+  return members;
+}
+
+/** A member that is stopped, loses its volume and starts again in one pass counts once. */
+function countMembers(steps: PlanStep[]): number {
+  return new Set(steps.flatMap((step) => membersOf(step).map((member) => `${step.pass}/${member}`))).size;
+}
+
+function counted(count: number, one: string, several: string): string[] {
+  return count === 0 ? [] : [`${count} ${count === 1 ? one : several}`];
 }

@@ -2,12 +2,13 @@ import { type ConfigProblem, type EtcdSpec, type OperationKind, trustBundleName 
 import { finalStage, NO_OWNER, renderWorkload, trustRevision } from "../../manifests";
 import { awaitServing, checkMaterial, purposesIn } from "../certificates";
 import { type Claim, checkOwnership } from "../checks";
-import { Cluster, Journal, observe, refuse, withLease, writeBundle } from "../cluster";
+import { Cluster, Journal, observe, type PlanStep, refuse, withLease, writeBundle } from "../cluster";
 import { beginBootstrap, bootstrapDrift, closeBootstrap, guardBootstrap } from "../data";
 import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
 import { evaluateGate } from "../walk";
 import { union, unservableKey } from "../x509";
 import type { Execution } from "./execution";
+import { withPlan } from "./findings";
 import { widen } from "./order";
 import { carryOutUpdate, type Outcome, type Preview, previewUpdate } from "./rollout";
 import { checkHosts } from "./takeover";
@@ -49,13 +50,15 @@ export async function previewHosts(ports: HostsPorts, request: HostsRequest, ear
   const cluster = new Cluster(ports, spec);
   await ports.kube.ping();
   const taken = await checkHosts(ports, spec);
-  if (!(await cluster.workload())) return { operation: "create", plan: names(spec).map(installStep), notes: [] };
+  if (!(await cluster.workload()))
+    return withPlan({ operation: "create", steps: names(spec).map(installStep), notes: [] });
   const missing = await missingMembers(cluster);
-  if (missing.length > 0) return { operation: "create", plan: missing.map(installStep), notes: [UNFINISHED] };
+  if (missing.length > 0)
+    return withPlan({ operation: "create", steps: missing.map(installStep), notes: [UNFINISHED] });
   const lost = await ports.hosts.lostFolders();
   const leaves = await leavesToInstall(cluster, request, lost);
   const rollout = { spec, ...claimOf(request) };
-  const { operation, plan, notes } = await previewUpdate(
+  const { operation, steps, notes, ...others } = await previewUpdate(
     ports,
     rollout,
     earlier && withCas(earlier).spec,
@@ -67,16 +70,20 @@ export async function previewHosts(ports: HostsPorts, request: HostsRequest, ear
       return settled;
     },
   );
-  const wholePlan = [...plan, ...(await closeSteps(cluster))];
-  return { operation: operationOf(operation, leaves), plan: wholePlan, notes: [...taken, ...notes] };
+  const all = [...steps, ...(await closeSteps(cluster))];
+  return withPlan({ ...others, operation: operationOf(operation, leaves), steps: all, notes: [...taken, ...notes] });
 }
 
 /** As `previewHosts`, if the update itself creates the certificates. The plan is then not known yet. */
 export async function previewHostsEarly(ports: HostsPorts, spec: EtcdSpec): Promise<Preview> {
   await ports.kube.ping();
   const notes = await checkHosts(ports, spec);
-  const step = "install the certificates that this update creates, and restart the members that need it";
-  return { operation: "reissue", plan: [step], notes };
+  const text = "install the certificates that this update creates, and restart the members that need it";
+  return withPlan({
+    operation: "reissue",
+    steps: [{ kind: "install-certificate", effect: "none", mayRestart: true, text }],
+    notes,
+  });
 }
 
 /** New certificates of a trusted CA are not in the spec, so the comparison of specs does not find them. */
@@ -229,9 +236,10 @@ function withLineBreak(text: string): string {
 }
 
 /** Once every member runs, a member that loses its data must not form a new cluster. */
-async function closeSteps(cluster: Cluster): Promise<string[]> {
+async function closeSteps(cluster: Cluster): Promise<PlanStep[]> {
   const drift = await bootstrapDrift(cluster);
-  return drift.length > 0 ? ["bootstrap: members without data can no longer join"] : [];
+  const text = "bootstrap: members without data can no longer join";
+  return drift.length > 0 ? [{ kind: "close-bootstrap", effect: "none", text }] : [];
 }
 
 /** Deletes certificates and trust bundle that no member uses after the walk. */
@@ -292,14 +300,16 @@ function names({ hosts }: EtcdSpec): string[] {
   return (hosts?.members ?? []).map(({ name }) => name);
 }
 
-function installStep(name: string): string {
-  return `install the member ${name}`;
+function installStep(name: string): PlanStep {
+  return { kind: "install", member: name, effect: "none", text: `install the member ${name}` };
 }
 
-function restoreStep({ host, path, source }: LostFolder): string[] {
-  return source === undefined ? [] : [`restore the files in ${path} on ${host}`];
+function restoreStep({ host, path, source }: LostFolder): PlanStep[] {
+  return source === undefined
+    ? []
+    : [{ kind: "restore-files", effect: "none", text: `restore the files in ${path} on ${host}` }];
 }
 
-function leafStep(folder: string): string {
-  return `install the certificate ${folder} on every host`;
+function leafStep(folder: string): PlanStep {
+  return { kind: "install-certificate", effect: "none", text: `install the certificate ${folder} on every host` };
 }

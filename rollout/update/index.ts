@@ -1,5 +1,6 @@
 export { settledWorkload } from "./assumed";
-export { type Cost, costLine, costOf, unforeseenCost } from "./cost";
+export { type Cost, costLine, costOf, lossWarnings, unforeseenCost } from "./cost";
+export { type Findings, notesWithoutLeader } from "./findings";
 export {
   carryOutHosts,
   type EarlierHosts,

@@ -1,7 +1,7 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER, writeLeaf } from "../certificates";
 import { demandSecretRights } from "../checks";
-import type { Cluster, Journal, Observation } from "../cluster";
+import type { Cluster, Journal, Observation, PlanStep } from "../cluster";
 import { findRepair, hasExpired, mountedSecrets } from "../repair";
 import { TemporaryCa } from "../x509";
 
@@ -46,7 +46,7 @@ async function haveCertificates(cluster: Cluster, spec: EtcdSpec): Promise<boole
 }
 
 /** The steps of `issueTemporary`. Throws `Refusal` if the user may not write Secrets. */
-export async function temporarySteps(observation: Observation): Promise<string[]> {
+export async function temporarySteps(observation: Observation): Promise<PlanStep[]> {
   await demandSecretRights(observation.cluster);
   return [...(await mountedSecrets(observation)).keys()].map(temporaryStep);
 }
@@ -65,6 +65,6 @@ export async function issueTemporary(
   }
 }
 
-function temporaryStep(secretName: string): string {
-  return `issue a temporary certificate for Secret ${secretName}`;
+function temporaryStep(secretName: string): PlanStep {
+  return { kind: "issue-temporary", effect: "none", text: `issue a temporary certificate for Secret ${secretName}` };
 }

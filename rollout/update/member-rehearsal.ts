@@ -1,6 +1,6 @@
 import { type EtcdSpec, withoutToken } from "../../config";
 import { demandVolumeRights } from "../checks";
-import { namedOrdinal, type Observation, refuse } from "../cluster";
+import { namedOrdinal, type Observation, type PlanStep, refuse } from "../cluster";
 import { classProblems, growthProblems, growthStep, ownStorage, smallVolumes } from "../data";
 import {
   afterJoin,
@@ -14,16 +14,18 @@ import {
   planReplacement,
   planSize,
   type SizePlan,
+  sizePlanStep,
   sizeProblems,
-  sizeStepText,
   withoutOldMembers,
 } from "../size";
 import { dueRestore, planRestore } from "../snapshots";
 
 /** One part of a plan. */
 export interface PlannedPart {
-  steps: string[];
+  steps: PlanStep[];
   notes: string[];
+  /** See `Findings.warnings`. */
+  warnings?: string[];
   /** The cluster afterwards. */
   after: Observation;
 }
@@ -57,7 +59,7 @@ export class MemberRehearsal {
     refuse((await joinProblems(now.cluster.withSpec(this.spec))).problems);
     const { steps } = planSize(now, { ...this.spec, replicas: 1 });
     this.renewed.push(0);
-    return { steps: steps.map(sizeStepText), notes: [], after: afterJoin(now, this.spec) };
+    return { steps: steps.map(sizePlanStep), notes: [], after: afterJoin(now, this.spec) };
   }
 
   /** The members of the other StatefulSet. */
@@ -115,7 +117,7 @@ export class MemberRehearsal {
     if (starts && workload && ownStorage(workload, this.spec)) await this.demandVolumes();
     const { members = 0 } = now.size ?? {};
     for (let ordinal = members; ordinal < this.spec.replicas; ordinal++) this.renewed.push(ordinal);
-    return { steps: steps.map(sizeStepText), notes, after: afterResize(now, plan, this.spec) };
+    return { steps: steps.map(sizePlanStep), notes, after: afterResize(now, plan, this.spec) };
   }
 
   private isRenewed(ordinal: number): boolean {

@@ -9,13 +9,15 @@ import {
 } from "../../config";
 import { finalStage, type KubeObject, renderCertificates, renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { movedSecrets } from "../certificates";
+import type { PlanStep } from "../cluster";
 import type { MaintenancePlan } from "../maintenance";
 import type { Finding } from "../repair";
 import { reissueSteps } from "../sources";
-import { type LiveVersions, namesLeader, type Pass, type Plan, type Rendering, renderStage, sameStage } from "../walk";
+import { type LiveVersions, type Pass, type Plan, type Rendering, renderStage, sameStage } from "../walk";
 import type { Trust } from "../x509";
 import type { State, UpdateRequest } from "./actions";
 import { assumedState, settledWorkload } from "./assumed";
+import { notesWithoutLeader } from "./findings";
 import { liveOnly } from "./live-only";
 import { settle, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
@@ -44,9 +46,9 @@ export interface ChangingObjects {
 /** Objects that are applied together, and what is done before and after that. */
 export interface OutlineStage {
   name: string;
-  before: string[];
+  before: PlanStep[];
   objects: ChangingObjects;
-  after: string[];
+  after: PlanStep[];
 }
 
 /**
@@ -64,7 +66,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   outline.applyCertificates();
   await settle(outline, settled);
   // Nobody knows which member leads.
-  return { stages: outline.stages, notes: outline.allNotes.filter((note) => !namesLeader(note)) };
+  return { stages: outline.stages, notes: notesWithoutLeader(outline.findings) };
 }
 
 function withoutMigration({ migrate: _, ...spec }: EtcdSpec): EtcdSpec {
@@ -106,7 +108,8 @@ class Outline extends Rehearsal {
     this.begin("certificates");
     this.apply({ certificates });
     // The members' Secrets must exist before the next template mounts them.
-    if (!this.from.tls) this.tell("wait until every Certificate is Ready");
+    if (!this.from.tls)
+      this.tell({ kind: "await-certificates", effect: "none", text: "wait until every Certificate is Ready" });
   }
 
   /** Pulumi writes these Secrets if cert-manager does not. */
@@ -119,7 +122,8 @@ class Outline extends Rehearsal {
     );
     if (names.length === 0) return;
     this.begin("certificates");
-    this.tell(`write the new certificates into the Secrets ${names.join(", ")}`);
+    const text = `write the new certificates into the Secrets ${names.join(", ")}`;
+    this.tell({ kind: "write-secrets", effect: "none", text });
   }
 
   override async restoreData(): Promise<void> {}
@@ -140,8 +144,8 @@ class Outline extends Rehearsal {
   }
 
   override async writeBundle(bundle: Trust): Promise<void> {
-    const lines = await this.during(() => super.writeBundle(bundle));
-    if (lines.length === 0) return;
+    const steps = await this.during(() => super.writeBundle(bundle));
+    if (steps.length === 0) return;
     this.begin("trust");
     const { [TRUST_BUNDLE_KEY]: _, ...earlier } = (this.objects.trustBundle?.data ?? {}) as Data;
     this.apply({ trustBundle: renderTrustBundle(this.request.spec, bundle.pem!, earlier) });
@@ -149,7 +153,11 @@ class Outline extends Rehearsal {
 
   override async writePlaceholders(): Promise<void> {
     for (const { from, secretName } of movedSecrets(this.state.observation))
-      this.tell(`copy Secret ${from} to ${secretName}, unless that exists`);
+      this.tell({
+        kind: "copy-secret",
+        effect: "none",
+        text: `copy Secret ${from} to ${secretName}, unless that exists`,
+      });
   }
 
   override async syncLeaves(): Promise<boolean> {
@@ -182,7 +190,7 @@ class Outline extends Rehearsal {
       this.begin(this.nameOf(pass));
       for (const step of pass.steps) {
         if (step.kind === "template") this.apply({ workload: renderStage(rendering, pass.to, true) });
-        else this.tell(step.text);
+        else this.tell(step);
       }
     }
     await super.walk(plan, rendering);
@@ -205,25 +213,25 @@ class Outline extends Rehearsal {
     return { members: names.map((name) => ({ name, ...versions })), silent: [] };
   }
 
-  /** The lines that an action adds to the plan. */
-  private async during(act: () => Promise<unknown>): Promise<string[]> {
+  /** The steps that an action adds to the plan. */
+  private async during(act: () => Promise<unknown>): Promise<PlanStep[]> {
     const before = this.steps.length;
     await act();
     return this.steps.slice(before);
   }
 
-  /** Does an action whose lines are work for people. */
+  /** Does an action whose steps are work for people. */
   private async telling<T>(act: () => Promise<T>): Promise<T> {
     let result: T;
-    const lines = await this.during(async () => {
+    const steps = await this.during(async () => {
       result = await act();
     });
-    for (const line of lines) this.tell(line);
+    for (const step of steps) this.tell(step);
     return result!;
   }
 
-  private nameOf({ label, to }: Pass): string {
-    if (!label.startsWith("pass ")) return label;
+  private nameOf({ purpose, to }: Pass): string {
+    if (purpose !== undefined) return purpose;
     return sameStage(to, finalStage(this.from)) ? "restart" : to.peer;
   }
 
@@ -242,7 +250,7 @@ class Outline extends Rehearsal {
   }
 
   /** Work for people, before or after the objects of the present stage are applied. */
-  private tell(step: string): void {
+  private tell(step: PlanStep): void {
     if (this.stages.length === 0) this.begin("prepare");
     const { before, after } = this.stages.at(-1)!;
     (this.applied === this.stages.length ? after : before).push(step);

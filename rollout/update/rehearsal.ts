@@ -1,8 +1,8 @@
 import type { CaSpec, ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import { notServing } from "../certificates";
 import { demandSecretRights } from "../checks";
-import { type Cluster, Refusal, readTrustedCas, refuse } from "../cluster";
-import { type MaintenancePlan, maintenanceStepText } from "../maintenance";
+import { type Cluster, type PlanStep, Refusal, readTrustedCas, refuse } from "../cluster";
+import type { MaintenancePlan } from "../maintenance";
 import {
   type Finding,
   findRepair,
@@ -20,7 +20,6 @@ import {
   awaitAnswer,
   type LiveVersions,
   NO_SPACE,
-  namesLeader,
   type Plan,
   planVersions,
   type Rendering,
@@ -29,12 +28,13 @@ import {
   silenceProblem,
   type VersionStep,
   versionNotes,
+  versionPlanStep,
   versionProblems,
-  versionStepText,
 } from "../walk";
 import type { Trust } from "../x509";
 import type { Actions, State, UpdateRequest } from "./actions";
 import { lookAt } from "./execution";
+import { type Findings, notesWithoutLeader } from "./findings";
 import { type LastLeaves, temporarySteps } from "./last-leaves";
 import { MemberRehearsal, type PlannedPart } from "./member-rehearsal";
 import { hasTlsMembers } from "./order";
@@ -43,13 +43,14 @@ import { askStep, bundleSteps, SERVE_STEP, SNAPSHOT_STEP, SWEEP_STEP, UNKNOWN_CA
 const UNKNOWN_VERSION =
   "no member reports its etcd version now: further steps for the change of etcd:version are known when the members trust each other again";
 
-/** Simulates the actions of an update without changing anything, and collects the lines of the preview. */
+/** Simulates the actions of an update without changing anything, and collects the steps of the preview. */
 export class Rehearsal implements Actions {
-  /** The plan so far, line by line. */
-  steps: string[] = [];
+  /** The plan so far. */
+  steps: PlanStep[] = [];
+  private readonly warnings: string[] = [];
   private notes: string[] = [];
   /** Notes of the last walk that has any, for example on the present leader. */
-  private walkNotes: string[] = [];
+  private walkNotes: Pick<Plan, "notes" | "leaderNote"> = { notes: [] };
 
   /** The state of the cluster right before the first restart; absent if no walk restarts a member. */
   firstRestart: State | undefined;
@@ -100,9 +101,14 @@ export class Rehearsal implements Actions {
     return new Rehearsal(cluster, request, previous, await lookAt(cluster, request, previous));
   }
 
-  /** The notes of the preview. */
-  get allNotes(): string[] {
-    return [...this.notes, ...this.walkNotes];
+  get findings(): Findings {
+    const { notes, leaderNote } = this.walkNotes;
+    return {
+      steps: [...this.steps],
+      notes: [...this.notes, ...notes],
+      ...(leaderNote && { leaderNote }),
+      ...(this.warnings.length > 0 && { warnings: [...this.warnings] }),
+    };
   }
 
   /** What the update does if the config has not changed: an interrupted one left something, or somebody changed the cluster. */
@@ -113,11 +119,11 @@ export class Rehearsal implements Actions {
     return this.members.grown.length > 0 && !this.firstRestart ? "expand" : "template";
   }
 
-  /** Drops the lines so far: the preview of another resource shows them. */
+  /** Drops the steps and notes so far: the preview of another resource shows them. */
   leaveOut(): void {
     this.steps = [];
     this.notes = [];
-    this.walkNotes = [];
+    this.walkNotes = { notes: [] };
   }
 
   async look(): Promise<State> {
@@ -158,7 +164,8 @@ export class Rehearsal implements Actions {
   }
 
   /** Adds steps and notes to the plan. The next ones begin where these end. */
-  private add({ steps, notes, after }: PlannedPart): void {
+  private add({ steps, notes, warnings = [], after }: PlannedPart): void {
+    this.warnings.push(...warnings);
     this.steps.push(...steps);
     this.notes.push(...notes);
     this.state = { ...this.state, observation: after };
@@ -167,7 +174,8 @@ export class Rehearsal implements Actions {
   async learnCas(spec: EtcdSpec): Promise<Trust | undefined> {
     const cluster = this.cluster.withSpec(spec);
     const pem = await settledBundle(cluster, this.request.ca, (ref) => peekCa(cluster.ports, spec.namespace, ref));
-    this.steps.push(...issuersOf(spec).map(askStep));
+    const mayRestart = pem === undefined && !spec.tls?.ca && hasTlsMembers(this.live.observation);
+    this.steps.push(...issuersOf(spec).map((ref) => ({ ...askStep(ref), mayRestart })));
     if (pem !== undefined) return { pem };
     if (spec.tls?.ca) {
       const others = (await readTrustedCas(cluster)).join("\n");
@@ -177,7 +185,7 @@ export class Rehearsal implements Actions {
         coming: { subject: subjectOf(spec.tls.ca), keepsKey: renewed },
       };
     }
-    if (hasTlsMembers(this.live.observation)) this.notes.push(UNKNOWN_CA);
+    if (mayRestart) this.notes.push(UNKNOWN_CA);
     return undefined;
   }
 
@@ -255,7 +263,7 @@ export class Rehearsal implements Actions {
   }
 
   async maintain({ steps, notes, leader }: MaintenancePlan): Promise<void> {
-    this.steps.push(...steps.map(maintenanceStepText));
+    this.steps.push(...steps);
     this.notes.push(...notes);
     this.maintains = true;
     if (!this.firstRestart) this.disarms = [NO_SPACE];
@@ -273,10 +281,10 @@ export class Rehearsal implements Actions {
   }
 
   async walk(plan: Plan, rendering: Rendering): Promise<void> {
-    this.steps.push(...plan.steps.map(({ text }) => text));
+    this.steps.push(...plan.steps);
     // After the maintenance another member leads than now.
-    const notes = this.maintains ? plan.notes.filter((note) => !namesLeader(note)) : plan.notes;
-    if (notes.length > 0) this.walkNotes = notes;
+    const noted = this.maintains ? { notes: notesWithoutLeader(plan) } : plan;
+    if (noted.notes.length > 0) this.walkNotes = noted;
     if (restarts(plan)) this.firstRestart ??= this.state;
     this.state = { ...this.state, observation: afterWalk(this.state.observation, plan, rendering) };
   }
@@ -292,7 +300,7 @@ export class Rehearsal implements Actions {
     if (!this.prepared) {
       const notes = this.repaired && silence.length > 0 ? [UNKNOWN_VERSION] : versionNotes(spec, live, restarting);
       this.notes.push(...notes);
-      this.steps.push(...before.map(versionStepText));
+      this.steps.push(...before.map(versionPlanStep));
     }
     this.prepared ||= restarts(plan);
     // Members answer again after a restart, with new certificates, or with restored data.
@@ -310,7 +318,7 @@ export class Rehearsal implements Actions {
   }
 
   async settleVersion(left: VersionStep[]): Promise<void> {
-    this.steps.push(...left.map(versionStepText));
+    this.steps.push(...left.map(versionPlanStep));
   }
 
   async resize(plan: SizePlan): Promise<void> {

@@ -23,18 +23,20 @@ import {
   type Record,
   readBundle,
   refuse,
+  textsOf,
   withFailureEvent,
   withLease,
 } from "../cluster";
 import { checkVolumes } from "../data";
 import { readStorage, storageNotes } from "../maintenance";
 import type { Ports } from "../ports";
-import { followProblems, planMigration, planSize, sizeStepText } from "../size";
+import { followProblems, planMigration, planSize, sizePlanStep } from "../size";
 import { firstRestoreSteps, restoreVolumeProblems } from "../snapshots";
 import { memberStates } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import type { Actions, UpdateRequest } from "./actions";
 import { Execution, lookAt } from "./execution";
+import { type Findings, withPlan } from "./findings";
 import { refuseUnhealthy } from "./health";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
@@ -47,11 +49,10 @@ export interface RolloutRequest extends UpdateRequest {
   renewed?: boolean;
 }
 
-export interface Preview {
+export interface Preview extends Findings {
   operation: OperationKind;
   /** The plan as readable lines; empty if there is nothing to do. */
   plan: string[];
-  notes: string[];
 }
 
 export interface Outcome extends Record {
@@ -86,7 +87,7 @@ export async function previewUpdate(
   const skew = await clockSkew(ports);
   const preview = await withClockSkew(ports, () => rehearse(ports, request, previous, firstHalf));
   if (!skew) return preview;
-  const issues = preview.operation === "add" || preview.plan.includes(SERVE_STEP);
+  const issues = preview.operation === "add" || preview.steps.some(({ kind }) => kind === SERVE_STEP.kind);
   const problem = issues ? lateClockProblem(skew) : undefined;
   refuse(problem ? [problem] : []);
   return { ...preview, notes: [skew.text, ...preview.notes] };
@@ -109,14 +110,15 @@ async function rehearse(
   if (!observation.workload) {
     const notes = await checkNewCluster(observation.cluster, previous);
     const first = await planFirst(observation.cluster);
-    return { operation: operation.kind, plan: first.steps, notes: [...notes, ...first.notes] };
+    return withPlan({ ...first, operation: operation.kind, notes: [...notes, ...first.notes] });
   }
   refuse(checkOwnership(spec, request, observation.workload, previous));
   refuse(checkReplacement(spec, observation.workload, previous));
   refuse(await followProblems(observation, spec, previous));
   await demandAuthentication(observation.cluster, observation.pods);
   await settle(act, await firstHalf(act), request.renewed);
-  const { steps, allNotes } = act;
+  const { findings } = act;
+  const { steps, notes } = findings;
   if (await hasUnusedSecrets(cluster, previous)) steps.push(DROP_STEP);
   if ((act.firstRestart || act.leaving || act.maintains || act.moves) && !act.heals && !act.replaces && !act.restores) {
     // The update adds CAs to the trust bundle first. Members may serve certificates of these already.
@@ -124,16 +126,16 @@ async function rehearse(
     const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
     await refuseUnhealthy(cluster, act.firstRestart ? undefined : (act.leaving ?? []), act.disarms);
   }
-  if (!act.maintains) allNotes.push(...storageNotes(await readStorage(observation.cluster, observation.pods)));
+  if (!act.maintains) notes.push(...storageNotes(await readStorage(observation.cluster, observation.pods)));
   if (steps.length > 0 && losesUnknownTls(observation, spec, previous)) {
-    return { operation: "remove", plan: steps, notes: [unknownTls(spec), ...allNotes] };
+    return withPlan({ ...findings, operation: "remove", notes: [unknownTls(spec), ...notes] });
   }
   const kind = steps.length > 0 && operation.kind === "none" ? act.kind : operation.kind;
-  return { operation: kind, plan: steps, notes: allNotes };
+  return withPlan({ ...findings, operation: kind });
 }
 
 /** The steps before Pulumi creates the workload: none, unless the cluster gets its data from elsewhere. */
-async function planFirst(cluster: Cluster): Promise<{ steps: string[]; notes: string[] }> {
+async function planFirst(cluster: Cluster): Promise<Findings> {
   const { spec } = cluster;
   if (spec.migrate) return planMigration(cluster);
   const { restore } = spec.backup ?? {};
@@ -141,7 +143,7 @@ async function planFirst(cluster: Cluster): Promise<{ steps: string[]; notes: st
   refuse(await restoreVolumeProblems(cluster));
   const first = { size: { members: 1, pods: 1 }, leader: memberName(spec, 0) };
   return {
-    steps: [...firstRestoreSteps(spec, restore.snapshot), ...planSize(first, spec).steps.map(sizeStepText)],
+    steps: [...firstRestoreSteps(spec, restore.snapshot), ...planSize(first, spec).steps.map(sizePlanStep)],
     notes: [],
   };
 }
@@ -215,7 +217,7 @@ async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<
     const state = await lookAt(cluster, request);
     const { observation } = state;
     const { steps } = planFinal(request, state).plan;
-    const lines = [...steps.map(({ text }) => text), ...planSize(observation, request.spec).steps.map(sizeStepText)];
+    const lines = textsOf([...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)]);
     const down = memberStates(observation.cluster.spec, observation).find(({ ready }) => !ready);
     return lines.length > 0 && down ? `${down.name} is not ready` : { done: lines };
   });

@@ -6,6 +6,7 @@ import type { Ports } from "../ports";
 import { demandGivenSecrets, issuersOf, sourceOf } from "../sources";
 import type { UpdateRequest } from "./actions";
 import { Execution } from "./execution";
+import { type Findings, withPlan } from "./findings";
 import { restoreBundle, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
 
@@ -14,9 +15,9 @@ export interface TrustRequest extends UpdateRequest {
   previous?: EtcdSpec;
 }
 
-export interface TrustPreview {
+export interface TrustPreview extends Findings {
+  /** The texts of the steps. */
   plan: string[];
-  notes: string[];
   /** What the trust bundle will hold in the end, PEM; absent if the preview cannot know it. */
   settled?: string;
   /** Whether a CA has to be added to the trust bundle, or members have to be restarted to trust it. */
@@ -43,8 +44,7 @@ export async function previewTrust(ports: Ports, request: TrustRequest): Promise
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = act.steps.length > issuersOf(spec).length;
   return {
-    plan: act.steps,
-    notes: act.allNotes,
+    ...withPlan(act.findings),
     ...(isKnown && { settled: settled.pem! }),
     unfinished: changes || (settled === undefined && (await willIssue(cluster, act))),
   };

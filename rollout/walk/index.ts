@@ -7,10 +7,10 @@ export { isCutOff } from "./next-step";
 export { afterWalk, planWalk, walk } from "./passes";
 export {
   NO_PLAN,
-  namesLeader,
   type Pass,
   type Plan,
   type PlanInput,
+  pauseNote,
   planRollout,
   type Step,
   StepWording,
@@ -28,6 +28,6 @@ export {
   silenceProblem,
   type VersionStep,
   versionNotes,
+  versionPlanStep,
   versionProblems,
-  versionStepText,
 } from "./versions";

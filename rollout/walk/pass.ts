@@ -78,7 +78,7 @@ export class PassWalker {
     private readonly manifest: KubeObject,
     private readonly journal: Journal,
   ) {
-    this.steps = new StepWording(pass.number, pass.label, pass.to);
+    this.steps = new StepWording(pass.label, pass.to);
     const urlOf = (ordinal: number, scheme: Scheme) => peerUrl(cluster.spec, ordinal, scheme);
     this.target = { to: pass.to, hash: templateHash(manifest)!, peerUrl: urlOf };
   }
@@ -250,7 +250,7 @@ export class PassWalker {
   }
 
   private record(step: NextStep, detail: string, condition: ConditionType, restart?: RestartRecord): void {
-    this.journal.note(this.steps.of(step).text, detail, condition, restart);
+    this.journal.note(this.steps.of(step), detail, condition, restart);
   }
 
   /** Evicts a pod. Every attempt repeats the checks, because an eviction can be blocked for minutes. */

@@ -1,6 +1,6 @@
 import { peerUrl } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
-import type { Journal, Observation } from "../cluster";
+import { type Journal, type Observation, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
 import { afterRestarts } from "./after-restarts";
 import { memberStates } from "./member-states";
@@ -23,6 +23,7 @@ export function planWalk(
   const leader = options.leader ?? observation.leader;
   return planRollout({
     replicas: spec.replicas,
+    voters: votersOf(observation),
     target,
     members: memberStates(spec, observation),
     templateStage: stageOf(workload.templateAnnotations) ?? PLAIN,

@@ -1,4 +1,5 @@
 import { peerScheme, type Stage } from "../../manifests";
+import { type Effect, needsEveryVoter, type PlanStep } from "../cluster";
 import { allSteps } from "./all-steps";
 import type { MemberState } from "./member-states";
 import { type Action, after, hasOnlyTargetUrl, nextStep, type PassState, type PassTarget } from "./next-step";
@@ -6,6 +7,8 @@ import { stageName, stagesToWalk } from "./stages";
 
 export interface PlanInput {
   replicas: number;
+  /** Default: `replicas`. */
+  voters?: number;
   target: Stage;
   members: MemberState[];
   /** Stage of the workload's template, on which a recreated pod would start. */
@@ -20,17 +23,17 @@ export interface PlanInput {
   label?: string;
 }
 
-export interface Step {
+export interface Step extends PlanStep {
   kind: Action["kind"];
-  pass: number;
-  member?: string;
-  text: string;
+  pass: string;
 }
 
 export interface Pass {
   number: number;
   /** Prefix of its steps: `pass 1/2`, or the purpose of the only pass. */
   label: string;
+  /** Absent if the pass only has a number. */
+  purpose?: string;
   to: Stage;
   /** Whether another pass follows. Pulumi then never sees this pass's template. */
   intermediate: boolean;
@@ -41,6 +44,8 @@ export interface Plan {
   passes: Pass[];
   steps: Step[];
   notes: string[];
+  /** The one of the notes that names the present leader. */
+  leaderNote?: string;
   /** The members after the plan, and the expected leader; absent if nothing is planned, or if it is not known. */
   members?: MemberState[];
   leader?: string;
@@ -61,17 +66,18 @@ export function planRollout(input: PlanInput): Plan {
   const passes: Pass[] = [];
   let state: PassResult = input;
   pending.forEach((to, index) => {
-    const label = input.label && pending.length === 1 ? input.label : `pass ${index + 1}/${pending.length}`;
-    const rehearsed = rehearse(input, state, to, new StepWording(index + 1, label, to));
+    const purpose = pending.length === 1 ? input.label : undefined;
+    const label = purpose ?? `pass ${index + 1}/${pending.length}`;
+    const rehearsed = rehearse(input, state, to, new StepWording(label, to));
     state = rehearsed.result;
     const intermediate = index < pending.length - 1;
-    passes.push({ number: index + 1, label, to, intermediate, steps: rehearsed.steps });
+    passes.push({ number: index + 1, label, ...(purpose && { purpose }), to, intermediate, steps: rehearsed.steps });
   });
   const steps = passes.flatMap((pass) => pass.steps);
   return {
     passes,
     steps,
-    notes: notesFor(input, steps),
+    ...notesFor(input, steps),
     members: state.members,
     ...(state.leader && { leader: state.leader }),
   };
@@ -102,7 +108,7 @@ function rehearse(input: PlanInput, { members, leader, templateHash }: PassResul
   );
   const steps = all
     .filter(({ kind }) => kind !== "template" || templateHash !== target.hash)
-    .map((each) => wording.of(each));
+    .map((each) => ({ ...wording.of(each), voters: input.voters ?? input.replicas }));
   const result: PassResult = {
     members: state.members,
     templateHash: target.hash,
@@ -111,17 +117,30 @@ function rehearse(input: PlanInput, { members, leader, templateHash }: PassResul
   return { steps, result };
 }
 
-/** The text of steps. A preview prints it, and a walk records it. */
+const EFFECTS: Record<Action["kind"], Effect> = {
+  template: "none",
+  "register-both": "none",
+  "register-final": "none",
+  "move-leader": "none",
+  restart: "restart",
+};
+
+/** Makes the steps of a pass. A preview prints their text, and a walk records it. */
 export class StepWording {
   constructor(
-    private readonly pass: number,
     private readonly label: string,
     private readonly to: Stage,
   ) {}
 
   of(step: Action): Step {
     const member = step.kind === "template" ? {} : { member: step.member };
-    return { kind: step.kind, pass: this.pass, ...member, text: `${this.label}: ${this.text(step)}` };
+    return {
+      kind: step.kind,
+      pass: this.label,
+      ...member,
+      effect: EFFECTS[step.kind],
+      text: `${this.label}: ${this.text(step)}`,
+    };
   }
 
   private text(step: Action): string {
@@ -140,21 +159,21 @@ export class StepWording {
   }
 }
 
-const LEADS_NOW = "leads now and is restarted last";
-
-/** Whether a note names the present leader. */
-export function namesLeader(note: string): boolean {
-  return note.includes(LEADS_NOW);
+function notesFor(
+  { replicas, voters = replicas, leader }: PlanInput,
+  steps: Step[],
+): Pick<Plan, "notes" | "leaderNote"> {
+  if (!steps.some((step) => step.kind === "restart")) return { notes: [] };
+  const pause = needsEveryVoter(voters) ? [pauseNote(voters)] : [];
+  if (replicas === 1) return { notes: pause };
+  if (!leader) return { notes: ["the leader is not known now; it is restarted last", ...pause] };
+  const leaderNote = `${leader} leads now and is restarted last; the leader is checked again before every restart, so the order may change`;
+  return { notes: [leaderNote, ...pause], leaderNote };
 }
 
-function notesFor(input: PlanInput, steps: Step[]): string[] {
-  if (!steps.some((step) => step.kind === "restart")) return [];
-  if (input.replicas === 1) {
-    return ["one member: reads and writes pause briefly while it restarts"];
-  }
-  const notes = input.leader
-    ? [`${input.leader} ${LEADS_NOW}; the leader is checked again before every restart, so the order may change`]
-    : ["the leader is not known now; it is restarted last"];
-  if (input.replicas === 2) notes.push("two members: reads and writes pause briefly at each restart");
-  return notes;
+/** For restarts in a cluster that needs every voter. */
+export function pauseNote(voters: number): string {
+  return voters === 1
+    ? "one member: reads and writes pause briefly while it restarts"
+    : "two members: reads and writes pause briefly at each restart";
 }

@@ -9,7 +9,7 @@ import {
   minorsBetween,
   nextMinor,
 } from "../../config";
-import type { Cluster } from "../cluster";
+import type { Cluster, Effect, PlanStep } from "../cluster";
 import type { LivePod, MemberVersions } from "../ports";
 
 /** The versions that the members report, read at one moment. */
@@ -42,6 +42,18 @@ export type VersionStep =
   | { kind: "snapshot" }
   | { kind: "settle"; to: Minor }
   | { kind: "ask" };
+
+const EFFECTS: Record<VersionStep["kind"], Effect> = {
+  cancel: "none",
+  downgrade: "none",
+  snapshot: "none",
+  settle: "none",
+  ask: "none",
+};
+
+export function versionPlanStep(step: VersionStep): PlanStep {
+  return { kind: `version-${step.kind}`, effect: EFFECTS[step.kind], text: versionStepText(step) };
+}
 
 /** The text of a step. A preview prints it, and a walk records it. */
 export function versionStepText(step: VersionStep): string {

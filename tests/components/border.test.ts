@@ -2,7 +2,11 @@ import { identity, rollout, trustBundle } from "../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../components/providers/connection";
 import { lastRun, pageLines, pageOf, planLines, rememberTrust } from "../../components/providers/page";
 import { toWire } from "../../components/wire";
-import type { Ports } from "../../rollout";
+import { finalStage } from "../../manifests";
+import type { PlanStep, Ports } from "../../rollout";
+import { askStep, SERVE_STEP } from "../../rollout/update/steps";
+import { StepWording } from "../../rollout/walk";
+import type { Action } from "../../rollout/walk/next-step";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 import { override } from "../world/override";
 
@@ -153,13 +157,26 @@ describe("an explicit provider", () => {
 });
 
 describe("the preview", () => {
-  const walk = { plan: ["settle: restart db-0"], notes: ["db-1 leads now and is restarted last; ..."] };
+  const pass = (label: string, ...actions: Action[]) =>
+    actions.map((action) => new StepWording(label, finalStage(spec)).of(action));
+  const restart = (member: string): Action => ({ kind: "restart", member });
+  const restarting = (label: string, leader: string) => {
+    const leaderNote = `${leader} leads now and is restarted last; ...`;
+    return { steps: pass(label, restart("db-0")), notes: [leaderNote], leaderNote };
+  };
 
   test("has the plans of both resources and the cost of both", () => {
-    rememberTrust(spec, { plan: ["widen: restart db-0"], notes: ["db-0 leads now and is restarted last; ..."] });
-    const page = pageOf(spec, walk);
-    expect(page.plan).toEqual(["widen: restart db-0", "settle: restart db-0"]);
-    expect(page.cost).toEqual({ restarts: 2, passes: 2, pausesWrites: false, mayBeMore: false });
+    rememberTrust(spec, restarting("widen", "db-0"));
+    const page = pageOf(spec, restarting("settle", "db-1"));
+    expect(page.steps.map(({ text }) => text)).toEqual(["widen: restart db-0", "settle: restart db-0"]);
+    expect(page.cost).toEqual({
+      restarts: 2,
+      passes: 2,
+      pausesWrites: false,
+      mayBeMore: false,
+      deletedVolumes: 0,
+      replacesData: false,
+    });
     expect(page.notes).toEqual(["db-0 leads now and is restarted last; ..."]);
     expect(pageLines(page, plainSpec(3), spec).map((line) => line.slice(0, 6))).toEqual([
       "tls: a",
@@ -168,25 +185,23 @@ describe("the preview", () => {
       "costs:",
       "db-0 l",
     ]);
-    rememberTrust(spec, { plan: [], notes: [] });
+    rememberTrust(spec, { steps: [], notes: [] });
   });
 
   test("has a line for each pass, or for each member's turn if peer URLs change", () => {
-    const pass = (...steps: string[]) => steps.map((step) => `pass 2/2: ${step}`);
-    const plan = [
-      "ask Issuer a for its CA",
-      "trust bundle: add CN=a",
-      "widen: set the member template to tls",
-      "widen: restart db-1",
-      "widen: move leadership from db-0 to db-1",
-      "widen: restart db-0",
-      ...pass("register the peer URLs of db-1: http and https", "set the member template to tls", "restart db-1"),
-      ...pass("register the peer URL of db-1: https", "register the peer URLs of db-0: http and https"),
-      ...pass("move leadership from db-0 to db-1", "restart db-0", "register the peer URL of db-0: https"),
-      "reissue Certificate db-peer-cert",
-      "wait until every member serves its new certificates",
-      "trust bundle: drop CN=b",
-      "settle: restart db-1",
+    const both = (member: string): Action => ({ kind: "register-both", member });
+    const final = (member: string): Action => ({ kind: "register-final", member });
+    const move: Action = { kind: "move-leader", member: "db-0", heir: "db-1" };
+    const plan: PlanStep[] = [
+      askStep({ kind: "Issuer", name: "a" }),
+      { kind: "trust-bundle", effect: "none", text: "trust bundle: add CN=a" },
+      ...pass("widen", { kind: "template" }, restart("db-1"), move, restart("db-0")),
+      ...pass("pass 2/2", both("db-1"), { kind: "template" }, restart("db-1"), final("db-1")),
+      ...pass("pass 2/2", both("db-0"), move, restart("db-0"), final("db-0")),
+      { kind: "reissue", effect: "none", text: "reissue Certificate db-peer-cert" },
+      SERVE_STEP,
+      { kind: "trust-bundle", effect: "none", text: "trust bundle: drop CN=b" },
+      ...pass("settle", restart("db-1")),
     ];
     expect(planLines(plan)).toEqual([
       "ask Issuer a for its CA; trust bundle: add CN=a",
@@ -200,7 +215,7 @@ describe("the preview", () => {
   });
 
   test("is empty without changes", () => {
-    expect(pageLines(pageOf(spec, { plan: [], notes: [] }), spec, spec)).toEqual([]);
+    expect(pageLines(pageOf(spec, { steps: [], notes: [] }), spec, spec)).toEqual([]);
   });
 
   test("has the duration of the last operation if that had restarts", () => {

@@ -45,6 +45,16 @@ test("an update that restarts members is refused", async () => {
   expect(await violations(ROLLOUT, await previewed(restart))).toEqual(["this update restarts members (restarts: 3)"]);
 });
 
+test.each([
+  [
+    "replaces the data of the cluster",
+    { backup: { schedule: "0 3 * * *", restore: { snapshot: "db-20260101T030000Z.db" } } },
+  ],
+  ["deletes volumes (deletedVolumes: 1)", { rollout: { replace: "db-1" } }],
+])("an update that %s is refused", async (what, change) => {
+  expect(await violations(ROLLOUT, await previewed(plainSpec(3, change)))).toEqual([`this update ${what}`]);
+});
+
 test("an update without restarts is allowed", async () => {
   expect(await violations(ROLLOUT, await previewed(spec))).toEqual([]);
 });

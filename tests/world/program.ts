@@ -2,7 +2,7 @@ import { fingerprint } from "../../components/fingerprint";
 import { UNKNOWN } from "../../components/providers/base";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../config";
 import { finalStage, type KubeObject, renderCertificates, renderWorkload } from "../../manifests";
-import { ownerText, type Ports, type RestartRecord } from "../../rollout";
+import { type Cost, ownerText, type Ports, type RestartRecord } from "../../rollout";
 import { OwnCa } from "./own-ca";
 import { Deployment, DynamicState } from "./pulumi";
 
@@ -44,6 +44,9 @@ export interface PreviewResult {
   planned: string[];
   /** Everything that the preview printed. */
   notes: string[];
+  warnings: string[];
+  /** Absent if the rollout has no changes. */
+  cost?: Cost;
   /** The dynamic resources that have changes. */
   changed: string[];
 }
@@ -51,6 +54,8 @@ export interface PreviewResult {
 export interface UpdateResult {
   planned: string[];
   preview: PreviewResult;
+  /** Of the update itself. */
+  warnings: string[];
   /** The steps that were recorded, of the trust bundle and of the rollout. */
   recorded: string[];
   /** Of the rollout alone. */
@@ -67,14 +72,15 @@ export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<Up
   state.ownCa.forget(spec.tls);
   const recorded = (["trustBundle", "rollout"] as const).flatMap((kind) => update.changed.get(kind)?.steps ?? []);
   const outcome = { restarts: update.changed.get("rollout")?.restarts ?? [] };
-  return { planned: shown.planned, preview: shown, recorded, outcome };
+  return { planned: shown.planned, preview: shown, warnings: update.warnings, recorded, outcome };
 }
 
 /** One `pulumi preview`. */
 export async function preview(ports: Ports, spec: EtcdSpec, state: State): Promise<PreviewResult> {
   const run = new Deployment(ports, state.dynamic, true);
   await declareCluster(run, ports, spec, state);
-  return { planned: run.changed.get("rollout")?.wholePlan ?? [], notes: run.lines, changed: [...run.changed.keys()] };
+  const { wholePlan = [], cost } = run.changed.get("rollout") ?? {};
+  return { planned: wholePlan, cost, warnings: run.warnings, notes: run.lines, changed: [...run.changed.keys()] };
 }
 
 /** One `pulumi refresh`. */

@@ -38,6 +38,8 @@ export class DynamicState {
 export class Deployment {
   /** What the providers tell the user. */
   readonly lines: string[] = [];
+  /** Those of the lines that are warnings. */
+  readonly warnings: string[] = [];
   /** The resources that have changes, and their inputs or, after an update, their outputs. */
   readonly changed = new Map<Kind, Fields>();
   private readonly declared = new Set<string>();
@@ -49,8 +51,12 @@ export class Deployment {
     readonly dryRun: boolean,
   ) {
     const tell = (...lines: string[]) => void this.lines.push(...lines);
+    const warn = (line: string) => {
+      this.warnings.push(line);
+      tell(line);
+    };
     const step = ports.report.step.bind(ports.report);
-    const report = { step, plan: (lines: string[]) => tell(...lines), warn: tell, progress: () => {} };
+    const report = { step, plan: (lines: string[]) => tell(...lines), warn, progress: () => {} };
     this.providers = kubernetesProviders(() => ({ ...ports, report }));
   }
 

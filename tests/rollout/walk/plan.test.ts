@@ -28,7 +28,9 @@ function plan(pods: MemberState[], target: Stage, more: Partial<PlanInput> = {})
 
 /** Steps in short: `1 restart db-2`. */
 const short = (pods: MemberState[], target: Stage, more: Partial<PlanInput> = {}) =>
-  plan(pods, target, more).steps.map(({ kind, pass, member }) => [pass, kind, member].filter(Boolean).join(" "));
+  plan(pods, target, more).passes.flatMap(({ number, steps }) =>
+    steps.map(({ kind, member }) => [number, kind, member].filter(Boolean).join(" ")),
+  );
 
 const three = (...stages: Stage[]) => [0, 1, 2].map((ordinal) => pod(ordinal, stages[ordinal] ?? stages[0]!));
 

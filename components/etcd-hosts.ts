@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Alias, certificateOf, describeProblem, type EtcdSpec, type ParsedHosts, type TrustedCa } from "../config";
 import { cloudInit, type HostMaterial, installScript } from "../manifests";
 import { HostRollout, Identity } from "./dynamic";
+import { handedCa, handedLeaves } from "./handed-pem";
 import type { EtcdHostsKeys } from "./hosts-args";
 import { mapInput } from "./inputs";
 import type { Condition, LastOperation, Member } from "./outputs";
@@ -11,7 +12,7 @@ import { readHosts } from "./read-hosts";
 import { lastOperation, stackName } from "./rollout-outputs";
 
 export interface HostCertificate {
-  /** PEM, followed by the intermediate certificates. */
+  /** PEM, with the intermediate certificates in any order. */
   certificate: pulumi.Input<string>;
   /** PEM. */
   key: pulumi.Input<string>;
@@ -84,10 +85,10 @@ export class EtcdHosts extends pulumi.ComponentResource {
     if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
     const leafOf = (alias: Alias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
     const made = own?.ca && new OwnCa(name, own, own.ca, this, leafOf);
-    const leaves = pulumi.output(made ? byAlias(made) : (certificates ?? {}));
+    const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
     const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
     return {
-      ca: made ? bundle(made.certificate, trusted) : ca,
+      ca: made ? bundle(made.certificate, trusted) : handedCa(name, ca),
       leaves: pulumi.secret(leaves) as pulumi.Output<HandedLeaves>,
     };
   }

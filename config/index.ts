@@ -3,6 +3,19 @@ export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
 export { hostsSchema, isDeciding, jsonSchema } from "./input";
 export * from "./names";
+export {
+  containsCertificate,
+  isBlank,
+  type LeafFiles,
+  orFault,
+  PemError,
+  type PemLeaf,
+  readCas,
+  readLeaf,
+  type SavedFile,
+  samePem,
+  unusableKey,
+} from "./pem";
 export { ConfigError, describeProblem, problem, type RuleAndFix } from "./problems";
 export { isEtcdFlag, isServed, maintainsUsers, servableKeys } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";

@@ -1,5 +1,6 @@
-import { readText, UserError } from "../command";
-import type { EtcdSpec } from "../config";
+import { readFileSync } from "node:fs";
+import { UserError } from "../command";
+import { type EtcdSpec, PemError, readCas } from "../config";
 import { normalizeTrust } from "../manifests";
 
 /**
@@ -8,10 +9,15 @@ import { normalizeTrust } from "../manifests";
  */
 export function trustedCas({ tls }: EtcdSpec, path: string | undefined): string | undefined {
   if (!tls || path === undefined) return undefined;
-  const text = readText(path);
-  if (!text.includes("-----BEGIN CERTIFICATE-----"))
-    throw new UserError(`${path}: contains no certificate. Write the CA certificates into it, in PEM`);
-  return normalizeTrust([text, ...tls.trustedCAs.flatMap((ca) => ("pem" in ca ? [ca.pem] : []))].join("\n"));
+  return normalizeTrust([casIn(path), ...tls.trustedCAs.flatMap((ca) => ("pem" in ca ? [ca.pem] : []))].join("\n"));
+}
+
+function casIn(path: string): string {
+  try {
+    return readCas(readFileSync(path));
+  } catch (error) {
+    throw new UserError(`${path}: ${error instanceof PemError ? "" : "cannot be read: "}${(error as Error).message}`);
+  }
 }
 
 /** What the file must contain as well, because only the Kubernetes cluster has it. */

@@ -20,7 +20,9 @@ export const copiedSecret = secretMethods<CopyInputs>({
     const cluster = new Cluster(ports, news.spec);
     const wanted = await wantedCopy(cluster, news.alias);
     const current = !(await differs(cluster, wanted));
-    return { fingerprint: fingerprint(wanted.material.certificate), current };
+    // The state has the fingerprint of the copy's text, which may have empty lines.
+    const kept = current ? await cluster.secret(wanted.secretName) : undefined;
+    return { fingerprint: fingerprint((kept ?? wanted.material).certificate), current };
   },
 
   diff: (olds, news) => olds.fingerprint !== news.fingerprint || news.current === false,

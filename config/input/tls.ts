@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { type Check, flag, list, scalar, section, text, wholeNumber } from "../fields";
 import { canonicalIp, durationSeconds, isCertificateDnsName, isDnsSubdomain, isEmail, isUri } from "../formats";
-import { containsCertificate, containsPrivateKey, isReadable } from "../pem";
+import { containsCertificate, containsPrivateKey, orFault, PemError, readCas } from "../pem";
 import type { ClientTlsSpec, TlsSpec } from "../types";
 import { CIPHER_SUITE, CIPHER_SUITES } from "./cipher-suites";
 
@@ -231,6 +231,12 @@ const client = section({
     ),
 });
 
+/** Why the CAs cannot be read, and the fix; empty if they can. */
+function caFault(pem: string): string {
+  const found = orFault(() => readCas(pem));
+  return found instanceof PemError ? `It ${found.message}` : "";
+}
+
 export const CERTIFICATES: Check<string>[] = [
   {
     test: (v) => !containsPrivateKey(v),
@@ -240,12 +246,12 @@ export const CERTIFICATES: Check<string>[] = [
   {
     test: containsCertificate,
     rule: "must contain a certificate in PEM",
-    fix: "Write the text from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----",
+    fix: caFault,
   },
   {
-    test: isReadable,
+    test: (v) => caFault(v) === "",
     rule: "must contain only certificates that can be read",
-    fix: "Check it with `openssl x509 -noout -subject`, and keep the line breaks with a YAML block (`pem: |`)",
+    fix: caFault,
   },
 ];
 

@@ -1,7 +1,7 @@
 import { canonicalIp, hoursOf } from "../formats";
 import type { CaInput, CertificateInput, TlsInput } from "../input";
 import { clientServiceName, headlessServiceName, type Identity, leafSecretName } from "../names";
-import { canonicalCertificates } from "../pem";
+import { readCas } from "../pem";
 import { ALIASES, certificateSource } from "../source";
 import type { Alias, CaSpec, CertificateSpec, KeySpec, SubjectSpec, TlsSpec } from "../types";
 import type { RequiredSans } from "./sans";
@@ -35,9 +35,7 @@ export function tlsSpec(input: TlsInput, cluster: Identity, sans: (alias: Alias)
     certificates: input.secrets ? copies(input.secrets, cluster) : certificates(input, cluster, sans),
     rotate: input.rotate,
     client: input.client,
-    trustedCAs: input.trustedCAs.map((ca) =>
-      ca.pem ? { pem: canonicalCertificates(ca.pem) } : ca,
-    ) as TlsSpec["trustedCAs"],
+    trustedCAs: input.trustedCAs.map((ca) => (ca.pem ? { pem: readCas(ca.pem) } : ca)) as TlsSpec["trustedCAs"],
     minVersion: input.minVersion,
     cipherSuites: unique(input.cipherSuites),
     restartPolicy: input.restartPolicy,

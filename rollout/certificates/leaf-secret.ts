@@ -1,3 +1,4 @@
+import { samePem } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
 import { FatalError, type NamedCluster, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
@@ -51,9 +52,11 @@ export async function writeOwnLeaf(cluster: NamedCluster, leaf: LeafSecret): Pro
 
 /** Whether the Secret is missing or has other content. */
 export async function differs({ ports, spec }: NamedCluster, { secretName, material }: LeafSecret) {
-  const live = await ports.kube.secretMaterial(spec.namespace, secretName);
-  const parts = ["certificate", "key", "ca"] as const;
-  return live === undefined || parts.some((part) => (live[part] ?? "") !== (material[part] ?? ""));
+  // Not `secretMaterial`, which would hide what else ca.crt contains.
+  const live = await ports.kube.get("v1", "Secret", spec.namespace, secretName);
+  const data = (live?.data ?? {}) as Record<string, string>;
+  const has = (name: string, pem = ""): boolean => samePem(Buffer.from(data[name] ?? "", "base64").toString(), pem);
+  return !(has("tls.crt", material.certificate) && has("tls.key", material.key) && has("ca.crt", material.ca));
 }
 
 function rendered(

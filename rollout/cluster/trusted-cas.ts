@@ -1,4 +1,4 @@
-import type { TrustedCa } from "../../config";
+import { orFault, readCas, type TrustedCa } from "../../config";
 import type { Cluster } from "./cluster";
 import { FatalError } from "./wait";
 
@@ -14,10 +14,12 @@ async function readTrustedCa(cluster: Cluster, ca: TrustedCa, index: number): Pr
   if ("pem" in ca) return ca.pem;
   const [kind, ref] = "configMap" in ca ? (["ConfigMap", ca.configMap] as const) : (["Secret", ca.secret] as const);
   const object = await cluster.get("v1", kind, ref.name);
-  const value = (object?.data as Record<string, string> | undefined)?.[ref.key];
-  const pem = kind === "Secret" && value ? Buffer.from(value, "base64").toString() : value;
-  if (pem?.includes("BEGIN CERTIFICATE")) return pem;
-  throw new FatalError(
-    `etcd:tls.trustedCAs[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name} ${object ? `has no certificate under the key ${ref.key}` : "does not exist"}. Correct it, or remove the entry`,
-  );
+  const label = `etcd:tls.trustedCAs[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name}`;
+  if (!object) throw new FatalError(`${label} does not exist. Correct it, or remove the entry`);
+  const under = (field: unknown): string | undefined => (field as Record<string, string> | undefined)?.[ref.key];
+  // kubectl puts a file that is not UTF-8 into the binaryData of a ConfigMap.
+  const base64 = under(kind === "Secret" ? object.data : object.binaryData);
+  const pem = orFault(() => readCas(base64 ? Buffer.from(base64, "base64") : (under(object.data) ?? "")));
+  if (typeof pem === "string") return pem;
+  throw new FatalError(`${label} has no certificate under the key ${ref.key} that members can use: it ${pem.message}`);
 }

@@ -12,7 +12,8 @@ import { type KubeObject, labels } from "../../manifests";
 import { checkMaterial, type LeafSecret, purposesIn, writeLeaf } from "../certificates";
 import { type Cluster, FatalError, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { SecretMaterial } from "../ports";
-import { certificatesOf, chainFault, matchesKey, type Purpose, purposesOf, unservableKey } from "../x509";
+import { certificatesOf, chainFault, type Purpose, purposesOf, unservableKey } from "../x509";
+import { type GivenFiles, givenFiles, isIncomplete } from "./given-files";
 
 /** Extended key usages (RFC 5280, 4.2.1.12). */
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
@@ -32,9 +33,8 @@ export async function checkGivenSecrets(cluster: Cluster): Promise<ConfigProblem
   const trusted = (await readTrustedCas(cluster)).join("\n");
   const found = await Promise.all(
     given(spec).map(async ({ alias, secretName }) => {
-      const material = await cluster.secret(secretName);
-      const ours = isOurs(await cluster.get("v1", "Secret", secretName), spec);
-      const wrong = ours ? OURS : wrongWith(material, alias, spec, trusted, cluster.ports.clock.now());
+      const secret = await cluster.get("v1", "Secret", secretName);
+      const wrong = isOurs(secret, spec) ? OURS : wrongWith(secret, alias, spec, trusted, cluster.ports.clock.now());
       if (!wrong) return [];
       const label = `Secret ${spec.namespace}/${secretName}`;
       const problem = {
@@ -43,7 +43,7 @@ export async function checkGivenSecrets(cluster: Cluster): Promise<ConfigProblem
         rule: `${label} ${wrong[0]}`,
         fix: wrong[1],
       };
-      return [material ? problem : { ...problem, missing: true as const }];
+      return [isIncomplete(secret) ? { ...problem, missing: true as const } : problem];
     }),
   );
   return found.flat();
@@ -67,17 +67,17 @@ function isOurs(secret: KubeObject | undefined, cluster: EtcdSpec): boolean {
 }
 
 function wrongWith(
-  material: SecretMaterial | undefined,
+  secret: KubeObject | undefined,
   alias: Alias,
   spec: EtcdSpec,
   trusted: string,
   now: number,
 ): Wrong | undefined {
-  if (!material) return ["does not exist, or has no tls.crt and tls.key", `Create it with ${LAYOUT}`];
-  const [leaf] = certificatesOf(material.certificate);
-  if (!leaf) return ["has no certificate in tls.crt", `Create it with ${LAYOUT}`];
-  if (!matchesKey(material.certificate, material.key))
-    return ["holds a key that does not belong to its certificate", "Write the certificate together with its own key"];
+  const files = givenFiles(secret);
+  if (!files) return ["does not exist, or has no tls.crt and tls.key", `Create it with ${LAYOUT}`];
+  if ("rule" in files) return [files.rule, files.fix];
+  const { material } = files;
+  const leaf = certificatesOf(material.certificate)[0]!;
   if (Date.parse(leaf.validTo) < now) return [`holds a certificate that expired on ${leaf.validTo}`, "Renew it first"];
   if (Date.parse(leaf.validFrom) > now)
     return [`holds a certificate that is not valid before ${leaf.validFrom}`, "Wait until then, or issue another"];
@@ -88,7 +88,7 @@ function wrongWith(
   const unservable = copy && unservableKey(spec, copy, material.certificate);
   if (unservable) return [`holds a certificate that ${unservable}`, "Issue it with such a key, or choose other suites"];
   const purposes = copy ? purposesIn(spec, copy) : purposesOf(alias);
-  return lackingUsage(leaf, alias) ?? untrusted(material, trusted, now, purposes);
+  return lackingUsage(leaf, alias) ?? untrusted(files, trusted, now, purposes);
 }
 
 /**
@@ -123,9 +123,15 @@ function lackingUsage(leaf: X509Certificate, alias: Alias): Wrong | undefined {
   ];
 }
 
-function untrusted(material: SecretMaterial, trusted: string, now: number, purposes: Purpose[]): Wrong | undefined {
-  const fault = chainFault(material.certificate, `${caOf(material)}\n${trusted}`, { now, purposes });
+function untrusted(
+  { material, caFault }: GivenFiles,
+  trusted: string,
+  now: number,
+  purposes: Purpose[],
+): Wrong | undefined {
+  const fault = chainFault(material.certificate, `${material.ca}\n${trusted}`, { now, purposes });
   if (!fault) return undefined;
+  if (fault.unknown && caFault) return [caFault.rule, caFault.fix];
   if (fault.unknown) {
     return [
       `holds a certificate that chains neither to its own ca.crt nor to etcd:tls.trustedCAs: ${fault.why}`,
@@ -138,29 +144,20 @@ function untrusted(material: SecretMaterial, trusted: string, now: number, purpo
   ];
 }
 
-/** The CA in a leaf's Secret: `ca.crt`, or the self-signed certificates of the chain if `ca.crt` has none. */
-function caOf(material: SecretMaterial): string {
-  if (certificatesOf(material.ca ?? "").length > 0) return material.ca!;
-  const anchors = certificatesOf(material.certificate).slice(1);
-  return anchors
-    .filter((certificate) => certificate.checkIssued(certificate))
-    .map((certificate) => certificate.toString())
-    .join("\n");
-}
-
 /** The CAs in the Secrets, PEM. Throws `FatalError` if a Secret is missing. */
 export async function givenCas(cluster: Cluster): Promise<string> {
-  const cas = await Promise.all(given(cluster.spec).map(async ({ alias }) => caOf(await readGiven(cluster, alias))));
+  const cas = await Promise.all(given(cluster.spec).map(async ({ alias }) => (await readGiven(cluster, alias)).ca));
   return cas.join("\n");
 }
 
-/** Reads a Secret of `tls.secrets`. Throws `FatalError` if it does not exist. */
+/** Reads a Secret of `tls.secrets`. Throws `FatalError` if it does not exist or cannot be used. */
 export async function readGiven(cluster: Cluster, alias: Alias): Promise<SecretMaterial> {
   const { spec } = cluster;
   const secretName = spec.tls?.secrets?.[alias];
-  const material = secretName && (await cluster.secret(secretName));
-  if (material) return material;
-  throw new FatalError(`etcd:tls.secrets.${alias}: Secret ${spec.namespace}/${secretName} does not exist`);
+  const files = givenFiles(secretName ? await cluster.get("v1", "Secret", secretName) : undefined);
+  if (files && "material" in files) return files.material;
+  const wrong = files ? `${files.rule}. ${files.fix}` : "does not exist";
+  throw new FatalError(`etcd:tls.secrets.${alias}: Secret ${spec.namespace}/${secretName} ${wrong}`);
 }
 
 /** The copy that members and clients mount, with the present content of the original. */
@@ -172,7 +169,7 @@ export async function wantedCopy(cluster: Cluster, alias: Alias): Promise<LeafSe
   return {
     secretName: copy.secretName,
     madeFor: certificateName(spec, alias),
-    material: { ...material, ca: caOf(material) },
+    material,
   };
 }
 

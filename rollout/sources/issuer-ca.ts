@@ -1,5 +1,15 @@
 import { createHash } from "node:crypto";
-import { type Alias, type CertificateSpec, certificateName, type EtcdSpec, type IssuerRef } from "../../config";
+import {
+  type Alias,
+  type CertificateSpec,
+  certificateName,
+  containsCertificate,
+  type EtcdSpec,
+  type IssuerRef,
+  isBlank,
+  orFault,
+  readCas,
+} from "../../config";
 import { type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificate, CERT_MANAGER, NO_FAILURE } from "../certificates";
 import { type Cluster, FatalError, type NamedCluster } from "../cluster";
@@ -82,8 +92,9 @@ function sweepRights(namespace: string): Right[] {
   );
 }
 
-function checkedCa(certificate: string, ca: string, ref: IssuerRef, further: string, terms: ChainTerms): string {
+function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further: string, terms: ChainTerms): string {
   const label = `${ref.kind} ${ref.name}`;
+  const ca = returnedCa(caFile, label, chainsTo(certificate, further));
   const [leaf] = certificatesOf(certificate);
   if (certificatesOf(ca).some((anchor) => anchor.fingerprint256 === leaf?.fingerprint256)) {
     throw new FatalError(
@@ -99,6 +110,14 @@ function checkedCa(certificate: string, ca: string, ref: IssuerRef, further: str
       ? `certificates of ${label} chain neither to the CA that it returns nor to etcd:tls.trustedCAs`
       : `${label} returns no CA certificate (ca.crt is empty), so nobody could verify its certificates. Add its CA to etcd:tls.trustedCAs, or use a CA or Vault issuer`,
   );
+}
+
+/** `isTrusted`: the issuer's certificates are accepted anyway, so that its ca.crt needs no certificate. */
+function returnedCa(file: string, issuer: string, isTrusted: boolean): string {
+  const pem = orFault(() => readCas(file));
+  if (typeof pem === "string") return pem;
+  if (isBlank(file) || (isTrusted && !containsCertificate(file))) return "";
+  throw new FatalError(`${issuer} returns a ca.crt that ${pem.message}`);
 }
 
 /**
@@ -173,9 +192,12 @@ export async function peekCa(ports: Ports, namespace: string, ref: IssuerRef): P
 async function peekIssuer(ports: Ports, namespace: string, ref: IssuerRef): Promise<SecretMaterial | undefined> {
   try {
     const secret = await caSecretOf(ports, namespace, ref);
-    return secret && (await ports.kube.secretMaterial(secret.namespace, secret.name));
+    const seen = secret && (await ports.kube.secretMaterial(secret.namespace, secret.name));
+    // An unreadable block throws here, not in the middle of a preview.
+    if (seen) certificatesOf(`${seen.certificate}\n${seen.ca ?? ""}`);
+    return seen;
   } catch {
-    // Missing rights are no error: the update then asks the issuer.
+    // Missing rights and unreadable files are no error: the update then asks the issuer.
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import type { Alias } from "../../config";
+import { type Alias, unusableKey } from "../../config";
 import { inOneLine } from "./cas";
 import { certificatesOf, isSignedBy, readProfile } from "./certificate";
 import { refusedName } from "./name-constraints";
@@ -134,6 +134,8 @@ function notAsParent(
     return invalid(parent, "signs certificates, which its KeyUsage does not allow (keyCertSign is missing)");
   if (WEAK.includes(readProfile(child).signedWith))
     return invalid(child, "is signed with an algorithm that Go does not accept (MD5, SHA-1 or DSA)");
+  const key = unusableKey(parent.publicKey, "ca");
+  if (key) return invalid(parent, `has ${key}, whose signatures Go does not accept`);
   const wrong = notItself(parent, now);
   if (wrong) return invalid(parent, wrong);
   const { pathLength } = basicConstraints ?? {};

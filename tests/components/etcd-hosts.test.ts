@@ -6,6 +6,7 @@ import { EngineReport } from "../../components/providers/report";
 import { fromWire, toWire } from "../../components/wire";
 import { parseHosts } from "../../config";
 import { CA_A, CA_B } from "../manifests/pem";
+import { Authority } from "../world/pki";
 
 interface Registered {
   type: string;
@@ -45,8 +46,8 @@ beforeEach(() => {
 });
 
 const hosts = [{ name: "controller", address: "10.240.0.10" }];
-const key = "-----BEGIN PRIVATE KEY-----\nMC4CAQ==\n-----END PRIVATE KEY-----\n";
-const server = { certificate: CA_B, key };
+const server = Authority.root("ca").issue("server");
+const { key } = server;
 
 const certificatesIn = (pem: string) => pem.match(/-----BEGIN CERTIFICATE-----[^-]+/g) ?? [];
 
@@ -100,6 +101,38 @@ describe("the component", () => {
     expect((await resolved(host.cloudInits)).controller).toMatch(/^#cloud-config\n/);
     expect(await pulumi.isSecret(host.installScripts)).toBe(true);
     expect(await pulumi.isSecret(host.cloudInits)).toBe(true);
+  });
+
+  test.each<[string, (text: string) => pulumi.Input<string>]>([
+    ["plain values", (text) => text],
+    ["Outputs", (text) => pulumi.output(text)],
+  ])("hosts, scripts and clients get PEM that is written anew from %s", async (name, input) => {
+    const saved = (pem: string) => input(`\uFEFF${pem.replaceAll("\n", " \r\n")}`);
+    const both = saved(key + server.certificate);
+    const certificates = { server: { certificate: both, key: both } };
+    const host = new EtcdHosts(name, { hosts, tls: {}, ca: saved(CA_A + key), certificates });
+    await resolved(host.endpoints);
+    const { inputs } = registered.findLast(({ type }) => type.endsWith("HostRollout"))!;
+    expect(inputs).toMatchObject({ __ca: CA_A, __leaves: { value: { server } } });
+    const clean = new EtcdHosts(`clean ${name}`, { hosts, tls: {}, ca: CA_A, certificates: { server } });
+    await resolved(clean.endpoints);
+    expect(await resolved(host.cloudInits)).toEqual(await resolved(clean.cloudInits));
+    expect(await resolved(host.caBundle)).toBe(CA_A);
+    expect(await pulumi.isSecret(host.caBundle)).toBe(false);
+  });
+
+  test("empty lines between clean blocks are kept, so that user data stays the same", async () => {
+    const certificate = `${server.certificate}\n${CA_A}`;
+    const host = new EtcdHosts("spaced", { hosts, tls: {}, ca: CA_A, certificates: { server: { certificate, key } } });
+    await resolved(host.endpoints);
+    expect((await resolved(host.installScripts)).controller).toContain(certificate);
+  });
+
+  test("an unusable file is refused with its argument", () => {
+    const args = { hosts, tls: {}, ca: CA_A, certificates: { server } };
+    const certificates = { server, peer: { ...server, key: key.slice(0, 99) } };
+    expect(() => new EtcdHosts("cut", { ...args, certificates })).toThrow(/^cut: certificates\.peer\.key: .*truncated/);
+    expect(() => new EtcdHosts("path", { ...args, ca: "ca.pem" })).toThrow(/^path: ca: holds the name of a file/);
   });
 
   test("scripts do not contain certificates without etcd:tls", async () => {

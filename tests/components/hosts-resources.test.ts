@@ -3,6 +3,7 @@ import { EtcdHosts, type EtcdHostsArgs, hostSans } from "../../components";
 import { readHosts } from "../../components/read-hosts";
 import { isDeciding } from "../../config";
 import { CA_A, CA_B } from "../manifests/pem";
+import { Authority } from "../world/pki";
 
 interface Registered {
   type: string;
@@ -38,7 +39,9 @@ const hosts = [
   { name: "b", address: "b.example.org" },
   { name: "c", address: "10.240.0.12", listenAddress: "0.0.0.0" },
 ];
-const server = { certificate: CA_B, key: "-----BEGIN PRIVATE KEY-----\nMC4CAQ==\n-----END PRIVATE KEY-----\n" };
+const server = Authority.root("ca").issue("server");
+/** Stands for `server` in the snapshot, because that is new in every run. */
+const RECORDED = { certificate: CA_B, key: "-----BEGIN PRIVATE KEY-----\nMC4CAQ==\n-----END PRIVATE KEY-----\n" };
 
 const PLAIN: Record<string, EtcdHostsArgs> = {
   "without TLS": { hosts, ssh: { user: "debian" }, dataDir: "/data/etcd", extraArgs: { "snapshot-count": 5000 } },
@@ -57,7 +60,9 @@ async function declare(args: EtcdHostsArgs): Promise<Registered[]> {
 
 /** A difference from the snapshot is a difference from the states of earlier releases. */
 test.each(Object.entries(PLAIN))("a cluster %s has the same resources as before", async (_, args) => {
-  expect(await declare(args)).toMatchSnapshot();
+  const recorded = (_key: string, value: unknown): unknown =>
+    value === server.key ? RECORDED.key : value === server.certificate ? RECORDED.certificate : value;
+  expect(JSON.parse(JSON.stringify(await declare(args), recorded))).toMatchSnapshot();
 });
 
 /** The same arguments with an Output in place of every value that may be one. */

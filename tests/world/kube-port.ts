@@ -101,7 +101,7 @@ export class SimulatedKube implements KubePort {
     const { certManager, configMaps, workload } = this.world;
     if (kind === "Certificate") return certManager.certificates.get(name);
     if (kind === "Issuer" || kind === "ClusterIssuer") return issuerObject(this.world, kind, name);
-    if (kind === "Secret") return this.world.secrets.get(name) ?? certManager.secrets.get(name)?.object;
+    if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
     if (kind === "ConfigMap") return configMaps.get(name);
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
@@ -238,4 +238,17 @@ export function usersOf(world: World, kind: string, name: string): string[] {
   const pods = world.pods.filter((pod) => pod.phase !== "terminating" && mounted(pod.template).includes(name));
   const template = world.workload?.object.spec.template;
   return [...pods.map((pod) => pod.name), ...(template && mounted(template).includes(name) ? ["the template"] : [])];
+}
+
+/** The Secret of a certificate as the API server returns it. */
+function withData(secret?: {
+  object: KubeObject;
+  certificate: string;
+  key: string;
+  ca?: string;
+}): KubeObject | undefined {
+  if (!secret) return undefined;
+  const base64 = (text = ""): string => Buffer.from(text).toString("base64");
+  const data = { "tls.crt": base64(secret.certificate), "tls.key": base64(secret.key), "ca.crt": base64(secret.ca) };
+  return frozen({ data, ...secret.object });
 }

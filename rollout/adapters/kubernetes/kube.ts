@@ -1,5 +1,5 @@
 import type { KubeConfig } from "@kubernetes/client-node";
-import type { EtcdSpec } from "../../../config";
+import { type EtcdSpec, orFault, readCas } from "../../../config";
 import { FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION } from "../../../manifests";
 import type {
   ApplyOptions,
@@ -181,7 +181,7 @@ export class KubeAdapter implements KubePort {
     const data = object?.data as Record<string, string> | undefined;
     const certificate = decode(data?.["tls.crt"]);
     const key = decode(data?.["tls.key"]);
-    return certificate && key ? { certificate, key, ca: decode(data?.["ca.crt"]) || undefined } : undefined;
+    return certificate && key ? { certificate, key, ca: caIn(data?.["ca.crt"]) } : undefined;
   }
 
   async issuer(kind: string, namespace: string, name: string, apiGroup: string): Promise<LiveIssuer | undefined> {
@@ -264,6 +264,13 @@ function podPath(namespace: string, pod: string): string {
 
 function label(kind: string, namespace: string | undefined, name?: string): string {
   return [kind, [namespace, name].filter((part) => part !== undefined).join("/")].filter(Boolean).join(" ");
+}
+
+/** Issuers pass on their CA as somebody has saved it. What cannot be read is left to the engine, which says why. */
+function caIn(base64: string | undefined): string | undefined {
+  if (!base64) return undefined;
+  const pem = orFault(() => readCas(Buffer.from(base64, "base64")));
+  return typeof pem === "string" ? pem : decode(base64);
 }
 
 function decode(base64: string | undefined): string | undefined {

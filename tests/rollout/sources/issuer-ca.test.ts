@@ -81,6 +81,13 @@ describe("an issuer that signs a throwaway certificate", () => {
     expect(world.certManager.secrets.size).toBe(0);
   });
 
+  test("has its CA written anew, or is refused with the cause", async () => {
+    const { certificate } = further.issue("leaf");
+    expect(await learn({ certificate, ca: JSON.stringify(further.certificate) })).toBe(further.certificate);
+    const ca = further.certificate.slice(0, 99);
+    expect(await learn({ certificate, ca })).toMatch(/^Issuer ca-a returns a ca\.crt .*truncated/);
+  });
+
   test("is refused if it is self-signed", async () => {
     const { certificate } = further;
     expect(await learn({ certificate, ca: certificate })).toContain("Issuer ca-a is self-signed");

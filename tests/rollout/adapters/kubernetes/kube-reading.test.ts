@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../../config/types";
 import { KubeAdapter } from "../../../../rollout/adapters";
+import { CA_A } from "../../../manifests/pem";
 import { FakeApiServer, failure } from "./fake-api-server";
 
 let api: FakeApiServer;
@@ -97,6 +98,9 @@ describe("reading", () => {
       body: { data: { "tls.crt": base64("crt"), "tls.key": base64("key"), "ca.crt": base64("ca") } },
     });
     expect(await kube.secretMaterial("db", "tls")).toEqual({ certificate: "crt", key: "key", ca: "ca" });
+    const utf16 = Buffer.from(CA_A, "utf16le").toString("base64");
+    api.on("GET", path, { body: { data: { "tls.crt": base64("crt"), "tls.key": base64("key"), "ca.crt": utf16 } } });
+    expect((await kube.secretMaterial("db", "tls"))?.ca).toBe(CA_A);
   });
 
   test("an Issuer or ClusterIssuer", async () => {

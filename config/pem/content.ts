@@ -1,0 +1,99 @@
+import { X509Certificate } from "node:crypto";
+import { derParts, type ParsedKey, type Part } from "./der";
+import { holds, PemError, type Unusable } from "./faults";
+import { unparsedKey } from "./go-keys";
+import { fromBase64, isBlank, type SavedFile, textOf } from "./text";
+
+/** Everything in a file, in its order. */
+export interface Content {
+  certificates: X509Certificate[];
+  keys: ParsedKey[];
+  unusable: Unusable[];
+}
+
+/** A BEGIN or END line, wherever it is. Word processors join dashes, and folded text breaks lines at any blank. */
+const MARKER = /-{1,5} ?(BEGIN|END)([A-Z0-9#\s]{1,40})(?=-)/g;
+
+/** What a block is, by its label without blanks. `damaged...`: unless its body can be read. Other blocks are skipped. */
+const LABELS: [RegExp, Unusable][] = [
+  [/^(TRUSTED|X509)?CERTIFICATE$/, "damagedCertificate"],
+  [/SSH.*PRIVATEKEY$/, "sshKey"],
+  [/^ENCRYPTEDPRIVATEKEY$/, "encryptedKey"],
+  [/^DSAPRIVATEKEY$/, "dsaKey"],
+  [/PRIVATEKEY$/, "damagedKey"],
+  [/PUBLICKEY$/, "publicKey"],
+  [/CERTIFICATEREQUEST$/, "request"],
+  [/^X509CRL$/, "revocations"],
+  [/^(PKCS#?7|CMS)/, "pkcs7"],
+  [/^PKCS#?12/, "pkcs12"],
+];
+
+export function contentOf(file: SavedFile): Content {
+  const parts = partsOf(file);
+  return {
+    certificates: parts.filter((part): part is X509Certificate => part instanceof X509Certificate),
+    keys: parts.filter((part): part is ParsedKey => typeof part === "object" && "key" in part),
+    unusable: parts.filter((part): part is Unusable => typeof part === "string"),
+  };
+}
+
+function partsOf(file: SavedFile): Part[] {
+  const text = textOf(file);
+  const parts = [...derParts(Buffer.from(file)), ...blocksOf(text)];
+  if (parts.length > 0) return parts;
+  if (/^[^\n]{1,250}\.(pem|crt|cer|key|der|p12|pfx)$/i.test(text.trim())) return ["path"];
+  if (text.startsWith("PuTTY-User-Key-File")) return ["sshKey"];
+  const decoded = fromBase64(text);
+  return decoded ? partsOf(decoded) : [];
+}
+
+function blocksOf(text: string): Part[] {
+  const markers = [...text.matchAll(MARKER)];
+  return markers.flatMap((marker, index): Part[] => {
+    const kind = LABELS.find(([label]) => label.test(marker[2]!.replace(/\s/g, "")))?.[1];
+    if (!kind) return [];
+    if (marker[1] === "END") return markers[index - 1]?.[1] === "BEGIN" ? [] : [kind];
+    const end = markers[index + 1];
+    return end?.[1] === "END" ? bodyParts(text.slice(marker.index + marker[0].length, end.index), kind) : [kind];
+  });
+}
+
+function bodyParts(body: string, kind: Unusable): Part[] {
+  // A CA that somebody has commented out must not be trusted.
+  if (/^-+\s*#/.test(body) && /#\s*$/.test(body)) return [];
+  if (/Proc-Type:\s*4,\s*ENCRYPTED/.test(body)) return ["encryptedKey"];
+  if (kind !== "damagedCertificate" && kind !== "damagedKey") return [kind];
+  const parts = derParts(fromBase64(body.replace(/^-+|-+$/g, "")) ?? Buffer.alloc(0));
+  return parts.length > 0 ? parts : [kind];
+}
+
+/** The certificates of a file. Throws `PemError` if there is none, or if one would be lost or would stop etcd. */
+export function certificatesIn(saved: SavedFile, file: PemError["file"]): X509Certificate[] {
+  const { certificates, keys, unusable } = contentOf(saved);
+  const lost = unusable.find((kind) => certificates.length === 0 || kind === "damagedCertificate" || kind === "pkcs7");
+  if (lost) throw holds(lost, file);
+  if (certificates.length === 0) {
+    const rule = keys.length > 0 ? "holds only a private key" : nothingIn(saved);
+    throw new PemError(rule, "Write the certificate in PEM, from its BEGIN line to its END line", file);
+  }
+  for (const certificate of certificates) {
+    const why = unparsedByGo(certificate);
+    if (!why) continue;
+    const rule = `holds a certificate that etcd cannot read: ${subjectOf(certificate)} has ${why}`;
+    throw new PemError(rule, "Reissue that certificate, or leave it out", file);
+  }
+  return certificates;
+}
+
+function unparsedByGo({ serialNumber, publicKey }: X509Certificate): string | undefined {
+  if (serialNumber.startsWith("-")) return "a negative serial number";
+  return unparsedKey(publicKey);
+}
+
+export function nothingIn(file: SavedFile): string {
+  return isBlank(file) ? "is missing or empty" : "is neither PEM nor DER";
+}
+
+export function subjectOf({ subject }: X509Certificate): string {
+  return subject?.replaceAll("\n", ", ") ?? "one without a subject";
+}

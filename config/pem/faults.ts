@@ -1,0 +1,67 @@
+/** A file cannot be used. Neither the rule nor the fix quotes its content. */
+export class PemError extends Error {
+  override readonly name = "PemError";
+
+  /**
+   * @param rule continues a sentence whose subject is the file
+   * @param file which of the files of a certificate it is
+   */
+  constructor(
+    readonly rule: string,
+    readonly fix: string,
+    readonly file: "certificate" | "key" | "ca" = "ca",
+  ) {
+    super(`${rule}. ${fix}`);
+  }
+}
+
+/** Returns a `PemError` instead of throwing it: only the caller knows where the file came from. */
+export function orFault<T>(read: () => T): T | PemError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof PemError) return error;
+    throw error;
+  }
+}
+
+const COPY_AGAIN = "Copy it again from the original, from its BEGIN line to its END line";
+
+/** What people have in such files besides readable certificates and keys, and what to do about it. */
+export const UNUSABLE = {
+  damagedCertificate: ["a certificate that is truncated or damaged", COPY_AGAIN],
+  damagedKey: ["a private key that is truncated or damaged", COPY_AGAIN],
+  encryptedKey: [
+    "a private key that is encrypted with a passphrase, which etcd cannot ask for",
+    "Decrypt it: `openssl pkey -in FILE -out plain.key`",
+  ],
+  sshKey: [
+    "a private key in a format of SSH",
+    "Use the key of the certificate in PEM; `ssh-keygen -p -N '' -m PKCS8 -f COPY` converts one of OpenSSH",
+  ],
+  dsaKey: ["a DSA key, which etcd cannot use", "Issue the certificate with an RSA, ECDSA or Ed25519 key"],
+  publicKey: ["a public key", "Use the certificate that the CA has issued, and the private key of its request"],
+  request: ["a certificate signing request (CSR)", "Use the certificate that the CA has issued for it, and its key"],
+  revocations: ["a certificate revocation list (CRL)", "Use the certificate itself"],
+  pkcs7: [
+    "a PKCS#7 bundle (.p7b)",
+    "Extract its certificates: `openssl pkcs7 -print_certs -in FILE`, with `-inform DER` if the file is binary",
+  ],
+  pkcs12: [
+    "a PKCS#12 archive (.p12, .pfx)",
+    "Extract the certificates with `openssl pkcs12 -in FILE -nokeys`, and the key with `-nocerts -nodes`",
+  ],
+  keyStore: [
+    "a Java keystore",
+    "Convert it with `keytool -importkeystore -deststoretype PKCS12`, and then with `openssl pkcs12 -nodes`",
+  ],
+  readAsText: ["binary data (DER or PKCS#12) that was damaged by reading it as text", "Pass the file in PEM or base64"],
+  path: ["the name of a file", "Write the content of that file, in PEM"],
+} as const satisfies Record<string, readonly [found: string, fix: string]>;
+
+export type Unusable = keyof typeof UNUSABLE;
+
+export function holds(kind: Unusable, file: PemError["file"]): PemError {
+  const [found, fix] = UNUSABLE[kind];
+  return new PemError(`holds ${found}`, fix, file);
+}

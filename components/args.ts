@@ -346,23 +346,34 @@ export interface BackupArgs {
   s3?: S3Args | undefined;
   /** Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
-  /** Restores a snapshot, from `volume` or `s3`. */
+  /** Restores a snapshot. */
   restore?: RestoreArgs | undefined;
-  /** Image with a shell, `find`, `ls` and `mv`, which deletes old snapshots; with `s3`, an image with a shell and `rclone`. etcd's own image has no shell. Default: docker.io/library/busybox:1.37.0; with `s3`, docker.io/rclone/rclone:1.76.0. */
+  /** Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with `s3`, an image with a shell and `rclone`. etcd's own image has no shell. Default: docker.io/library/busybox:1.37.0; with `s3`, docker.io/rclone/rclone:1.76.0. */
   image?: pulumi.Input<string> | undefined;
 }
 
 export interface RestoreArgs {
-  /** Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each new value restores once: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`. */
+  /** Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each value restores once at most: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`. */
   snapshot: pulumi.Input<string>;
   /** Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false. */
   discard?: pulumi.Input<boolean> | undefined;
+  /** Where the snapshot is, if it is one of another cluster. Nothing there is written or deleted. Default: where this cluster keeps its own. */
+  from?: FromArgs | undefined;
+}
+
+export interface FromArgs {
+  /** Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace. */
+  claim?: pulumi.Input<string> | undefined;
+  /** A bucket with snapshots. Instead of `claim`. */
+  s3?: S3Args | undefined;
+  /** Image with a shell; with `s3`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place. */
+  image?: pulumi.Input<string> | undefined;
 }
 
 export interface S3Args {
   /** Name of the bucket, which must exist. */
   bucket: pulumi.Input<string>;
-  /** Path in the bucket. Two clusters may share it if they have different names. Default: `<namespace>/<name>`. */
+  /** Path in the bucket. Clusters may share it: each deletes only its own snapshots. Default: `<namespace>/<name>`. */
   prefix?: pulumi.Input<string> | undefined;
   /** URL of the storage, if it is not that of AWS. */
   endpoint?: pulumi.Input<string> | undefined;
@@ -386,7 +397,7 @@ export interface VolumeArgs {
 export interface RetentionArgs {
   /** How many snapshots are kept. Default: 7; in a bucket, all. */
   count?: pulumi.Input<number> | undefined;
-  /** How long snapshots are kept, as a Go duration such as `720h`. Instead of `count`. */
+  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
   age?: pulumi.Input<string> | undefined;
 }
 

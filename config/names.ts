@@ -92,9 +92,17 @@ export function restoreJobName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-restore`;
 }
 
-/** The PersistentVolumeClaim that keeps the data of the first member while its own volume is replaced. */
-export function recoveryClaimName({ name }: Pick<EtcdSpec, "name">): string {
-  return `${name}-recovery`;
+/**
+ * The PersistentVolumeClaims for data on its way to the first member. The second one is for another trial while the first
+ * has the only copy.
+ */
+export function recoveryClaimNames({ name }: Pick<EtcdSpec, "name">): [string, string] {
+  return [`${name}-recovery`, `${name}-recovery-2`];
+}
+
+/** ConfigMap with the one-time requests that were carried out or declined. */
+export function ledgerName({ name }: Pick<EtcdSpec, "name">): string {
+  return `${name}-ledger`;
 }
 
 /** The PersistentVolumeClaim with the snapshots of the data. */

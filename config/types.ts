@@ -241,6 +241,16 @@ export interface RestoreSpec {
   snapshot: string;
   /** Whether the present data may be deleted although no member answers, so that it cannot be saved. */
   discard?: true | undefined;
+  /** Absent: where the cluster keeps its own snapshots. */
+  from?: SnapshotPlace | undefined;
+}
+
+/** Where a snapshot is read: a PersistentVolumeClaim or a bucket. */
+export interface SnapshotPlace {
+  claim?: string | undefined;
+  s3?: BucketSpec | undefined;
+  /** Image with a shell; for a bucket, with rclone. */
+  image: string;
 }
 
 /** Which snapshots are kept: a number of them, or those up to an age, as a Go duration. */

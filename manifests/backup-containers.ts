@@ -1,8 +1,9 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { BackupSpec } from "../config";
 import { backupContainer, DEADLINE_SECONDS, shellContainer } from "./backup-pod";
-import { cleanScript, keepScript, uploadScript } from "./backup-scripts";
+import { cleanScript, keepScript } from "./backup-scripts";
 import { CLIENT_PATH, SNAPSHOTS_PATH, TRUST_PATH } from "./place";
+import { retentionEnv } from "./snapshot-retention";
 import { TRUST_BUNDLE_KEY } from "./trust-bundle";
 import type { MemberSpec } from "./types";
 import { backupMounts } from "./volumes";
@@ -18,6 +19,8 @@ export interface BackupSource {
   url: string;
   /** The key of the user's Secret with the password that etcd has. Default: `password`. */
   passwordKey?: PasswordKey;
+  /** A file name that retention never deletes. Default: an ordinary name. */
+  keptAs?: string | undefined;
 }
 
 /**
@@ -27,7 +30,7 @@ export interface BackupSource {
 export function backupContainers(
   spec: MemberSpec,
   backup: BackupSpec,
-  { url, passwordKey }: BackupSource,
+  { url, passwordKey, keptAs }: BackupSource,
 ): Pick<core.v1.PodSpec, "initContainers" | "containers"> {
   const { s3 } = backup;
   const etcdctl = (name: string, ...args: string[]) =>
@@ -46,15 +49,15 @@ export function backupContainers(
       verification(spec, UNVERIFIED),
     ],
     containers: [
-      s3
-        ? shellContainer(spec, backup, "upload", uploadScript(spec, backup, s3))
-        : shellContainer(spec, backup, "keep", keepScript(spec, backup)),
+      shellContainer(spec, backup, s3 ? "upload" : "keep", keepScript(spec, backup, keptAs), {
+        env: retentionEnv(spec),
+      }),
     ],
   };
 }
 
-/** Fails if a snapshot is damaged. */
-export function verification(spec: MemberSpec, file: string): core.v1.Container {
+/** Fails if the structure of the database is damaged. */
+function verification(spec: MemberSpec, file: string): core.v1.Container {
   return backupContainer(spec, "verify", spec.image, {
     command: ["/usr/local/bin/etcdutl"],
     args: ["snapshot", "status", file, "--write-out=json"],

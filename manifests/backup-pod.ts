@@ -14,16 +14,19 @@ export const DEADLINE_SECONDS = 3600;
 /** How long a Job stays after its end, with its logs. A restore that continues within this time finds what it has written. */
 export const KEPT_SECONDS = 6 * 3600;
 
-type PodParts = Pick<core.v1.PodSpec, "initContainers" | "containers" | "volumes" | "affinity">;
+export interface PodParts
+  extends Pick<core.v1.PodSpec, "initContainers" | "containers" | "volumes" | "affinity" | "serviceAccountName"> {
+  annotations?: Record<string, string>;
+}
 
 /** A Job whose pods read or write snapshots. */
-export function backupJobSpec(spec: MemberSpec, parts: PodParts): batch.v1.JobSpec {
+export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodParts): batch.v1.JobSpec {
   const { nodeSelector, tolerations, imagePullSecrets } = spec.pod ?? {};
   return {
     activeDeadlineSeconds: DEADLINE_SECONDS,
     backoffLimit: 3,
     template: {
-      metadata: { labels: labels(spec, "backup") },
+      metadata: { labels: labels(spec, "backup"), annotations },
       spec: {
         // The pods of failed attempts stay, with their logs.
         restartPolicy: "Never",
@@ -61,16 +64,18 @@ export function backupContainer(
 /** A container that runs a script in the folder with the snapshots. */
 export function shellContainer(
   spec: MemberSpec,
-  { image, s3 }: BackupSpec,
+  { image, s3 }: Pick<BackupSpec, "image" | "s3">,
   name: string,
   script: string,
   fields: Partial<core.v1.Container> = {},
 ): core.v1.Container {
   const command = ["/bin/sh", "-euc", script];
+  const access = s3 && bucketAccess(s3);
   return backupContainer(spec, name, image, {
     command,
     workingDir: SNAPSHOTS_PATH,
-    ...(s3 && bucketAccess(s3)),
+    ...access,
     ...fields,
+    env: [access?.env ?? [], fields.env ?? []].flat() as core.v1.EnvVar[],
   });
 }

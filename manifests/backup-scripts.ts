@@ -1,5 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { type BackupSpec, type BucketSpec, durationMinutes, type RetentionSpec } from "../config";
+import type { BackupSpec, BucketSpec, SnapshotPlace } from "../config";
+import { namingLines, retentionLines, type SnapshotStore } from "./snapshot-retention";
 import type { MemberSpec } from "./types";
 
 /** Files of pods that were killed would fill the volume. No pod runs longer than the deadline. */
@@ -8,60 +9,54 @@ export function cleanScript({ name }: MemberSpec, deadlineSeconds: number): stri
   return `find . -maxdepth 1 -name '${name}-*.unverified*' -mmin +${minutes} -exec rm -f {} +`;
 }
 
-/** Gives the snapshot in a volume its name, and deletes old ones. */
-export function keepScript({ name }: MemberSpec, { retention }: BackupSpec): string {
-  const all = snapshotPattern(name);
-  return script(name, 'mv "$POD_NAME.unverified" "$new"', retention, {
-    list: `ls -r ${all}`,
-    listOlder: (minutes) => `find . -maxdepth 1 -name '${all}' -mmin +${minutes}`,
-    remove: 'rm -f "$old"',
-  });
+/** A snapshot ends with the SHA-256 of the rest, which etcd compares only in a restore. */
+const CHECKSUM = [
+  'file="$POD_NAME.unverified"',
+  'size=$(wc -c < "$file")',
+  'sum=$(head -c $((size - 32)) "$file" | sha256sum | cut -c1-64)',
+  `[ "$sum" = "$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \\n')" ] ||`,
+  '  { rm -f "$file"; echo "the checksum of the new snapshot is wrong"; exit 1; }',
+];
+
+/**
+ * Stores a snapshot whose checksum is right, and deletes old ones. `name`: a name outside of retention; then nothing is
+ * deleted.
+ */
+export function keepScript(spec: MemberSpec, backup: BackupSpec, name?: string): string {
+  const { s3, retention } = backup;
+  const place = s3 ? inBucket(s3) : IN_VOLUME;
+  const naming = name === undefined ? namingLines(spec, backup) : [`new=${name}`];
+  const deletion = retention && name === undefined ? retentionLines(retention, place) : [];
+  return [...CHECKSUM, ...naming, place.store, 'echo "saved $new"', ...deletion].join("\n");
 }
 
-/** Copies the snapshot into a bucket, and deletes old ones. */
-export function uploadScript({ name }: MemberSpec, { retention }: BackupSpec, bucket: BucketSpec): string {
+const IN_VOLUME: SnapshotStore = {
+  store: 'mv "$file" "$new"',
+  list: "ls $own",
+  listOlder: (minutes) => `find $own -mmin +${minutes}`,
+  remove: 'rm -f "$old"',
+};
+
+function inBucket(bucket: BucketSpec): SnapshotStore {
   const place = bucketPath(bucket);
-  const list = `rclone lsf ${place} --files-only --include '/${snapshotPattern(name)}'`;
-  return script(name, `rclone copyto "$POD_NAME.unverified" "${place}/$new"`, retention, {
-    list: `${list} | sort -r`,
+  const list = `rclone lsf ${place} --files-only --include "/$own"`;
+  return {
+    store: `rclone copyto "$file" "${place}/$new"`,
+    list,
     listOlder: (minutes) => `${list} --min-age ${minutes}m`,
     remove: `rclone deletefile "${place}/$old"`,
-  });
+  };
 }
 
 /** Brings a snapshot into the folder, or says which there are. */
-export function fetchScript({ s3 }: BackupSpec, snapshot: string): string {
+export function fetchScript({ s3 }: SnapshotPlace, snapshot: string): string {
   const newest = "sort -r | head -n 20 | tr '\\n' ' '";
   const demand = (list: string) =>
-    `[ -e ${snapshot} ] || { echo "there is no snapshot ${snapshot}. The newest ones: $(${list} | ${newest})"; exit 1; }`;
+    `[ -e ./${snapshot} ] || { echo "there is no snapshot ${snapshot}. The newest ones: $(${list} | ${newest})"; exit 1; }`;
   if (!s3) return demand(`ls | grep '[.]db$'`);
   const place = bucketPath(s3);
   // rclone takes a file that does not exist for an empty folder, and copies nothing.
-  return `rclone copyto "${place}/${snapshot}" ${snapshot}\n${demand(`rclone lsf ${place} --files-only`)}`;
-}
-
-interface Deletion {
-  /** Prints the names of all snapshots, the newest first. */
-  list: string;
-  /** Prints the names of those that are older. */
-  listOlder: (minutes: number) => string;
-  remove: string;
-}
-
-/** The time in the name, so that the names are in the order of the snapshots. */
-function script(name: string, keep: string, retention: RetentionSpec | undefined, deletion: Deletion): string {
-  const lines = [`new="${name}-$(date -u +%Y%m%dT%H%M%SZ).db"`, keep, 'echo "saved $new"'];
-  if (!retention) return lines.join("\n");
-  const old =
-    "count" in retention
-      ? `${deletion.list} | tail -n +${retention.count + 1}`
-      : deletion.listOlder(durationMinutes(retention.age));
-  return [...lines, `${old} | while read -r old; do ${deletion.remove}; echo "deleted $old"; done`].join("\n");
-}
-
-/** The names of all snapshots of a cluster. The name of another cluster may begin with this one's. */
-function snapshotPattern(name: string): string {
-  return `${name}-????????T??????Z.db`;
+  return `rclone copyto "${place}/${snapshot}" ./${snapshot}\n${demand(`rclone lsf ${place} --files-only`)}`;
 }
 
 /** The place of the snapshots, for rclone. */

@@ -8,9 +8,10 @@ import { renderHostSet } from "./hosts";
 import { EtcdNamespace } from "./namespace";
 import { MemberNetworkPolicy } from "./network-policy";
 import { MemberMonitor } from "./pod-monitor";
-import { RestoreJob, type RestoreTask } from "./restore";
+import { RestoreJob, type WriteTask, writePod } from "./restore";
 import { MemberRules } from "./rules";
 import { ClientService, HeadlessService, MemberService } from "./services";
+import { type TrialTask, trialPod } from "./trial";
 import { TrustBundle } from "./trust-bundle";
 import type { KubeObject, MemberSpec, MemberTemplate, WorkloadOptions } from "./types";
 import { MemberSet } from "./workload";
@@ -41,9 +42,10 @@ export * from "./hosts";
 export { labels, memberSelector } from "./labels";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
-export type { RestoreTask } from "./restore";
 export { PROMETHEUS_RULE } from "./rules";
+export { SNAPSHOT_IN_USE } from "./snapshot-retention";
 export * from "./stages";
+export { TRIAL_HOST, type TrialSource } from "./trial";
 export { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "./trust-bundle";
 export * from "./types";
 export { DATA_VOLUME } from "./volumes";
@@ -111,9 +113,14 @@ export function renderBackupJob(spec: MemberSpec, backup: BackupSpec, options: S
   return synthesizeOne((scope) => new BackupJob(scope, "backup-job", spec, backup, options));
 }
 
-/** The Job that verifies a snapshot, or replaces the data of a cluster. */
-export function renderRestoreJob(spec: MemberSpec, task: RestoreTask): KubeObject {
-  return synthesizeOne((scope) => new RestoreJob(scope, "restore-job", spec, task));
+/** The Job that restores data beside the members, and runs an etcd on it. */
+export function renderTrialJob(spec: MemberSpec, task: TrialTask): KubeObject {
+  return synthesizeOne((scope) => new RestoreJob(scope, "trial-job", spec, task.id, trialPod(spec, task)));
+}
+
+/** The Job that writes the data of the first member. */
+export function renderWriteJob(spec: MemberSpec, task: WriteTask): KubeObject {
+  return synthesizeOne((scope) => new RestoreJob(scope, "write-job", spec, task.id, writePod(spec, task)));
 }
 
 /** The cert-manager Certificates in the order of the spec; none if cert-manager does not issue the certificates. */

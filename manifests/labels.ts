@@ -1,7 +1,15 @@
 import type { EtcdSpec } from "../config";
 
 /** What an object is for. A seed is a temporary Secret that stands in for a certificate which is not issued yet. */
-export type Component = "member" | "namespace" | "certificate" | "seed" | "trust-bundle" | "bootstrap" | "backup";
+export type Component =
+  | "member"
+  | "namespace"
+  | "certificate"
+  | "seed"
+  | "trust-bundle"
+  | "bootstrap"
+  | "backup"
+  | "ledger";
 
 type Labels = Record<string, string>;
 

@@ -1,126 +1,103 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { ApiObject } from "cdk8s";
 import type { Construct } from "constructs";
-import { isNewerMinor, memberName, minorOf, peerUrl, restoreJobName, type Scheme } from "../config";
+import { memberName, peerUrl, restoreJobName, type Scheme } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
-import { verification } from "./backup-containers";
-import { backupContainer, backupJobSpec, KEPT_SECONDS, shellContainer } from "./backup-pod";
-import { fetchScript } from "./backup-scripts";
+import { backupContainer, backupJobSpec, KEPT_SECONDS, type PodParts } from "./backup-pod";
 import { labels } from "./labels";
-import { DATA_PATH, SNAPSHOTS_PATH, VOLUME_PATH } from "./place";
+import { DATA_PATH, VOLUME_PATH } from "./place";
 import type { MemberSpec } from "./types";
-import { DATA_VOLUME, SNAPSHOTS_VOLUME, snapshotsVolume } from "./volumes";
+import { DATA_VOLUME } from "./volumes";
 
-/** More than a cluster writes between two snapshots: clients must never see an old revision with other content. */
-const REVISIONS = 1_000_000_000;
+export const DATA_MOUNT = { name: DATA_VOLUME, mountPath: VOLUME_PATH };
+/** The volume from which data is read. */
+export const SOURCE_MOUNT = { name: "source", mountPath: "/source", readOnly: true };
+/** The database in the data directory of a member. */
+export const DATABASE = "member/snap/db";
 
-/** What a Job does to replace the data of a cluster. */
-export interface RestoreTask {
-  /** Identifies the task. */
-  id: string;
-  /** A snapshot, by its file name, or the data of a member, by the name of its PersistentVolumeClaim. */
-  from: { snapshot: string } | { claim: string };
-  /** Where the data goes. Absent: the snapshot is only verified. */
-  into?: Target | undefined;
-}
-
-/** The volume of the first member. */
-interface Target {
-  claim: string;
-  scheme: Scheme;
-}
-
-/** Verifies a snapshot, or writes data to the volume of the first member. */
+/** A Job of a restore. `task`: identifies what it does, also in its pod. */
 export class RestoreJob extends ApiObject {
-  constructor(scope: Construct, id: string, spec: MemberSpec, task: RestoreTask) {
+  constructor(scope: Construct, id: string, spec: MemberSpec, task: string, parts: PodParts) {
+    const annotations = { [SNAPSHOT_FOR]: task };
     super(scope, id, {
       apiVersion: "batch/v1",
       kind: "Job",
-      metadata: {
-        name: restoreJobName(spec),
-        namespace: spec.namespace,
-        labels: labels(spec, "backup"),
-        annotations: { [SNAPSHOT_FOR]: task.id },
-      },
+      metadata: { name: restoreJobName(spec), namespace: spec.namespace, labels: labels(spec, "backup"), annotations },
       spec: {
-        ...backupJobSpec(spec, podParts(spec, task)),
-        // The data of a member is written to an empty volume, and an attempt that failed may leave something there.
-        backoffLimit: "claim" in task.from ? 0 : 1,
+        ...backupJobSpec(spec, {
+          ...memberPlacement(spec),
+          ...parts,
+          annotations: { ...parts.annotations, ...annotations },
+        }),
+        // etcd writes only to an empty directory, and an attempt that failed may leave something there.
+        backoffLimit: 0,
         ttlSecondsAfterFinished: KEPT_SECONDS,
       },
     });
   }
 }
 
-function podParts(spec: MemberSpec, { from, into }: RestoreTask) {
-  if ("claim" in from) return fromMember(spec, from.claim, into!);
-  return into ? fromSnapshot(spec, from.snapshot, into) : verifyOnly(spec, from.snapshot);
+/**
+ * A new volume is made for the node of its first pod, and the member follows it. The members' anti-affinity is left out:
+ * they still run during the trial, perhaps on every node.
+ */
+function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
+  const { nodeAffinity } = (pod?.affinity ?? {}) as core.v1.Affinity;
+  return nodeAffinity ? { affinity: { nodeAffinity } } : {};
 }
 
-function verifyOnly(spec: MemberSpec, snapshot: string) {
-  const backup = spec.backup!;
-  return {
-    initContainers: [shellContainer(spec, backup, "fetch", fetchScript(backup, snapshot))],
-    containers: [verification(spec, `${SNAPSHOTS_PATH}/${snapshot}`)],
-    volumes: [snapshotsVolume(spec)],
-  };
+/** Writes data that has passed its trial to the volume of the first member. */
+export interface WriteTask {
+  id: string;
+  /** Names of the PersistentVolumeClaims. */
+  from: string;
+  into: string;
+  scheme: Scheme;
+  /** By how much the revision is raised. */
+  bump: string;
 }
 
-function fromSnapshot(spec: MemberSpec, snapshot: string, into: Target) {
-  const backup = spec.backup!;
-  const volumeMounts = [{ name: SNAPSHOTS_VOLUME, mountPath: SNAPSHOTS_PATH }, DATA_MOUNT];
-  // What an attempt that failed has left would stop the next one.
-  const script = `rm -rf ${DATA_PATH}\n${fetchScript(backup, snapshot)}`;
-  return {
-    initContainers: [shellContainer(spec, backup, "fetch", script, { volumeMounts })],
-    containers: [restoration(spec, into, `${SNAPSHOTS_PATH}/${snapshot}`, { volumeMounts })],
-    volumes: [snapshotsVolume(spec), dataVolume(into)],
-    // The volume is made for the node of this pod, and the member follows it.
-    affinity: spec.pod?.affinity as core.v1.Affinity | undefined,
-  };
-}
-
-/** The database of a member that has ended is as good as a snapshot. No shell is needed, which etcd's image lacks. */
-function fromMember(spec: MemberSpec, claim: string, into: Target) {
-  const former = { name: "former", mountPath: FORMER_PATH };
-  const volumeMounts = [{ ...former, readOnly: true }, DATA_MOUNT];
-  return {
-    containers: [restoration(spec, into, `${FORMER_PATH}/data/${DATABASE}`, { volumeMounts })],
-    volumes: [{ name: former.name, persistentVolumeClaim: { claimName: claim } }, dataVolume(into)],
-  };
-}
-
-const DATA_MOUNT = { name: DATA_VOLUME, mountPath: VOLUME_PATH };
-/** Mount point of the volume that has the data. */
-const FORMER_PATH = "/former";
-/** The database in the data directory of a member. */
-const DATABASE = "member/snap/db";
-
-function dataVolume({ claim }: Target): core.v1.Volume {
-  return { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claim } };
-}
-
-/** Writes a new data directory. */
-function restoration(spec: MemberSpec, { scheme }: Target, file: string, fields: Partial<core.v1.Container>) {
-  // Only a snapshot that was taken through the API ends with its hash.
-  const hash = file.endsWith(DATABASE) ? ["--skip-hash-check"] : [];
-  return backupContainer(spec, "restore", spec.image, {
-    command: ["/usr/local/bin/etcdutl"],
-    args: ["snapshot", "restore", file, ...hash, ...restoreFlags(spec, scheme)],
-    ...fields,
-  });
-}
-
-/** The first member is the only one in the restored data. */
-function restoreFlags(spec: MemberSpec, scheme: Scheme): string[] {
-  const [name, url] = [memberName(spec, 0), peerUrl(spec, 0, scheme)];
-  return [
-    `--data-dir=${DATA_PATH}`,
-    `--name=${name}`,
-    `--initial-cluster=${name}=${url}`,
-    `--initial-advertise-peer-urls=${url}`,
-    `--initial-cluster-token=${spec.namespace}/${spec.name}`,
-    // Watches and caches start again, such as those of a kube-apiserver. etcd 3.5 cannot do that.
-    ...(isNewerMinor(minorOf(spec.version), "3.5") ? [`--bump-revision=${REVISIONS}`, "--mark-compacted"] : []),
+export function writePod(spec: MemberSpec, { id, from, into, scheme, bump }: WriteTask): PodParts {
+  const flags = [
+    ...onlyMember(memberName(spec, 0), peerUrl(spec, 0, scheme)),
+    // etcd derives its IDs from URLs and token. Members of the replaced cluster must be strangers to this one.
+    `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,
+    // Watches and caches start again, such as those of a kube-apiserver.
+    `--bump-revision=${bump}`,
+    "--mark-compacted",
   ];
+  return {
+    containers: [restoration(spec, undefined, flags)],
+    volumes: [claimVolume(SOURCE_MOUNT.name, from), claimVolume(DATA_VOLUME, into)],
+  };
+}
+
+export function claimVolume(name: string, claimName: string): core.v1.Volume {
+  return { name, persistentVolumeClaim: { claimName } };
+}
+
+/** The flags for a cluster of one member. */
+export function onlyMember(name: string, url: string): string[] {
+  return [`--name=${name}`, `--initial-cluster=${name}=${url}`, `--initial-advertise-peer-urls=${url}`];
+}
+
+/** Writes a new data directory from a snapshot in the source volume, or else from the data directory there. */
+export function restoration(spec: MemberSpec, snapshot: string | undefined, flags: string[]): core.v1.Container {
+  const { mountPath } = SOURCE_MOUNT;
+  // Only a snapshot ends with its checksum.
+  const source = snapshot ? [`${mountPath}/${snapshot}`] : [`${mountPath}/data/${DATABASE}`, "--skip-hash-check"];
+  const args = ["snapshot", "restore", ...source, `--data-dir=${DATA_PATH}`, ...flags];
+  return etcdContainer(spec, "restore", "etcdutl", { args, volumeMounts: [SOURCE_MOUNT, DATA_MOUNT] });
+}
+
+/** Runs a program of etcd's image. */
+export function etcdContainer(
+  spec: MemberSpec,
+  name: string,
+  program: string,
+  fields: Partial<core.v1.Container>,
+): core.v1.Container {
+  // Kubernetes keeps only the end of the log, where the stack of a panic would displace its reason.
+  const env = [{ name: "GOTRACEBACK", value: "none" }];
+  return backupContainer(spec, name, spec.image, { command: [`/usr/local/bin/${program}`], env, ...fields });
 }

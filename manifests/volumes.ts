@@ -53,7 +53,7 @@ function readOnly(mounts: Mount[]) {
 }
 
 /** Name of the volume with snapshots. */
-export const SNAPSHOTS_VOLUME = "snapshots";
+const SNAPSHOTS_VOLUME = "snapshots";
 
 /** What a client of the members mounts: its certificate, and the CAs that it trusts. */
 function clientMounts(spec: MemberSpec): Mount[] {
@@ -66,7 +66,7 @@ export function backupVolumes(spec: MemberSpec): core.v1.Volume[] {
   return [snapshotsVolume(spec), ...clientMounts(spec).map(({ volume }) => volume)];
 }
 
-export function snapshotsVolume(spec: MemberSpec): core.v1.Volume {
+function snapshotsVolume(spec: MemberSpec): core.v1.Volume {
   // On its way to a bucket, a snapshot is on the node's disk.
   const place = spec.backup?.s3 ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: backupClaimName(spec) } };
   return { name: SNAPSHOTS_VOLUME, ...place };

@@ -70,5 +70,5 @@ export {
   verifyMembership,
   widenTrust,
 } from "./update";
-export { accountStepText, planAccounts, type SecretVersions, settleAccounts } from "./users";
+export { accountStepText, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./users";
 export { type Pass, type Plan, type PlanInput, planRollout, type Step } from "./walk";

@@ -146,6 +146,8 @@ export interface Vitals {
   alarm?: string;
   /** Number of log entries that the member has applied to its data: the more, the newer its data. */
   applied: number;
+  /** Revision of its data. */
+  revision?: number;
 }
 
 export interface PodAddress {

@@ -151,6 +151,8 @@ export interface ReportPort {
   step(report: StepReport): void;
   /** Shows the present activity, such as `restarting etcd-1 (2 of 3)`, until the next call. It is not recorded. */
   progress?(line: string): void;
+  /** For a line that the user must not miss. */
+  warn?(line: string): void;
 }
 
 /** An Event of the workload. */

@@ -1,5 +1,12 @@
 import type { EtcdSpec } from "../../config";
-import { accountStepText, planAccounts, Refusal, type SecretVersions, settleAccounts } from "../../rollout";
+import {
+  accountStepText,
+  droppedUsers,
+  planAccounts,
+  Refusal,
+  type SecretVersions,
+  settleAccounts,
+} from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 
@@ -9,6 +16,8 @@ interface AuthenticationInputs extends CommonInputs {
   plan?: string[];
   /** The versions of the Secrets from which the passwords were set. */
   secrets?: SecretVersions;
+  /** The users that `check` has planned to delete. The outputs, which `apply` gets, may have the list of an older config. */
+  dropped?: string[];
 }
 
 /** etcd's users and roles, and whether authentication is on. Deleting the resource changes nothing in etcd. */
@@ -22,12 +31,18 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     if (!found) return { plan: [UNKNOWN_STEPS] };
     const plan = found.steps.map(accountStepText);
     if (news.dryRun) ports.report.plan([...plan, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
-    return { plan, secrets: found.secrets };
+    const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
+    if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
+    const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
+    return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
   },
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
 
-  apply: async (ports, olds, { spec }) => ({ plan: [], secrets: await settleAccounts(ports, spec, olds) }),
+  apply: async (ports, olds, { spec, dropped = [] }) => ({
+    plan: [],
+    secrets: await settleAccounts(ports, spec, { ...olds, dropped }),
+  }),
 };
 
 function unlessRefused(error: unknown): undefined {

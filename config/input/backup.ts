@@ -42,14 +42,31 @@ const SNAPSHOT: Check<string> = {
   fix: "Write a name such as `etcd-20260101T030000Z.db`",
 };
 
+const from = section({
+  claim: text(OBJECT_NAME)
+    .optional()
+    .describe("Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace."),
+  s3: bucket.optional().describe("A bucket with snapshots. Instead of `claim`."),
+  image: text(IMAGE)
+    .optional()
+    .describe(
+      "Image with a shell; with `s3`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place.",
+    ),
+});
+
 const restore = section({
   snapshot: text(SNAPSHOT).describe(
-    "Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each new value restores once: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`.",
+    "Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each value restores once at most: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`.",
   ),
   discard: flag()
     .optional()
     .describe(
       "Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false.",
+    ),
+  from: from
+    .optional()
+    .describe(
+      "Where the snapshot is, if it is one of another cluster. Nothing there is written or deleted. Default: where this cluster keeps its own.",
     ),
 });
 
@@ -66,7 +83,9 @@ export const backup = section({
       }),
     age: text(...AGE)
       .optional()
-      .describe("How long snapshots are kept, as a Go duration such as `720h`. Instead of `count`."),
+      .describe(
+        "How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`.",
+      ),
   })
     .prefault({})
     .describe("Which snapshots are kept. Older ones are deleted only after a new one was verified."),
@@ -97,10 +116,10 @@ export const backup = section({
     .describe(
       "Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false.",
     ),
-  restore: restore.optional().describe("Restores a snapshot, from `volume` or `s3`."),
+  restore: restore.optional().describe("Restores a snapshot."),
   image: text(IMAGE)
     .optional()
     .describe(
-      `Image with a shell, \`find\`, \`ls\` and \`mv\`, which deletes old snapshots; with \`s3\`, an image with a shell and \`rclone\`. etcd's own image has no shell. Default: ${DEFAULT_BACKUP.image}; with \`s3\`, ${DEFAULT_BACKUP.s3Image}.`,
+      `Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with \`s3\`, an image with a shell and \`rclone\`. etcd's own image has no shell. Default: ${DEFAULT_BACKUP.image}; with \`s3\`, ${DEFAULT_BACKUP.s3Image}.`,
     ),
 });

@@ -28,7 +28,7 @@ export const bucket = section({
   prefix: text(PREFIX)
     .optional()
     .describe(
-      "Path in the bucket. Two clusters may share it if they have different names. Default: `<namespace>/<name>`.",
+      "Path in the bucket. Clusters may share it: each deletes only its own snapshots. Default: `<namespace>/<name>`.",
     ),
   endpoint: text(ENDPOINT).optional().describe("URL of the storage, if it is not that of AWS."),
   region: text(NOT_EMPTY).optional().describe("Region of the bucket. Default: us-east-1."),

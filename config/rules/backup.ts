@@ -4,9 +4,14 @@ import type { ConfigProblem, EtcdSpec } from "../types";
 
 /** Keys of `backup` that exclude each other, and a volume that is no place for snapshots. */
 export function* backupProblems(
-  { retention, volume, s3 }: NonNullable<ClusterConfig["backup"]>,
+  { retention, volume, s3, restore }: NonNullable<ClusterConfig["backup"]>,
   { name }: EtcdSpec,
 ): Iterable<ConfigProblem> {
+  const from = restore?.from;
+  if (from && (from.claim === undefined) === (from.s3 === undefined)) {
+    const fix = "Write one of the two, or leave `from` out to restore a snapshot of this cluster";
+    yield problem("backup.restore.from", from, "must have either `claim` or `s3`", fix);
+  }
   if (retention.count !== undefined && retention.age !== undefined) {
     const rule = "cannot be combined with etcd:backup.retention.count";
     yield problem("backup.retention.age", retention.age, rule, "Leave one of the two out");

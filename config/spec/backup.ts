@@ -1,23 +1,27 @@
 import { type ClusterConfig, DEFAULT_BACKUP } from "../input";
 import type { Identity } from "../names";
-import type { BackupSpec, RetentionSpec } from "../types";
+import type { BackupSpec, BucketSpec, RetentionSpec, SnapshotPlace } from "../types";
 
 type BackupConfig = NonNullable<ClusterConfig["backup"]>;
 
 /** The section `backup` with its defaults. */
-export function backupSpec(config: BackupConfig, { name, namespace }: Identity): BackupSpec {
+export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec {
   const { schedule, retention, volume, s3, before, restore, image } = config;
   const common = {
     schedule,
     before: before || undefined,
-    restore: restore && { snapshot: restore.snapshot, discard: restore.discard || undefined },
+    restore: restore && {
+      snapshot: restore.snapshot,
+      discard: restore.discard || undefined,
+      from: sourceSpec(config, identity),
+    },
   };
   if (s3) {
     return {
       ...common,
       // The bucket may have rules of its own for old objects.
       retention: retentionSpec(retention),
-      s3: { ...s3, prefix: s3.prefix ?? `${namespace}/${name}` },
+      s3: bucketSpec(s3, identity),
       image: image ?? DEFAULT_BACKUP.s3Image,
     };
   }
@@ -28,6 +32,17 @@ export function backupSpec(config: BackupConfig, { name, namespace }: Identity):
     volume: claim === undefined ? { size, class: className } : { claim },
     image: image ?? DEFAULT_BACKUP.image,
   };
+}
+
+function bucketSpec(s3: NonNullable<BackupConfig["s3"]>, { name, namespace }: Identity): BucketSpec {
+  return { ...s3, prefix: s3.prefix ?? `${namespace}/${name}` };
+}
+
+function sourceSpec({ restore, image: own }: BackupConfig, identity: Identity): SnapshotPlace | undefined {
+  if (!restore?.from) return undefined;
+  const { claim, s3, image = own } = restore.from;
+  if (s3) return { s3: bucketSpec(s3, identity), image: image ?? DEFAULT_BACKUP.s3Image };
+  return { claim, image: image ?? DEFAULT_BACKUP.image };
 }
 
 function retentionSpec({ count, age }: BackupConfig["retention"]): RetentionSpec | undefined {

@@ -1,6 +1,13 @@
 import type { AuthSpec, ConfigProblem, EtcdSpec } from "../../config";
-import { finalStage } from "../../manifests";
-import { AUTH_PATH, CALL_DEADLINE_MS, type Cluster, MAKE_SECRET, Refusal, readUser } from "../cluster";
+import {
+  AUTH_PATH,
+  CALL_DEADLINE_MS,
+  type Cluster,
+  MAKE_SECRET,
+  Refusal,
+  readUser,
+  showsCertificates,
+} from "../cluster";
 import type { Authentication, LivePod } from "../ports";
 
 /**
@@ -41,9 +48,4 @@ function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string):
       ? "Grant it the role root (etcdctl user grant-role USER root), or name another user"
       : "Correct username and password in the Secret",
   };
-}
-
-/** Whether clients show a certificate during and after the walk. */
-function showsCertificates(spec: EtcdSpec): boolean {
-  return finalStage(spec).client === "tls" && spec.tls?.client.auth === "required";
 }

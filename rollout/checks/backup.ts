@@ -46,6 +46,16 @@ export async function checkBackupPlace(cluster: Cluster): Promise<ConfigProblem[
   return demandObject(cluster, "Secret", s3.secretName, SECRET);
 }
 
+/** The same for the snapshots of another cluster. They are needed only until the restore is done. */
+export async function checkRestoreSource(cluster: Cluster): Promise<ConfigProblem[]> {
+  const { claim, s3 } = cluster.spec.backup?.restore?.from ?? {};
+  const path = "etcd:backup.restore.from";
+  const fix = "Correct the name. A volume in another namespace cannot be mounted";
+  if (claim !== undefined) return demandObject(cluster, "PersistentVolumeClaim", claim, { path: `${path}.claim`, fix });
+  if (s3?.secretName === undefined) return [];
+  return demandObject(cluster, "Secret", s3.secretName, { ...SECRET, path: `${path}.s3.secretName` });
+}
+
 const CLAIM = {
   path: "etcd:backup.volume.claim",
   fix: "Correct the name, or leave the key out: a volume is then created",

@@ -1,5 +1,5 @@
 export { demandAuthentication } from "./authentication";
-export { backupNote, lastBackup } from "./backup";
+export { backupNote, checkRestoreSource, lastBackup } from "./backup";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
 export { type Claim, checkOwnership, claimCluster, demandOwnNamespace, ownerText, refuseForeign } from "./ownership";

@@ -1,6 +1,6 @@
 import { type ConfigProblem, dataSource, type EtcdSpec } from "../../config";
 import { OWNER } from "../../manifests";
-import { type Cluster, isBeingDeleted, isMigrated, Refusal, readRestore, refuse } from "../cluster";
+import { type Cluster, isBeingDeleted, isMigrated, Refusal, refuse } from "../cluster";
 import type { LiveWorkload, Ports, WorkloadPlace } from "../ports";
 
 /** The stack that claims to own a cluster. */
@@ -81,7 +81,7 @@ export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload,
   else if (owner === undefined || !(isOurs(owner, claim) || isHandedOver(owner, claim)))
     problems.push(foreign(spec, claim, live, owner));
   // The first update of a cluster whose data comes from elsewhere may have been interrupted.
-  const isGrowing = isRestored(spec, live) || !isMigrated(live, spec);
+  const isGrowing = mayBeRestoring(spec, live) || !isMigrated(live, spec);
   if (live.replicas !== spec.replicas && !isGrowing && (spec.hosts || !previous)) {
     problems.push({
       path: "etcd:replicas",
@@ -95,11 +95,9 @@ export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload,
   return problems;
 }
 
-/** Whether the members have the data that the spec asks for, or are getting it. */
-function isRestored(spec: EtcdSpec, live: LiveWorkload): boolean {
-  const { restoring, restored } = readRestore(live);
-  const asked = dataSource(spec);
-  return restoring !== undefined || (asked !== undefined && (asked === restored || live.replicas === 0));
+/** A restore begins without members, and adds one after the other. */
+function mayBeRestoring(spec: EtcdSpec, { replicas }: LiveWorkload): boolean {
+  return !spec.hosts && (replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas));
 }
 
 function foreign(

@@ -41,7 +41,7 @@ export function neededRights(spec: EtcdSpec): Right[] {
     ...(rollout.replace === undefined ? [] : here("", "persistentvolumeclaims", ["delete"])),
     ...here("coordination.k8s.io", "leases", ["get", "create", "update", "delete"]),
     ...here("", "configmaps", ["get", "create", "patch", "delete"]),
-    ...(auth || backup?.s3?.secretName ? here("", "secrets", ["get"]) : []),
+    ...(auth || backup?.s3?.secretName || backup?.restore?.from?.s3?.secretName ? here("", "secrets", ["get"]) : []),
     ...sourceOf(spec).rights(spec),
   ];
 }

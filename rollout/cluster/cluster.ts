@@ -74,6 +74,11 @@ export class Cluster {
     return waitFor({ clock: this.ports.clock, deadlineMs, what, ...options }, look);
   }
 
+  /** Repeats a call that does no harm twice, until it succeeds. */
+  retry<T>(what: string, call: () => Promise<T>): Promise<T> {
+    return this.wait(what, async () => ({ done: await call() }));
+  }
+
   workload(): Promise<LiveWorkload | undefined> {
     return this.ports.kube.workload(this.spec);
   }

@@ -1,4 +1,5 @@
-import type { AuthSpec } from "../../config";
+import type { AuthSpec, EtcdSpec } from "../../config";
+import { finalStage } from "../../manifests";
 import type { EtcdUser, Ports } from "../ports";
 import { Refusal } from "./refusal";
 
@@ -54,4 +55,9 @@ export async function readVersionedUser(
 
 function decode(base64: string): string {
   return Buffer.from(base64, "base64").toString();
+}
+
+/** Whether clients show a certificate during and after the walk. */
+export function showsCertificates(spec: EtcdSpec): boolean {
+  return finalStage(spec).client === "tls" && spec.tls?.client.auth === "required";
 }

@@ -64,18 +64,19 @@ function tlsOf({ annotations }: LiveWorkload): MemberTls | undefined {
 
 /**
  * The cluster once its first member runs, alone or next to members of another StatefulSet. `stage`: the stage on which it
- * starts.
+ * starts. `count`: if more members than the first start together.
  */
-export function withFirstMember(observation: Observation, stage: Stage, others: Member[] = []): Observation {
+export function withFirstMember(observation: Observation, stage: Stage, others: Member[] = [], count = 1): Observation {
   const { cluster, workload } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;
-  const name = memberName(cluster.spec, 0);
-  const peerUrls = [peerUrl(cluster.spec, 0, peerScheme(stage))];
-  return {
-    ...observation,
-    cluster: cluster.ofSize(1),
-    size: { members: 1, pods: 1 },
-    pods: [{ name, uid: "", ordinal: 0, revision, annotations, ready: true, terminating: false }],
-    members: [...others, { id: "", name, peerUrls, clientUrls: [], isLearner: false }],
-  };
+  const pods = Array.from({ length: count }, (_, ordinal): LivePod => {
+    const name = memberName(cluster.spec, ordinal);
+    return { name, uid: "", ordinal, revision, annotations, ready: true, terminating: false };
+  });
+  const own = pods.map(({ name, ordinal }): Member => {
+    const peerUrls = [peerUrl(cluster.spec, ordinal, peerScheme(stage))];
+    return { id: "", name, peerUrls, clientUrls: [], isLearner: false };
+  });
+  const size = { members: count, pods: count };
+  return { ...observation, cluster: cluster.ofSize(count), size, pods, members: [...others, ...own] };
 }

@@ -4,8 +4,6 @@ import type { KubePort, LiveWorkload } from "../ports";
 
 /** Annotation of the workload: the replacement of a member that an update has begun, as JSON. */
 const REPLACING = "pulumi-etcd/replacing";
-/** Annotation of the workload: the value of `rollout.replace` that was carried out last. */
-const REPLACED = "pulumi-etcd/replaced";
 
 /** The annotations need their own field manager: every other apply of the workload would remove them. */
 const REPLACEMENT_MANAGER = "pulumi-etcd-replacement";
@@ -28,24 +26,20 @@ export interface Replacement {
 export interface ReplacementRecord {
   /** Present from before the member is removed until the new one has a vote. */
   replacing?: Replacement | undefined;
-  replaced?: string | undefined;
 }
 
 export function readReplacement({ annotations }: Pick<LiveWorkload, "annotations">): ReplacementRecord {
-  const { [REPLACING]: replacing, [REPLACED]: replaced } = annotations;
-  return { replaced, ...(replacing !== undefined && { replacing: JSON.parse(replacing) as Replacement }) };
+  const { [REPLACING]: replacing } = annotations;
+  return replacing === undefined ? {} : { replacing: JSON.parse(replacing) as Replacement };
 }
 
 /** Writes the record. A part that is absent is removed. */
 export async function writeReplacement(
   kube: KubePort,
   { apiVersion, kind, metadata: { name, namespace } }: KubeObject,
-  { replacing, replaced }: ReplacementRecord,
+  { replacing }: ReplacementRecord,
 ): Promise<void> {
-  const annotations = {
-    ...(replacing && { [REPLACING]: JSON.stringify(replacing) }),
-    ...(replaced !== undefined && { [REPLACED]: replaced }),
-  };
+  const annotations = { ...(replacing && { [REPLACING]: JSON.stringify(replacing) }) };
   const metadata = { name, namespace: namespace!, annotations };
   await kube.apply({ apiVersion, kind, metadata }, { fieldManager: REPLACEMENT_MANAGER });
 }

@@ -18,6 +18,7 @@ export {
   makeVolume,
   misplacedMembers,
   ownStorage,
+  releaseClaim,
   type VolumeState,
   volumeState,
 } from "./volume-class";

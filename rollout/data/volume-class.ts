@@ -1,8 +1,15 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type Cluster, claimFromTemplate, FatalError, type Observation, templateStorage } from "../cluster";
+import {
+  type Cluster,
+  claimFromTemplate,
+  FatalError,
+  MOST_MEMBERS,
+  type Observation,
+  templateStorage,
+} from "../cluster";
 import type { LiveWorkload } from "../ports";
-import { type Claim, claimName, keptOrdinals, readClaim } from "./claim";
+import { type Claim, claimName, claimNames, keptOrdinals, readClaim } from "./claim";
 
 /**
  * Kubernetes does not change the StorageClass in a workload, whose controller would make every new volume of the first class. If
@@ -112,6 +119,12 @@ function isUnused({ metadata: { deletionTimestamp, finalizers = [] } }: KubeObje
 
 function isHeld({ metadata: { finalizers = [] } }: KubeObject): boolean {
   return finalizers.includes(HELD);
+}
+
+/** Lets go of a claim that an interrupted move to another StorageClass holds. */
+export async function releaseClaim(cluster: Cluster, claim: KubeObject): Promise<void> {
+  const ordinal = claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).indexOf(claim.metadata.name);
+  if (isHeld(claim)) await release(cluster, ordinal);
 }
 
 function release(cluster: Cluster, ordinal: number): Promise<void> {

@@ -1,10 +1,11 @@
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal } from "../cluster";
+import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, untilAnswered } from "../cluster";
 import type { LivePod, Member } from "../ports";
+import { changeLedger, withEntry } from "../requests";
 import { evaluateGate, NO_SPACE } from "../walk";
 import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
 import { maintenanceState } from "./plan";
 import { readProgress, writeProgress } from "./progress";
-import { bytes, readStorage } from "./storage";
+import { readStorage } from "./storage";
 
 /** The members at one moment, at which all of them are healthy. */
 interface Look {
@@ -32,6 +33,7 @@ export class Defragmentation {
     const read = async () => ({ done: await readProgress(ports, spec, this.token) });
     this.defragmented = await this.cluster.wait("the progress to be read", read);
     while (await this.cluster.wait("the next step of the maintenance", () => this.next()));
+    await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value: this.token }));
   }
 
   /** Does the next step. If it fails, the members are observed again before it is repeated. */
@@ -78,7 +80,10 @@ export class Defragmentation {
     const { revision } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
     const oldest = revision - BigInt(keep);
     if (oldest > 0n) {
-      await this.untilAnswered(this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, this.deadlineMs)));
+      await untilAnswered(
+        this.cluster,
+        this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, this.deadlineMs)),
+      );
       await this.awaitCompaction(pods);
     }
     await this.keep([]);
@@ -113,7 +118,7 @@ export class Defragmentation {
       return { done: await this.cluster.storage(pod) };
     };
     const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
-    const failure = await this.untilAnswered(call).then(
+    const failure = await untilAnswered(this.cluster, call).then(
       () => undefined,
       (error: Error) => error,
     );
@@ -153,22 +158,5 @@ export class Defragmentation {
   /** Calls to members alone do not renew it, and some of them take minutes. */
   private async renewLease(): Promise<void> {
     await this.cluster.pods();
-  }
-
-  /** Waits for a call that can take minutes. */
-  private async untilAnswered(call: Promise<void>): Promise<void> {
-    let isOpen = true;
-    const ended = call.finally(() => {
-      isOpen = false;
-    });
-    // Its failure is thrown below.
-    ended.catch(() => {});
-    while (isOpen) {
-      await this.renewLease().catch((error: Error) => {
-        if (error instanceof FatalError) throw error;
-      });
-      await this.cluster.ports.clock.sleep(250);
-    }
-    return ended;
   }
 }

@@ -1,4 +1,4 @@
-import { type EtcdSpec, isDefragmentation } from "../../config";
+import type { EtcdSpec } from "../../config";
 import { needsEveryVoter, type Observation, type PlanStep, votersOf } from "../cluster";
 import { allSteps, memberStates, NO_SPACE } from "../walk";
 import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
@@ -16,17 +16,12 @@ export interface MaintenancePlan {
   leader?: string | undefined;
 }
 
-/**
- * Plans the maintenance for a new token; undefined if nothing is left to do for it. `previous`: the spec of the last
- * update. A new cluster needs no maintenance.
- */
+/** Plans the maintenance for a token that is due; undefined if nothing is left to do for it. */
 export async function planMaintenance(
   observation: Observation,
   spec: EtcdSpec,
-  previous: EtcdSpec | undefined,
+  token: string,
 ): Promise<MaintenancePlan | undefined> {
-  const token = spec.maintenance?.defragment;
-  if (token === undefined || !previous || !isDefragmentation(previous, spec)) return undefined;
   const { cluster, leader } = observation;
   const defragmented = await readProgress(cluster.ports, spec, token);
   const alarms = await cluster.alarms(observation.pods).catch(() => []);

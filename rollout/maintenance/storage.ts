@@ -1,4 +1,4 @@
-import type { Cluster } from "../cluster";
+import { bytes, type Cluster } from "../cluster";
 import type { LivePod, MemberStorage } from "../ports";
 
 const MIB = 1024 ** 2;
@@ -44,12 +44,4 @@ export function storageNotes(members: NamedStorage[]): string[] {
   return [
     `${loose.name}: ${bytes(free(loose))} of the ${bytes(loose.size)} of its database are free. To return them to the volume, ${DEFRAGMENT}`,
   ];
-}
-
-/** A size for people, such as `2.1 GiB`. */
-export function bytes(size: number): string {
-  const units = ["B", "KiB", "MiB", "GiB"];
-  const exponent = Math.min(Math.floor(Math.log2(Math.max(size, 1)) / 10), units.length - 1);
-  const value = size / 1024 ** exponent;
-  return `${value < 10 && exponent > 0 ? value.toFixed(1) : Math.round(value)} ${units[exponent]}`;
 }

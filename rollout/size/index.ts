@@ -15,4 +15,4 @@ export { OldMembersChange } from "./old-members-change";
 export { afterResize, NO_SIZE_PLAN, planSize, type SizePlan } from "./plan";
 export { sizeProblems } from "./problems";
 export { MemberReplacement } from "./replacement";
-export { dueMoves, dueReplacements, forgetCalledOff, planReplacement } from "./replacement-plan";
+export { dueMoves, dueReplacements, forgetCalledOff, planReplacement, replacementCase } from "./replacement-plan";

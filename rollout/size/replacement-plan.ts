@@ -12,28 +12,27 @@ import {
 } from "../cluster";
 import { claimName, hasLostData, misplacedMembers, ownStorage } from "../data";
 import type { LivePod } from "../ports";
+import { type Case, changeLedger, withCalledOff } from "../requests";
 import { memberAt } from "./members";
 import { readState } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem } from "./replacement-problems";
 import { type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /**
- * The replacements that are due: an interrupted one, and the one that the config asks for. `previous`: the spec of the
- * last update.
+ * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of
+ * `rollout.replace`, if it is due.
  */
 export async function dueReplacements(
   observation: Observation,
   spec: EtcdSpec,
-  previous: EtcdSpec | undefined,
+  asked: string | undefined,
 ): Promise<Replacement[]> {
   const { workload } = observation;
-  const { replace: asked } = spec.rollout;
   if (!workload || spec.hosts) return [];
   const begun = begunReplacement(observation, asked);
   // The StorageClass may have changed since.
   const due = begun ? [{ ...begun, storage: ownStorage(workload, spec) }] : [];
-  if (asked === undefined || asked === begun?.token || asked === readReplacement(workload).replaced) return due;
-  if (!isNew(observation, asked, previous)) return due;
+  if (asked === undefined || asked === begun?.token) return due;
   return [...due, await replacementOf(observation, spec, asked)];
 }
 
@@ -73,22 +72,29 @@ function begunReplacement({ workload, members }: Observation, asked: string | un
 }
 
 /** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */
-export async function forgetCalledOff(observation: Observation, { rollout }: EtcdSpec): Promise<void> {
+export async function forgetCalledOff(observation: Observation, asked: string | undefined): Promise<void> {
   const { workload, members, cluster } = observation;
   if (!workload || !members) return;
-  const { replacing, replaced } = readReplacement(workload);
-  if (!replacing || begunReplacement(observation, rollout.replace)) return;
-  await writeReplacement(cluster.ports.kube, workload.object, { replaced });
+  const { replacing } = readReplacement(workload);
+  if (!replacing || begunReplacement(observation, asked)) return;
+  if (replacing.reason === undefined)
+    await changeLedger(cluster, (ledger) => withCalledOff(ledger, { kind: "replace", value: replacing.token }));
+  await writeReplacement(cluster.ports.kube, workload.object, {});
 }
 
-/**
- * Whether the config asks for it for the first time. If the last config is not known, the value may be an old one: then
- * only a member without data is replaced.
- */
-function isNew({ pods }: Observation, asked: string, previous: EtcdSpec | undefined): boolean {
-  if (previous) return previous.rollout.replace !== asked;
-  const pod = pods.find(({ name }) => name === withoutToken(asked));
-  return pod?.trouble !== undefined && hasLostData(pod.trouble);
+/** What speaks for and against a value of `rollout.replace`. */
+export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case {
+  const { workload, pods, members } = observation;
+  const { replacing } = readReplacement(workload!);
+  return {
+    isBegun: replacing?.token === token && replacing.reason === undefined,
+    isCalledFor: hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
+    async obstacle() {
+      const replacement = await replacementOf(observation, spec, token);
+      if (!members) return silentProblem(observation, replacement);
+      return membershipProblem(observation, replacement) ?? unhealthyProblem(observation, replacement);
+    },
+  };
 }
 
 export interface ReplacementPlan {

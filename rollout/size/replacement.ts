@@ -8,12 +8,12 @@ import {
   namedOrdinal,
   type Observation,
   type Replacement,
-  readReplacement,
   type StepwiseChange,
   writeReplacement,
 } from "../cluster";
 import { claimName, closeBootstrap, deleteVolume, makeVolume, markVolumes, volumeState } from "../data";
 import type { ConditionType, MemberAddress } from "../ports";
+import { changeLedger, withEarlier } from "../requests";
 import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate } from "./members";
 import {
   nextReplacementStep,
@@ -76,9 +76,11 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
 
   async run(): Promise<void> {
     await this.remember({ replacing: this.replacement });
+    const { token: value, reason } = this.replacement;
+    if (reason === undefined)
+      await changeLedger(this.cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
     await carryOutSteps(this.cluster, this.journal, this);
-    const { token, reason } = this.replacement;
-    await this.remember(reason === "class" ? {} : { replaced: token });
+    await this.remember({});
   }
 
   /** The record is written before the first step: afterwards nothing else tells the new member from the former one. */
@@ -86,8 +88,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     await this.cluster.wait("the replacement to be recorded", async () => {
       const workload = await this.cluster.workload();
       if (!workload) return "there is no workload";
-      const { replaced } = readReplacement(workload);
-      await writeReplacement(this.cluster.ports.kube, workload.object, { replaced, ...record });
+      await writeReplacement(this.cluster.ports.kube, workload.object, record);
       return { done: undefined };
     });
   }

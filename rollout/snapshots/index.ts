@@ -1,4 +1,5 @@
 export { DataRestore } from "./restore";
-export { dueRestore, planRestore, restoreVolumeProblems } from "./restore-plan";
-export { firstRestoreSteps } from "./restore-steps";
+export { restoreCase } from "./restore-case";
+export { firstRestore, planRestore } from "./restore-plan";
+export { readRestoreState } from "./restore-state";
 export { hasSnapshot, takeSnapshot } from "./take";

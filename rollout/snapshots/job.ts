@@ -1,19 +1,11 @@
 import type { EtcdSpec } from "../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../manifests";
-import { type Cluster, FatalError } from "../cluster";
+import { type Cluster, DeadlineError, FatalError } from "../cluster";
+import { holdUp, lastExit, podsOfJob } from "./job-pods";
 
 interface JobStatus {
   completionTime?: string;
   conditions?: { type: string; status: string; message?: string }[];
-}
-
-interface FailedPod {
-  initContainerStatuses?: ContainerStatus[];
-  containerStatuses?: ContainerStatus[];
-}
-
-interface ContainerStatus {
-  state?: { terminated?: { exitCode: number; message?: string } };
 }
 
 interface JobResult {
@@ -42,26 +34,54 @@ export async function isDone(cluster: Cluster, job: JobResult & Pick<SnapshotJob
 
 /** Starts a Job, unless an interrupted update has started it, and waits for its end. Throws if it fails. */
 export async function runJob(cluster: Cluster, job: SnapshotJob): Promise<void> {
-  const left = await readJob(cluster, job.name);
-  // Of another update, or of an attempt that failed.
-  if (left && (!counts(cluster, left, job) || conditionOf(left, "Failed"))) await deleteJob(cluster, job.name);
-  await cluster.wait(job.what, async () => {
+  await cluster.retry(job.what, async () => {
+    const left = await readJob(cluster, job.name);
+    // Of another update, or of an attempt that failed.
+    if (left && (!counts(cluster, left, job) || conditionOf(left, "Failed"))) await deleteJob(cluster, job.name);
+  });
+  await awaitJob(cluster, job.name, job.what, async () => {
     const live = await readJob(cluster, job.name);
     if (!live) await job.start();
     if (!live || !counts(cluster, live, job) || live.metadata.deletionTimestamp) return "its Job has not started yet";
-    const failed = conditionOf(live, "Failed");
-    if (failed) throw new FatalError(await failure(cluster, job, failed.message ?? "its Job has failed"));
+    const failed = failureOf(live);
+    if (failed !== undefined) throw new FatalError(await failure(cluster, job, failed));
     return conditionOf(live, "Complete") ? { done: undefined } : notFinished(cluster.spec, job);
   });
 }
 
-/** Deletes a Job of another ID, with its pods: as long as these exist, also after their end, they keep their volumes. */
-export async function forgetJob(cluster: Cluster, job: Pick<SnapshotJob, "name" | "id">): Promise<void> {
-  const left = await readJob(cluster, job.name);
-  if (left && !counts(cluster, left, job)) await deleteJob(cluster, job.name);
+/** Waits for something that a Job does. If the time runs out, the error quotes what Kubernetes says. */
+export async function awaitJob<T>(
+  cluster: Cluster,
+  name: string,
+  what: string,
+  look: () => Promise<{ done: T } | string>,
+): Promise<T> {
+  try {
+    return await cluster.wait(what, look);
+  } catch (error) {
+    const job = error instanceof DeadlineError ? await readJob(cluster, name).catch(() => undefined) : undefined;
+    const said = job && (await holdUp(cluster, job).catch(() => undefined));
+    throw said ? new DeadlineError(`${(error as Error).message}. Kubernetes says: ${said}`) : error;
+  }
 }
 
-function readJob(cluster: Cluster, name: string): Promise<KubeObject | undefined> {
+/** Deletes a Job, and waits for the end of its pods: as long as these exist, they keep their volumes. */
+export function removeJob(cluster: Cluster, name: string): Promise<void> {
+  return cluster.wait(`Job ${name} to be deleted`, async () => {
+    if (await readJob(cluster, name)) await deleteJob(cluster, name);
+    const [pod] = await podsOfJob(cluster, name);
+    if (!pod) return { done: undefined };
+    return `its pod is still there. If its node is gone for good: kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force`;
+  });
+}
+
+/** Why a Job has failed; undefined if it has not. */
+export function failureOf(job: KubeObject): string | undefined {
+  const failed = conditionOf(job, "Failed");
+  return failed && (failed.message ?? "its Job has failed");
+}
+
+export function readJob(cluster: Cluster, name: string): Promise<KubeObject | undefined> {
   return cluster.get("batch/v1", "Job", name);
 }
 
@@ -90,17 +110,6 @@ async function failure(
   reason: string,
 ): Promise<string> {
   const { namespace } = cluster.spec;
-  const said = (await lastWords(cluster, name)) ?? reason;
+  const said = lastExit(await podsOfJob(cluster, name).catch(() => []))?.reason ?? reason;
   return `${what} has failed, so ${consequence}: ${said}. \`kubectl -n ${namespace} logs job/${name} --all-containers\` shows more. ${advice}`;
-}
-
-/** What the container that failed has written last; undefined if that is not known. */
-async function lastWords({ ports, spec }: Cluster, job: string): Promise<string | undefined> {
-  const pods = await ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`).catch(() => []);
-  const statuses = pods.flatMap(({ status }) => {
-    const { initContainerStatuses = [], containerStatuses = [] } = (status ?? {}) as FailedPod;
-    return [...initContainerStatuses, ...containerStatuses];
-  });
-  const failed = statuses.findLast(({ state }) => state?.terminated?.exitCode && state.terminated.message);
-  return failed?.state?.terminated?.message?.trim().split("\n").at(-1);
 }

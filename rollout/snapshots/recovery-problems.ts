@@ -1,61 +1,46 @@
-import { type ConfigProblem, memberName, type RuleAndFix, withoutToken } from "../../config";
-import { lastingProblem, namedOrdinal, type Observation, type Restore, readRestore } from "../cluster";
-import { claimName, hasLostData } from "../data";
-import type { LivePod, Vitals } from "../ports";
-
-/** Why a cluster cannot continue with the data of the member that `rollout.recover` names. */
-export async function recoveryProblems(observation: Observation, { token, phase }: Restore): Promise<ConfigProblem[]> {
-  const found =
-    (phase === undefined ? await quorumProblem(observation) : undefined) ??
-    (phase === "written" ? undefined : await dataProblem(observation, { token, phase }));
-  return found ? [{ path: "etcd:rollout.recover", value: token, ...found }] : [];
-}
+import { type RuleAndFix, withoutToken } from "../../config";
+import { type Cluster, lastingProblem } from "../cluster";
+import { anew, dataRequest, entryFor, type Ledger } from "../requests";
+import { compareData, type Survivor } from "./survivors";
 
 /** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
-async function quorumProblem({ cluster }: Observation): Promise<RuleAndFix | undefined> {
-  const silence = await lastingProblem(cluster.ports.clock, async () => {
-    const answer = await cluster.members(await cluster.allPods()).catch(() => undefined);
-    return answer ? undefined : "no member answers";
-  });
-  if (silence !== undefined) return undefined;
+export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
+  if (await lastingProblem(cluster.ports.clock, async () => ((await hasLeader(cluster)) ? undefined : true))) return;
   return {
-    rule: "is only for a cluster without a quorum, but more than half of the members run",
-    fix: "Leave it out. To replace a single member, name it in etcd:rollout.replace",
+    rule: "it is only for a cluster without a quorum, but more than half of the members run",
+    fix:
+      silence === undefined
+        ? "To replace a single member, name it in etcd:rollout.replace"
+        : `They do not answer for another reason: ${silence}`,
   };
 }
 
-async function dataProblem(
-  observation: Observation,
-  { token, phase }: Pick<Restore, "token" | "phase">,
-): Promise<RuleAndFix | undefined> {
+/** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
+export async function hasLeader(cluster: Cluster): Promise<boolean> {
+  const pods = await cluster.allPods();
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+  return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(() => undefined)) !== undefined;
+}
+
+/** Why the cluster must not continue with the data of this member, as far as that shows without a trial. */
+export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledger): RuleAndFix | undefined {
   const member = withoutToken(token);
-  const { cluster, pods, workload } = observation;
-  const ordinal = namedOrdinal(cluster.spec, { token });
-  const claim = await cluster.get("v1", "PersistentVolumeClaim", claimName(cluster.spec, ordinal));
-  const trouble = pods.find((pod) => pod.ordinal === ordinal)?.trouble ?? "";
-  const { restoring } = readRestore(workload!);
-  // The interrupted restore of something else has deleted what was on the first volume.
-  const isDeleted = ordinal === 0 && restoring?.phase === "emptied" && withoutToken(restoring.token) !== member;
-  if (isDeleted || (!claim && phase === undefined) || hasLostData(trouble))
-    return { rule: `${member} has lost its data`, fix: "Name a member whose volume is still there" };
-  const running = await vitalsOf(observation);
-  const own = running.get(ordinal);
-  if (own?.alarm === "CORRUPT")
-    return { rule: `${member} has found damage in its data`, fix: "Name another member, or restore a snapshot" };
-  const intact = [...running].filter(([, { alarm }]) => alarm !== "CORRUPT");
-  const [newest] = intact.sort(([, a], [, b]) => b.applied - a.applied);
-  if (!own || !newest || newest[1].applied <= own.applied) return undefined;
-  const newer = memberName(cluster.spec, newest[0]);
-  return { rule: `${newer} has newer data than ${member}`, fix: `Write ${newer} instead` };
+  const own = survivors.find(({ name }) => name === member);
+  const running = survivors.filter(({ vitals, isCorrupt }) => vitals && !isCorrupt);
+  const [best] = running.sort((a, b) => compareData(b.vitals!, a.vitals!));
+  const instead = best && insteadOf(best.name, ledger);
+  const other = instead ?? "Name a member whose volume is still there, or restore a snapshot";
+  if (!own) return { rule: `${member} has lost its data`, fix: other };
+  if (own.isCorrupt) return { rule: `${member} has found damage in its data`, fix: other };
+  if (!best || (own.vitals ? compareData(best.vitals!, own.vitals) <= 0 : ledger.newest === member)) return undefined;
+  const rule = own.vitals
+    ? `${best.name} has newer data than ${member}`
+    : `must name the member whose data is kept, but ${member} does not run, while ${best.name} runs and has data`;
+  return { rule, fix: other };
 }
 
-/** What the members report whose processes run, by ordinal. */
-async function vitalsOf({ cluster, pods }: Observation): Promise<Map<number, Vitals>> {
-  const found = new Map<number, Vitals>();
-  const ask = async (pod: LivePod) => {
-    const vitals = await cluster.vitals(pod).catch(() => undefined);
-    if (vitals) found.set(pod.ordinal, vitals);
-  };
-  await Promise.all(pods.map(ask));
-  return found;
+/** The advice to name another member, with a value that counts. */
+export function insteadOf(member: string, ledger: Ledger): string {
+  const request = dataRequest(member);
+  return `Write ${(entryFor(ledger, request) ? anew(request, ledger.entries) : request).value} instead`;
 }

@@ -1,130 +1,111 @@
-import { isSnapshot, memberName, withoutToken } from "../../config";
-import type { Effect, PlanStep, Restore } from "../cluster";
-import { allSteps } from "../walk";
+import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../config";
+import type { Effect, PlanStep } from "../cluster";
+import { claimName } from "../data";
+import type { RestoreState } from "./restore-state";
 
-/** A restore at one moment. */
-export interface RestoreState extends Pick<Restore, "token" | "phase"> {
-  /** Name of the first member, which gets the data. */
-  first: string;
-  /** Whether the snapshot was found, and is not damaged. */
-  verified: boolean;
-  /** Whether the present data was saved, or need not be. */
-  saved: boolean;
-  /** Whether members run. */
-  runs: boolean;
-  /** Whether the first member has a volume, which a new one replaces. */
-  former: boolean;
-  /** Whether the first member serves the restored data. */
-  serves: boolean;
-  /** Whether the other members have volumes. */
-  others: boolean;
-}
-
-export interface RestoreStep {
-  kind: "verify" | "save" | "stop" | "copy" | "delete-volume" | "write" | "start" | "delete-others";
-}
-
-/**
- * The next step of a restore; undefined if the first member serves the restored data. The others are added afterwards, as
- * after a change of `replicas`. Preview and update both take their steps from here.
- *
- * Nothing is stopped before the snapshot is verified and the present data is saved. The volumes of the other members are
- * kept until the first one serves: if the data cannot be restored, theirs is still there.
- */
-export function nextRestoreStep(state: RestoreState): RestoreStep | undefined {
-  const { token, first, phase, verified, saved, runs, former, serves, others } = state;
-  if (phase === "written") {
-    if (!serves) return { kind: "start" };
-    return others ? { kind: "delete-others" } : undefined;
-  }
-  if (!verified) return { kind: "verify" };
-  if (phase === undefined && !saved) return { kind: "save" };
-  if (phase === "emptied") return { kind: "write" };
-  if (runs) return { kind: "stop" };
-  if (withoutToken(token) === first && phase !== "copied") return { kind: "copy" };
-  return { kind: former ? "delete-volume" : "write" };
-}
-
-/** The state after a step. */
-function afterStep(state: RestoreState, { kind }: RestoreStep): RestoreState {
-  switch (kind) {
-    case "verify":
-      return { ...state, verified: true };
-    case "save":
-      return { ...state, saved: true };
-    case "stop":
-      return { ...state, phase: "begun", runs: false };
-    case "copy":
-      return { ...state, phase: "copied", others: true };
-    case "delete-volume":
-      return { ...state, former: false };
-    case "write":
-      return { ...state, phase: "written" };
-    case "start":
-      return { ...state, serves: true };
-    case "delete-others":
-      return { ...state, others: false };
-  }
-}
-
-const EFFECTS: Record<RestoreStep["kind"], Effect> = {
+const EFFECTS = {
   verify: "none",
+  compare: "none",
   save: "none",
   stop: "pause",
-  copy: "none",
+  "check-unused": "none",
   "delete-volume": "delete-volume",
   write: "replace-data",
   start: "pause",
   "delete-others": "delete-volume",
-};
+  resume: "pause",
+  "call-off": "none",
+} as const satisfies Record<string, Effect>;
 
-/** All steps that are left. `all`: the names of the members; `withVolume`: of those that have a volume. */
-export function restoreSteps(observed: RestoreState, all: string[] = [], withVolume: string[] = []): PlanStep[] {
-  const { first, phase, runs, former, others } = observed;
-  // A new cluster has no clients to keep waiting, and no data to lose.
-  const isNew = phase === undefined && !runs && !former && !others;
-  const several: Partial<Record<RestoreStep["kind"], string[]>> = {
-    stop: all,
-    "delete-others": withVolume.filter((name) => name !== first),
-  };
-  return allSteps(observed, nextRestoreStep, afterStep).steps.map(({ kind }) => ({
-    kind,
-    members: several[kind] ?? [first],
-    pass: "restore",
-    effect: isNew ? "none" : EFFECTS[kind],
-    text: restoreStepText(observed, { kind }),
-  }));
+type Kind = keyof typeof EFFECTS;
+
+export interface RestoreStep extends PlanStep {
+  kind: Kind;
 }
 
-/** The text of a step. A preview prints it, and an update records it. */
-export function restoreStepText({ token, first }: Pick<RestoreState, "token" | "first">, step: RestoreStep): string {
-  return `${isSnapshot(token) ? "restore" : "recover"}: ${textOf(token, first, step)}`;
+/**
+ * The steps that are left until the first member serves the data. The others are added afterwards, as after a change of
+ * `replicas`. A preview prints this list, and an update does it.
+ */
+export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[] {
+  const { restore, goal = restore.token } = state;
+  const pass = isSnapshot(goal) ? "restore" : "recover";
+  return kindsOf(state, spec).map((kind) => {
+    const members = membersOf(kind, state, spec);
+    // A new cluster has no clients to keep waiting, and no data to lose.
+    const effect = restore.members === 0 ? "none" : EFFECTS[kind];
+    return { kind, members, pass, effect, text: `${pass}: ${textOf(kind, goal, members.join(", "))}` };
+  });
 }
 
-function textOf(token: string, first: string, { kind }: RestoreStep): string {
-  const source = withoutToken(token);
+/**
+ * No member stops before the data has passed its trial and the present data is saved. The volumes of the other members
+ * stay until the first one serves.
+ */
+function kindsOf(state: RestoreState, spec: EtcdSpec): Kind[] {
+  const { restore, goal, runs, answers, serves, claims } = state;
+  const { token, phase, staged, served } = restore;
+  if (goal === undefined) return [...only(phase === "stopped", "resume"), "call-off"];
+  if (phase === "written" && goal === token) return [...only(!serves, "start"), "delete-others"];
+  const isProven = goal === token && staged?.image === spec.image;
+  return [
+    ...only(!isProven, "verify"),
+    ...only(!isProven && membersOf("compare", state, spec).length > 0, "compare"),
+    ...only(phase === undefined && isSnapshot(goal) && answers, "save"),
+    ...only(runs, "stop"),
+    ...only(phase === "written" && !served, "check-unused"),
+    ...only(claims.includes(claimName(spec, 0)), "delete-volume"),
+    "write",
+    "start",
+    "delete-others",
+  ];
+}
+
+function only(condition: boolean, kind: Kind): Kind[] {
+  return condition ? [kind] : [];
+}
+
+function membersOf(kind: Kind, { restore, goal = "", claims, survivors }: RestoreState, spec: EtcdSpec): string[] {
+  const all = Array.from({ length: restore.members }, (_, ordinal) => memberName(spec, ordinal));
+  switch (kind) {
+    case "stop":
+    case "resume":
+      return all;
+    case "compare":
+      return survivors.flatMap(({ name, vitals }) => (vitals || name === withoutToken(goal) ? [] : [name]));
+    case "delete-others":
+      return all.filter((_, ordinal) => ordinal > 0 && claims.includes(claimName(spec, ordinal)));
+    default:
+      return [memberName(spec, 0)];
+  }
+}
+
+function textOf(kind: Kind, goal: string, members: string): string {
+  const source = withoutToken(goal);
   switch (kind) {
     case "verify":
-      return `verify the snapshot ${source}`;
+      return isSnapshot(goal)
+        ? `verify the snapshot ${source}`
+        : `copy the data of ${source} to another volume, and verify it`;
+    case "compare":
+      return `look for newer data on the volumes of ${members}`;
     case "save":
       return "save the present data as another snapshot";
     case "stop":
       return "stop all members";
-    case "copy":
-      return `copy the data of ${first} to another volume`;
+    case "check-unused":
+      return `check that no client has written to ${members}`;
     case "delete-volume":
-      return `delete the volume of ${first}`;
+      return `delete the volume of ${members}`;
     case "write":
-      return `write ${isSnapshot(token) ? source : `the data of ${source}`} to a new volume of ${first}`;
+      return `write ${isSnapshot(goal) ? source : `the data of ${source}`} to a new volume of ${members}`;
     case "start":
-      return `start ${first}`;
+      return `start ${members}`;
     case "delete-others":
       return "delete the volumes that are left";
+    case "resume":
+      return "start all members again, with the data that they had";
+    case "call-off":
+      return `call off ${goal}, and delete its trial`;
   }
-}
-
-/** The steps of a new cluster that begins with the data of a snapshot. */
-export function firstRestoreSteps(spec: Parameters<typeof memberName>[0], token: string): PlanStep[] {
-  const nothing = { saved: true, runs: false, former: false, others: false, verified: false, serves: false };
-  return restoreSteps({ token, first: memberName(spec, 0), ...nothing });
 }

@@ -1,245 +1,205 @@
-import { type EtcdSpec, isSnapshot, memberName, recoveryClaimName, restoreJobName, withoutToken } from "../../config";
-import { PLAIN, peerScheme, type RestoreTask, renderRestoreJob, stageOf } from "../../manifests";
+import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../config";
+import { type Cluster, FatalError, type Journal, type Observation, refuse } from "../cluster";
+import { claimName, claimNames } from "../data";
 import {
-  type Cluster,
-  carryOutSteps,
-  claimFromTemplate,
-  FatalError,
-  type Journal,
-  namedOrdinal,
-  type Observation,
+  changeLedger,
+  dataRequest,
+  type Ledger,
   type Restore,
-  readRestore,
-  refuse,
-  type StepwiseChange,
-  templateStorage,
-  writeRestore,
-} from "../cluster";
-import { claimName, closeBootstrap, ownStorage } from "../data";
-import type { ConditionType, LiveWorkload } from "../ports";
-import { forgetJob, runJob, type SnapshotJob } from "./job";
-import { isSaved, restoreProblems } from "./restore-plan";
-import { readRestoreState, verificationOf } from "./restore-state";
-import { nextRestoreStep, type RestoreState, type RestoreStep, restoreStepText } from "./restore-steps";
-import { saveData } from "./take";
+  requestOf,
+  requestText,
+  type Staged,
+  skipWarning,
+  withCalledOff,
+  withEntry,
+} from "../requests";
+import { Proof } from "./proof";
+import { restoreProblems } from "./restore-case";
+import type { RestoreState } from "./restore-state";
+import { type RestoreStep, restoreSteps } from "./restore-steps";
+import { deleteClaims, writeFirstVolume } from "./restore-volumes";
+import { deleteWorkload, resumeMembers, scale, startFirst, stopMembers } from "./restore-workload";
+import { keepData } from "./take";
+import { revisionOn } from "./trial";
 
-const AGAIN = "Fix it and run the update again";
-const LEFT = "the volume of an earlier attempt is still there";
-
-interface Look {
-  workload: LiveWorkload;
-  state: RestoreState;
-  /** Names of the members' PersistentVolumeClaims. */
-  claims: string[];
-}
+/** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
+const REVISIONS = 1_000_000_000n;
 
 /**
- * Replaces the data of the cluster by that of a snapshot, or of one member: stops all members, starts the first one with
- * this data, and deletes the volumes of the others. An interrupted restore is continued from what the workload's annotation
- * and the cluster show.
+ * Replaces the data of the cluster by that of a snapshot, or of one member. The ledger gets each phase before the change
+ * that it announces, so that the next update can continue or turn back.
  */
-export class DataRestore implements StepwiseChange<Look, RestoreStep> {
+export class DataRestore {
+  /** With the etcd and the volumes of the config. */
   private readonly cluster: Cluster;
-  /** With all snapshots kept: otherwise saving the data could delete the one to restore. */
-  private readonly wanted: EtcdSpec;
-  /** Whether this update has saved the present data. What an interrupted one has saved lacks the writes since then. */
-  private saved = false;
-  private readonly startedAt: number;
+  private readonly proof: Proof;
+  private readonly goal: string;
+  /** As the ledger has it. */
+  private restore: Restore;
+  /** The data of the goal. Until the volume of the first member is given up for it, the record may name other data. */
+  private staged: Staged | undefined;
 
   constructor(
     /** The cluster before the restore. */
     private readonly observation: Observation,
-    private readonly restore: Restore,
     private readonly spec: EtcdSpec,
+    private readonly state: RestoreState,
+    private ledger: Ledger,
     private readonly journal: Journal,
   ) {
-    this.cluster = observation.cluster;
-    this.startedAt = this.cluster.ports.clock.now();
-    this.wanted = { ...spec, backup: spec.backup && { ...spec.backup, retention: undefined } };
+    this.cluster = observation.cluster.withSpec(spec);
+    this.proof = new Proof(observation, spec, state, ledger);
+    this.restore = state.restore;
+    this.staged = state.restore.staged;
+    this.goal = state.goal ?? state.restore.token;
   }
 
   async run(): Promise<void> {
-    // Since the preview, the members may have a quorum again.
-    const { state } = await this.look();
-    refuse(await restoreProblems(this.observation, this.restore, state, this.spec));
-    await carryOutSteps(this.cluster, this.journal, this);
-    await this.cluster.wait("the restore to be recorded", async () => {
-      await writeRestore(this.cluster.ports.kube, await this.workload(), { restored: this.restore.token }, 1);
-      return { done: undefined };
-    });
-  }
-
-  private async workload(): Promise<LiveWorkload> {
-    const workload = await this.cluster.workload();
-    if (!workload) throw new Error("there is no workload");
-    return workload;
-  }
-
-  async look(): Promise<Look> {
-    const workload = await this.workload();
-    const { state, claims } = await readRestoreState(this.cluster, this.restore, workload);
-    const saved = this.saved || isSaved(this.observation, this.restore);
-    return { workload, claims, state: { ...state, saved } };
-  }
-
-  next({ state }: Look): RestoreStep | undefined {
-    return nextRestoreStep(state);
-  }
-
-  textOf(step: RestoreStep): string {
-    return restoreStepText({ token: this.restore.token, first: memberName(this.spec, 0) }, step);
-  }
-
-  conditionOf({ kind }: RestoreStep): ConditionType {
-    return kind === "stop" || kind === "start" ? "RestartEtcdPods" : "UpdateDatabase";
-  }
-
-  shows({ state }: Look, { kind }: RestoreStep): boolean | string {
-    switch (kind) {
-      case "verify":
-        return state.verified;
-      case "save":
-        return state.saved;
-      case "stop":
-        return !state.runs;
-      case "copy":
-        return state.phase === "copied";
-      case "delete-volume":
-        return !state.former;
-      case "write":
-        return state.phase === "written";
-      case "start":
-        return state.serves;
-      case "delete-others":
-        return !state.others;
+    const { state, spec, journal } = this;
+    refuse(restoreProblems(state, spec, this.ledger));
+    for (const step of restoreSteps(state, spec)) {
+      journal.progress(step.text);
+      const detail = await this.perform(step).catch((error: Error) => this.fail(step, error));
+      journal.note(step, detail ?? "", step.effect === "pause" ? "RestartEtcdPods" : "UpdateDatabase");
     }
   }
 
-  async act(look: Look, { kind }: RestoreStep): Promise<string> {
-    switch (kind) {
-      case "verify":
-        return this.verify();
-      case "save":
-        return this.save();
-      case "stop":
-        return this.stop(look);
-      case "copy":
-        return this.copy(look);
-      case "delete-volume":
-        return this.deleteVolumes([claimName(this.spec, 0)]);
-      case "write":
-        return this.write(look);
-      case "start":
-        return this.start(look);
-      case "delete-others":
-        return this.deleteVolumes(look.claims.filter((name) => name !== claimName(this.spec, 0)));
-    }
+  /** Returns what the user should know of the result. */
+  private async perform({ kind, members = [] }: RestoreStep): Promise<string | undefined> {
+    const { observation, spec, restore } = this;
+    if (kind === "verify") return this.verify();
+    if (kind === "save") return this.save();
+    const actions: Record<typeof kind, () => Promise<void>> = {
+      compare: () => this.proof.compare(members, this.staged!),
+      stop: () => this.stop(),
+      "check-unused": () => this.checkUnused(),
+      "delete-volume": () => this.empty(),
+      write: () => this.write(),
+      start: () => startFirst(observation, spec),
+      "delete-others": () => this.finish(),
+      resume: () => resumeMembers(observation.cluster, restore.members, restore.saved !== undefined),
+      "call-off": () => this.callOff(),
+    };
+    await actions[kind]();
+    return undefined;
   }
 
   private async verify(): Promise<string> {
-    const id = verificationOf(this.restore);
-    const from = { snapshot: withoutToken(this.restore.token) };
-    await this.runTask({ from, id }, { what: "verifying the snapshot", consequence: "nothing is restored" });
-    return "it was verified a moment ago";
+    const { goal, restore } = this;
+    const inUse = isSnapshot(goal) ? withoutToken(goal) : undefined;
+    await this.record(restore.phase === undefined ? { token: goal } : {}, { inUse });
+    const { staged, changes } = await this.proof.stage();
+    this.staged = staged;
+    return [`etcd ${this.spec.version} runs on it, at revision ${staged.revision}`, ...changes].join("; ");
   }
 
   private async save(): Promise<string> {
-    const texts = { what: "saving the present data", consequence: "nothing is restored", advice: AGAIN };
-    await saveData(this.observation, this.wanted, { id: `${this.restore.token}/${this.startedAt}`, ...texts });
-    this.saved = true;
-    return "it was saved a moment ago";
+    const saved = await keepData(this.observation, this.spec);
+    await this.record({ saved });
+    return saved;
   }
 
-  private async stop({ workload }: Look): Promise<string> {
-    await this.remember(workload, "begun");
-    const names = (await this.cluster.allPods()).map(({ name }) => name);
-    const { namespace } = this.cluster.spec;
-    // Kubernetes waits for a node that does not answer, and cannot know that it never will.
-    return `pod ${names.join(", ")} is still there. If its node is gone for good: kubectl -n ${namespace} delete pod ${names.join(" ")} --force`;
+  private async stop(): Promise<void> {
+    const { cluster } = this.observation;
+    if (this.restore.phase === undefined) {
+      const pods = await cluster.retry("the members' pods", () => cluster.allPods());
+      const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+      if (!isSnapshot(this.goal)) await this.proof.demandStillNeeded(this.staged!);
+      const revision = highest(this.ledger.revision, ...vitals.map((each) => each?.revision));
+      await this.enter("stopped", { revision: String(revision) });
+    }
+    await stopMembers(cluster);
   }
 
-  /** Writes down how far the restore has got. As long as it is not complete, the workload has no pods. */
-  private remember(workload: LiveWorkload, phase: Restore["phase"], replicas = 0): Promise<void> {
-    const { restored } = readRestore(workload);
-    const restoring = { ...this.restore, phase };
-    return writeRestore(this.cluster.ports.kube, workload, { restoring, restored }, replicas);
+  /** The first member may have served, and stopped again, while no update was looking. */
+  private async checkUnused(): Promise<void> {
+    const { spec, restore, ledger } = this;
+    const reader = this.cluster.withSpec({ ...spec, image: restore.staged?.image || spec.image });
+    const revision = await revisionOn(reader, { claim: claimName(spec, 0) });
+    if (revision === undefined || revision <= highest(ledger.revision)) return;
+    await this.record({ served: true }, { revision: String(revision) });
+    if (spec.backup?.restore?.discard && spec.backup.restore.snapshot === this.goal) return;
+    await scale(this.cluster, 1);
+    throw new FatalError(
+      `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with etcd:backup.restore.discard`,
+    );
   }
 
-  private async deleteVolumes(claims: string[]): Promise<string> {
-    await this.forgetWriting();
-    for (const name of claims) await this.deleteVolume(name);
-    return `PersistentVolumeClaim ${claims.join(", ")} is still there`;
+  private async empty(): Promise<void> {
+    await this.enter("emptied");
+    await deleteClaims(this.cluster, [claimName(this.spec, 0)]);
   }
 
-  /** What has written data still has the volumes that it used. */
-  private forgetWriting(): Promise<void> {
-    return forgetJob(this.cluster, { name: restoreJobName(this.spec), id: verificationOf(this.restore) });
+  private async write(): Promise<void> {
+    const { claim, revision: own } = this.staged!;
+    const revision = highest(this.ledger.revision, own) + REVISIONS;
+    // The controller may have made a volume after the steps were planned.
+    await this.empty();
+    await writeFirstVolume(this.cluster, claim, revision - BigInt(own));
+    await this.enter("written", { revision: String(revision) });
   }
 
-  private async deleteVolume(name: string): Promise<void> {
-    const { ports, spec } = this.cluster;
-    await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, name);
+  private async finish(): Promise<void> {
+    const { cluster, spec } = this;
+    const { token, members, saved } = this.restore;
+    await scale(cluster, 1);
+    await deleteClaims(cluster, [...claimNames({ ...spec, replicas: members }).slice(1), ...recoveryClaimNames(spec)]);
+    if (this.wayBack) cluster.ports.report.warn?.(this.wayBack);
+    await this.end((ledger) =>
+      withEntry({ ...ledger, inUse: undefined, newest: undefined }, { ...dataRequest(token), saved }),
+    );
   }
 
-  /** Its own volume is only replaced when the data is safe. */
-  private async copy({ workload }: Look): Promise<string> {
-    const target = recoveryClaimName(this.spec);
-    if (!(await this.fill(workload, target, { claim: claimName(this.spec, 0) }))) return LEFT;
-    await this.remember(await this.workload(), "copied");
-    return "it was copied a moment ago";
+  private async callOff(): Promise<void> {
+    const { token, members } = this.restore;
+    await this.undoTrial();
+    await this.end((ledger) => (members === 0 ? ledger : withCalledOff(ledger, dataRequest(token))));
   }
 
-  private async write({ workload, state }: Look): Promise<string> {
-    if (state.phase !== "emptied") await this.remember(workload, "emptied");
-    if (!(await this.fill(workload, claimName(this.spec, 0), this.source()))) return LEFT;
-    await this.remember(await this.workload(), "written");
-    return "it was written a moment ago";
+  private async undoTrial(): Promise<void> {
+    await deleteClaims(this.cluster, recoveryClaimNames(this.spec));
+    await (this.restore.members === 0 ? deleteWorkload(this.cluster) : scale(this.cluster));
   }
 
-  /** A snapshot, or the volume with the data of a member. */
-  private source(): RestoreTask["from"] {
+  private get wayBack(): string | undefined {
+    const { saved } = this.restore;
+    if (saved === undefined || saved === withoutToken(this.goal)) return undefined;
+    return `the data from before the restore is kept until you delete its snapshot. To return to it, set ${requestText(dataRequest(saved))}`;
+  }
+
+  /** A restore that fails while the members run is over: otherwise a scheduled update would replace their data one day. */
+  private async fail({ text, kind }: RestoreStep, { message }: Error): Promise<never> {
+    const { cluster, spec, goal, restore } = this;
+    if (restore.phase !== undefined || kind === "call-off")
+      throw new FatalError([`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
+    const request = isSnapshot(goal) && restore.members > 0 ? requestOf(spec, "restore") : undefined;
+    if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
+    await this.undoTrial();
+    await this.end((ledger) => ledger);
+    const reason = `${message}. No member was touched`;
+    throw new FatalError(request ? skipWarning(request, this.ledger, reason) : reason);
+  }
+
+  private enter(phase: Restore["phase"], others?: Partial<Ledger>): Promise<void> {
+    return this.record({ phase, token: this.goal, staged: this.staged, served: undefined }, others);
+  }
+
+  private async record(changes: Partial<Restore>, others: Partial<Ledger> = {}): Promise<void> {
     const { token } = this.restore;
-    if (isSnapshot(token)) return { snapshot: withoutToken(token) };
-    const ordinal = namedOrdinal(this.spec, this.restore);
-    return { claim: ordinal === 0 ? recoveryClaimName(this.spec) : claimName(this.spec, ordinal) };
+    const restoring = { ...this.restore, ...changes };
+    this.ledger = await changeLedger(this.cluster, (ledger) => ({
+      ...(token === restoring.token ? ledger : withCalledOff(ledger, dataRequest(token))),
+      ...others,
+      restoring,
+    }));
+    this.restore = restoring;
   }
 
-  /** Writes the data to a volume, which is made if it does not exist. Returns false if the former volume is still there. */
-  private async fill(workload: LiveWorkload, claim: string, from: RestoreTask["from"]): Promise<boolean> {
-    const { kube } = this.cluster.ports;
-    const live = await this.cluster.get("v1", "PersistentVolumeClaim", claim);
-    if (live?.metadata.deletionTimestamp !== undefined) {
-      await this.forgetWriting();
-      return false;
-    }
-    const storage = ownStorage(workload, this.spec) ?? templateStorage(workload)!;
-    const { uid } = (live ?? (await kube.create(claimFromTemplate(workload, claim, storage)))).metadata;
-    const scheme = peerScheme(stageOf(workload.templateAnnotations) ?? PLAIN);
-    // Data that was written before has to be written again to another volume.
-    const task = { from, id: `${this.restore.token}/${uid}`, into: { claim, scheme } };
-    try {
-      await this.runTask(task, { what: "writing the data", consequence: "the members stay stopped" });
-      return true;
-    } catch (error) {
-      // What is left there would stop the next attempt. The Job stays, with its log.
-      if (error instanceof FatalError) await this.deleteVolume(claim);
-      throw error;
-    }
+  private async end(change: (ledger: Ledger) => Ledger): Promise<void> {
+    this.ledger = await changeLedger(this.cluster, (ledger) => ({ ...change(ledger), restoring: undefined }));
   }
+}
 
-  private async runTask(task: RestoreTask, texts: Pick<SnapshotJob, "what" | "consequence">): Promise<void> {
-    const { tls: _, ...spec } = this.cluster.spec;
-    const start = async () => {
-      await this.cluster.ports.kube.apply(renderRestoreJob({ ...spec, backup: this.spec.backup }, task));
-    };
-    await runJob(this.cluster, { name: restoreJobName(spec), id: task.id, ...texts, advice: AGAIN, start });
-  }
-
-  /** The data names only the first member. */
-  private async start({ workload }: Look): Promise<string> {
-    if (workload.replicas > 0) return "it is not ready yet";
-    await closeBootstrap(this.cluster.ofSize(1));
-    await this.remember(workload, "written", 1);
-    return "its pod was created a moment ago";
-  }
+function highest(...revisions: (string | number | undefined)[]): bigint {
+  return revisions.map((revision) => BigInt(revision ?? 0)).sort((a, b) => Number(b - a))[0]!;
 }

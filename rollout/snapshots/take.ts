@@ -28,26 +28,36 @@ export async function takeSnapshot(observation: Observation, wanted: EtcdSpec): 
   return true;
 }
 
+/** Saves the data that a restore replaces, under a name that retention does not match. Returns that name. */
+export async function keepData(observation: Observation, wanted: EtcdSpec): Promise<string> {
+  const time = new Date(observation.cluster.ports.clock.now()).toISOString().replace(/[-:]|\.\d+/g, "");
+  const name = `${wanted.name}-${time}-before-restore.db`;
+  const texts = { what: "saving the present data", consequence: "nothing is restored", advice: "Fix that first" };
+  await saveData(observation, wanted, { id: name, ...texts }, name);
+  return name;
+}
+
 /** Saves the present data as a verified snapshot, unless a Job with this ID has done so. `job`: what errors say of it. */
-export async function saveData(
+async function saveData(
   observation: Observation,
   wanted: EtcdSpec,
   job: Omit<SnapshotJob, "name" | "start">,
+  keptAs?: string,
 ): Promise<void> {
   const name = backupJobName(observation.cluster.spec);
-  await runJob(observation.cluster, { ...job, name, start: () => startJob(observation, wanted, job.id) });
+  await runJob(observation.cluster, { ...job, name, start: () => startJob(observation, wanted, job.id, keptAs) });
 }
 
 /** The members may be on several stages: the snapshot comes from one that is ready, as it serves clients now. */
-async function startJob({ cluster, pods }: Observation, wanted: EtcdSpec, id: string): Promise<void> {
-  const pod = pods.find(({ ready }) => ready);
+async function startJob({ cluster }: Observation, wanted: EtcdSpec, id: string, keptAs?: string): Promise<void> {
+  const pod = (await cluster.pods()).find(({ ready }) => ready);
   if (!pod || !wanted.backup) throw new Error("no member is ready");
   const isSecure = stageOf(pod.annotations)?.client === "tls";
   const { tls: _, ...spec } = cluster.spec;
   const member = { ...spec, backup: wanted.backup, ...(isSecure && cluster.tls && { tls: cluster.tls }) };
   const url = clientUrl(spec, pod.ordinal, isSecure ? "https" : "http");
   const passwordKey = (await hasFormerPassword(cluster, [pod])) ? "formerPassword" : "password";
-  const job = renderBackupJob(member, wanted.backup, { url, passwordKey, update: id });
+  const job = renderBackupJob(member, wanted.backup, { url, passwordKey, keptAs, update: id });
   await cluster.ports.kube.apply(job);
 }
 

@@ -3,10 +3,12 @@ import type { Claim } from "../checks";
 import type { Observation } from "../cluster";
 import type { MaintenancePlan } from "../maintenance";
 import type { Finding, RenewalPhase, Repair } from "../repair";
+import type { RequestKind } from "../requests";
 import type { SizePlan } from "../size";
 import type { Plan, Rendering, VersionStep } from "../walk";
 import type { Trust } from "../x509";
 import type { LastLeaves } from "./last-leaves";
+import type { Review } from "./requests";
 
 /**
  * The update that the user requested, and the stack that owns the cluster. Two programs must not change one cluster.
@@ -48,6 +50,8 @@ export interface Actions {
   /** The cluster as it is now. In a rehearsal: as the actions so far will leave it. */
   look(): Promise<State>;
 
+  /** Decides which one-time requests are due, and records those that are declined. */
+  reviewRequests(kinds: readonly RequestKind[]): Promise<Review>;
   /** Replaces the data of the cluster by that of a snapshot, if the config asks for it. */
   restoreData(): Promise<void>;
   /** Lets the first member join the etcd of another StatefulSet, if the config asks for it. */

@@ -5,6 +5,7 @@ import {
   type Cluster,
   FatalError,
   type Journal,
+  lastingProblem,
   type Observation,
   observe,
   type Replacement,
@@ -27,6 +28,7 @@ import {
   renewMounts,
   repairProblems,
 } from "../repair";
+import { changeLedger, DESTRUCTIVE, EVERY_REQUEST, type RequestKind, readLedger } from "../requests";
 import {
   awaitJoinable,
   dueMoves,
@@ -38,7 +40,7 @@ import {
   SizeChange,
   type SizePlan,
 } from "../size";
-import { DataRestore, dueRestore, takeSnapshot } from "../snapshots";
+import { DataRestore, firstRestore, readRestoreState, takeSnapshot } from "../snapshots";
 import { deleteProbes, learnCa, settledBundle, sourceOf } from "../sources";
 import {
   detectEdits,
@@ -55,6 +57,7 @@ import type { Trust } from "../x509";
 import type { Actions, State, UpdateRequest } from "./actions";
 import { issueTemporary, type LastLeaves } from "./last-leaves";
 import { hasTlsMembers, renderingOf, withSize } from "./order";
+import { dueSource, NO_REQUESTS, type Review, recordReview, reviewRequests } from "./requests";
 import { askStep, bundleSteps, SERVE_STEP, SNAPSHOT_STEP, SWEEP_STEP } from "./steps";
 
 /** Carries out the actions of an update, and records each finished step. */
@@ -63,6 +66,7 @@ export class Execution implements Actions {
   private state: State | undefined;
   private first: State | undefined;
   private saved = false;
+  private review = NO_REQUESTS;
 
   constructor(
     private readonly cluster: Cluster,
@@ -82,15 +86,36 @@ export class Execution implements Actions {
     return this.first!;
   }
 
-  async restoreData(): Promise<void> {
-    const { request, previous, journal } = this;
-    for (;;) {
-      const { observation } = await this.look();
-      const restore = dueRestore(observation, request.spec, previous);
-      if (!restore) return;
-      await new DataRestore(observation, restore, request.spec, journal).run();
+  async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
+    const configs = { spec: this.request.spec, previous: this.previous };
+    const review = async () => reviewRequests((await this.look()).observation, configs, kinds);
+    // An election must not cost the user a request.
+    await lastingProblem(this.cluster.ports.clock, async () => {
+      this.review = await this.cluster.retry("the ledger to be read", review);
+      if (!this.review.ends) return undefined;
       this.state = undefined;
-    }
+      return this.review;
+    });
+    await recordReview(this.cluster, this.review, configs, kinds, this.journal);
+    return this.review;
+  }
+
+  async restoreData(): Promise<void> {
+    const { spec } = this.request;
+    const asked = dueSource(this.review);
+    if (asked === undefined && !this.review.ledger.restoring) return;
+    const { observation } = await this.look();
+    const { ledger, state } = await this.cluster.retry("the progress of the restore", async () => {
+      const ledger = await readLedger(this.cluster, observation.workload);
+      return { ledger, state: await readRestoreState(observation, spec, ledger, asked) };
+    });
+    if (!state) return;
+    await new DataRestore(observation, spec, state, ledger, this.journal).run();
+    this.state = undefined;
+    if (asked === undefined || asked === state.goal) return;
+    // That was an unfinished one, whose data clients use.
+    await this.reviewRequests(DESTRUCTIVE);
+    await this.restoreData();
   }
 
   async deleteProbes(): Promise<void> {
@@ -99,8 +124,9 @@ export class Execution implements Actions {
 
   async replaceMember(): Promise<void> {
     const { spec } = this.request;
-    await forgetCalledOff((await this.look()).observation, spec);
-    await this.replace(await this.whileAnswering((observed) => dueReplacements(observed, spec, this.previous)));
+    const { replace: asked } = this.review.due;
+    await forgetCalledOff((await this.look()).observation, asked);
+    await this.replace(await this.whileAnswering((observed) => dueReplacements(observed, spec, asked)));
   }
 
   private async replace(replacements: Replacement[]): Promise<void> {
@@ -179,7 +205,10 @@ export class Execution implements Actions {
     if (this.cluster.spec.tls && settled?.pem) await writeBundle(this.cluster, settled.pem);
     this.state = undefined;
     const { spec } = this.request;
-    if (spec.backup?.restore || spec.migrate) await this.createStopped(spec);
+    const { ledger } = await this.reviewRequests(EVERY_REQUEST);
+    const restoring = await firstRestore(this.cluster, ledger);
+    if (restoring || ledger.restoring) await changeLedger(this.cluster, (stored) => ({ ...stored, restoring }));
+    if (restoring || spec.migrate) await this.createStopped(spec);
   }
 
   async joinOld(): Promise<void> {

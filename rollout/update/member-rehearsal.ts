@@ -1,6 +1,6 @@
 import { type EtcdSpec, withoutToken } from "../../config";
-import { demandVolumeRights } from "../checks";
-import { namedOrdinal, type Observation, type PlanStep, refuse } from "../cluster";
+import { checkRestoreSource, demandVolumeRights } from "../checks";
+import { MOST_MEMBERS, namedOrdinal, type Observation, type PlanStep, refuse } from "../cluster";
 import { classProblems, growthProblems, growthStep, ownStorage, smallVolumes } from "../data";
 import {
   afterJoin,
@@ -18,7 +18,8 @@ import {
   sizeProblems,
   withoutOldMembers,
 } from "../size";
-import { dueRestore, planRestore } from "../snapshots";
+import { planRestore } from "../snapshots";
+import { dueSource, type Review } from "./requests";
 
 /** One part of a plan. */
 export interface PlannedPart {
@@ -37,6 +38,8 @@ export class MemberRehearsal {
   /** The ordinals of members whose volumes grow. */
   readonly grown: number[] = [];
   private restores = false;
+  /** Whether the first member starts on restored data. */
+  startsAnew = false;
 
   constructor(
     /** The cluster before the update. */
@@ -45,12 +48,17 @@ export class MemberRehearsal {
   ) {}
 
   /** All members, if the data is replaced by that of a snapshot. */
-  async restore(now: Observation, previous: EtcdSpec | undefined): Promise<PlannedPart> {
-    const restore = dueRestore(now, this.spec, previous);
-    if (!restore) return { steps: [], notes: [], after: now };
-    for (let ordinal = 0; ordinal < restore.members; ordinal++) this.renewed.push(ordinal);
-    this.restores = true;
-    return planRestore(now, restore, this.spec);
+  async restore(now: Observation, review: Review): Promise<PlannedPart> {
+    const plan = await planRestore(now, this.spec, review.ledger, dueSource(review));
+    if (!plan) return { steps: [], notes: [], after: now };
+    const does = (kind: string) => plan.steps.some((step) => step.kind === kind);
+    const cluster = now.cluster.withSpec(this.spec);
+    if (does("verify") && review.due.restore) refuse(await checkRestoreSource(cluster));
+    if (does("verify")) refuse(await classProblems(cluster));
+    this.restores = plan.replaces;
+    this.startsAnew = does("start");
+    for (let ordinal = 0; plan.replaces && ordinal < MOST_MEMBERS; ordinal++) this.renewed.push(ordinal);
+    return plan;
   }
 
   /** The first member of a new cluster, whose first update was interrupted before it joined another StatefulSet's etcd. */
@@ -70,9 +78,10 @@ export class MemberRehearsal {
   }
 
   /** The member that the config names, or whose replacement was interrupted. */
-  async replace(now: Observation, previous: EtcdSpec | undefined): Promise<PlannedPart> {
+  async replace(now: Observation, asked: string | undefined): Promise<PlannedPart> {
     const part: PlannedPart = { steps: [], notes: [], after: now };
-    for (const replacement of await dueReplacements(this.live, this.spec, previous)) {
+    if (this.restores) return part;
+    for (const replacement of await dueReplacements(this.live, this.spec, asked)) {
       const { steps, notes, after } = await planReplacement(part.after, replacement);
       part.steps.push(...steps);
       part.notes.push(...notes);

@@ -13,6 +13,7 @@ import { type Observation, startedBundles } from "../cluster";
 import { planMaintenance } from "../maintenance";
 import type { LivePod } from "../ports";
 import { currentStage, type Finding } from "../repair";
+import { DESTRUCTIVE, EVERY_REQUEST } from "../requests";
 import { planSize } from "../size";
 import { type Plan, planWalk, type Rendering, restarts, sameStage } from "../walk";
 import { beyond, mergeTrust, refusedCas, revisionOf, type Trust } from "../x509";
@@ -24,12 +25,15 @@ import { lastLeaves } from "./last-leaves";
  * afterwards. Returns what the trust bundle will hold in the end; undefined if a preview cannot know it.
  */
 export async function widen(act: Actions): Promise<Trust | undefined> {
-  await act.restoreData();
+  // Members without TLS are not restarted in this half, so their requests can wait for the next, which knows the last config.
+  const restartsFirst = hasTlsMembers((await act.look()).observation);
+  if (restartsFirst && (await act.reviewRequests(DESTRUCTIVE)).ends) return undefined;
+  if (restartsFirst) await act.restoreData();
   await act.joinOld();
   await act.deleteProbes();
   await restoreBundle(act);
   // No other member may restart while one is down.
-  await act.replaceMember();
+  if (restartsFirst) await act.replaceMember();
   const settled = await act.learnCas(act.request.spec);
   await act.renewMounts("before certificates");
   const found = await act.findRepair(settled);
@@ -86,11 +90,12 @@ export async function settle(act: Actions, settled: Trust | undefined, renewed =
   const { spec } = act.request;
   await act.deleteProbes();
   const issued = await act.syncLeaves(settled);
-  if (!(await act.look()).observation.workload) {
-    await act.prepareFirst(settled);
-    if (!(await act.look()).observation.workload) return;
-  }
+  if (!(await hasWorkload(act, settled))) return;
+  const { ends, due } = await act.reviewRequests(EVERY_REQUEST);
+  if (ends) return;
   await act.restoreData();
+  // A new cluster whose restore was called off begins again.
+  if (!(await hasWorkload(act, settled))) return;
   await act.joinOld();
   await restoreBundle(act);
   await act.replaceMember();
@@ -103,7 +108,7 @@ export async function settle(act: Actions, settled: Trust | undefined, renewed =
   } else if (found?.unknown !== undefined) await act.writeBundle(withUnknown((await act.look()).bundle, found)!);
   // A full disk may be the reason why members are not healthy.
   await act.growVolumes();
-  await maintain(act);
+  if (due.defragment !== undefined) await maintain(act, due.defragment);
   const state = await act.look();
   const dropped = settled ? beyond(state.bundle, settled) : [];
   // Members that could not mount the Secrets of the spec earlier do so now, as long as both CAs are trusted.
@@ -124,9 +129,15 @@ export async function settle(act: Actions, settled: Trust | undefined, renewed =
   await act.removeOld();
 }
 
+/** False if Pulumi creates the workload after this half. */
+async function hasWorkload(act: Actions, settled: Trust | undefined): Promise<boolean> {
+  if (!(await act.look()).observation.workload) await act.prepareFirst(settled);
+  return (await act.look()).observation.workload !== undefined;
+}
+
 /** Before any restart: while the alarm NOSPACE is raised, no member is restarted. */
-async function maintain(act: Actions): Promise<void> {
-  const plan = await planMaintenance((await act.look()).observation, act.request.spec, act.previous);
+async function maintain(act: Actions, token: string): Promise<void> {
+  const plan = await planMaintenance((await act.look()).observation, act.request.spec, token);
   if (plan) await act.maintain(plan);
 }
 

@@ -12,6 +12,7 @@ import {
   type Repair,
   repairProblems,
 } from "../repair";
+import { declineStep, type RequestKind } from "../requests";
 import type { SizePlan } from "../size";
 import { hasSnapshot } from "../snapshots";
 import { hasProbes, issuersOf, peekCa, settledBundle, sourceOf, subjectOf } from "../sources";
@@ -38,6 +39,7 @@ import { type Findings, notesWithoutLeader } from "./findings";
 import { type LastLeaves, temporarySteps } from "./last-leaves";
 import { MemberRehearsal, type PlannedPart } from "./member-rehearsal";
 import { hasTlsMembers } from "./order";
+import { NO_REQUESTS, type Review, reviewRequests } from "./requests";
 import { askStep, bundleSteps, SERVE_STEP, SNAPSHOT_STEP, SWEEP_STEP, UNKNOWN_CA } from "./steps";
 
 const UNKNOWN_VERSION =
@@ -81,6 +83,8 @@ export class Rehearsal implements Actions {
   private repaired = false;
   private saved = false;
   private restored = false;
+  private review = NO_REQUESTS;
+  private readonly reviewed: RequestKind[] = [];
   private readonly members: MemberRehearsal;
   /** Whether the replacement of a member is in the plan, if one is due. */
   private replaced = false;
@@ -130,11 +134,27 @@ export class Rehearsal implements Actions {
     return this.state;
   }
 
+  /** Each kind once, in the half that asks first. */
+  async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
+    const open = kinds.filter((kind) => !this.reviewed.includes(kind));
+    if (this.review.ends) return this.review;
+    const found = await reviewRequests(
+      this.live.observation,
+      { spec: this.request.spec, previous: this.previous },
+      open,
+    );
+    this.reviewed.push(...open);
+    this.steps.push(...found.declined.map(declineStep));
+    this.warnings.push(...found.warnings);
+    this.review = { ...found, due: { ...this.review.due, ...found.due } };
+    return this.review;
+  }
+
   async restoreData(): Promise<void> {
     if (this.restored) return;
     this.restored = true;
-    const part = await this.members.restore(this.state.observation, this.previous);
-    this.restores = part.steps.length > 0;
+    const part = await this.members.restore(this.state.observation, this.review);
+    this.restores = part.steps.some(({ kind }) => kind !== "call-off");
     this.add(part);
   }
 
@@ -158,7 +178,7 @@ export class Rehearsal implements Actions {
   async replaceMember(): Promise<void> {
     if (this.replaced) return;
     this.replaced = true;
-    const part = await this.members.replace(this.state.observation, this.previous);
+    const part = await this.members.replace(this.state.observation, this.review.due.replace);
     this.replaces = part.steps.length > 0;
     this.add(part);
   }
@@ -290,6 +310,8 @@ export class Rehearsal implements Actions {
   }
 
   async prepareVersion(plan: Plan): Promise<VersionStep[]> {
+    // Restored data starts on the etcd of the spec.
+    if (this.members.startsAnew) return [];
     const { spec } = this.request;
     const restarting = restarts(plan) || this.prepared;
     const live = await this.versions(restarting && !this.repaired);

@@ -1,4 +1,4 @@
-import { classify, type EtcdSpec, memberName, type OperationKind } from "../../config";
+import { classify, type EtcdSpec, type OperationKind } from "../../config";
 import { stageOf, trustRevision } from "../../manifests";
 import { deleteUnusedSecrets, hasUnusedSecrets } from "../certificates";
 import {
@@ -6,13 +6,10 @@ import {
   checkPrerequisites,
   checkReplacement,
   clockSkew,
-  deletedWorkloadNote,
   demandAuthentication,
-  findTraces,
   lateClockProblem,
   refuseForeign,
   withClockSkew,
-  wrongContextProblem,
 } from "../checks";
 import {
   Cluster,
@@ -27,16 +24,15 @@ import {
   withFailureEvent,
   withLease,
 } from "../cluster";
-import { checkVolumes } from "../data";
 import { readStorage, storageNotes } from "../maintenance";
 import type { Ports } from "../ports";
-import { followProblems, planMigration, planSize, sizePlanStep } from "../size";
-import { firstRestoreSteps, restoreVolumeProblems } from "../snapshots";
+import { followProblems, planSize, sizePlanStep } from "../size";
 import { memberStates } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import type { Actions, UpdateRequest } from "./actions";
 import { Execution, lookAt } from "./execution";
 import { type Findings, withPlan } from "./findings";
+import { planFirst } from "./first";
 import { refuseUnhealthy } from "./health";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
@@ -107,11 +103,8 @@ async function rehearse(
   refuse(await checkPrerequisites(cluster, previous));
   const act = await Rehearsal.begin(cluster, request, previous);
   const { observation } = act.live;
-  if (!observation.workload) {
-    const notes = await checkNewCluster(observation.cluster, previous);
-    const first = await planFirst(observation.cluster);
-    return withPlan({ ...first, operation: operation.kind, notes: [...notes, ...first.notes] });
-  }
+  if (!observation.workload)
+    return withPlan({ ...(await planFirst(observation, previous)), operation: operation.kind });
   refuse(checkOwnership(spec, request, observation.workload, previous));
   refuse(checkReplacement(spec, observation.workload, previous));
   refuse(await followProblems(observation, spec, previous));
@@ -132,29 +125,6 @@ async function rehearse(
   }
   const kind = steps.length > 0 && operation.kind === "none" ? act.kind : operation.kind;
   return withPlan({ ...findings, operation: kind });
-}
-
-/** The steps before Pulumi creates the workload: none, unless the cluster gets its data from elsewhere. */
-async function planFirst(cluster: Cluster): Promise<Findings> {
-  const { spec } = cluster;
-  if (spec.migrate) return planMigration(cluster);
-  const { restore } = spec.backup ?? {};
-  if (!restore) return { steps: [], notes: [] };
-  refuse(await restoreVolumeProblems(cluster));
-  const first = { size: { members: 1, pods: 1 }, leader: memberName(spec, 0) };
-  return {
-    steps: [...firstRestoreSteps(spec, restore.snapshot), ...planSize(first, spec).steps.map(sizePlanStep)],
-    notes: [],
-  };
-}
-
-/** There is no workload: it is new, or somebody deleted it. Returns notes. */
-async function checkNewCluster(cluster: Cluster, previous: EtcdSpec | undefined): Promise<string[]> {
-  const { spec } = cluster;
-  const traces = previous && !spec.hosts ? await findTraces(cluster) : undefined;
-  refuse([...(traces ? wrongContextProblem(spec, traces) : []), ...(await checkVolumes(cluster))]);
-  await demandAuthentication(cluster, []);
-  return traces ? deletedWorkloadNote(spec, traces) : [];
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   refuse,
 } from "../cluster";
 import type { AccountChange, Accounts, EtcdUser, Permission, Ports } from "../ports";
+import { changeLedger } from "../requests";
 import { type Account, accountSteps, accountStepText, prefixRange, type Wanted } from "./steps";
 
 /** No account: the state of a cluster that does not exist yet. */
@@ -22,6 +23,8 @@ export type SecretVersions = Record<string, string>;
 export interface LastAccounts {
   spec?: EtcdSpec | undefined;
   secrets?: SecretVersions | undefined;
+  /** The users to delete, if they are known already. Default: those of `spec` that the list has no more. */
+  dropped?: string[] | undefined;
 }
 
 export interface AccountPlan {
@@ -50,6 +53,7 @@ export async function planAccounts(ports: Ports, spec: EtcdSpec, last: LastAccou
 /** Carries out one step after the other, and reports each. An interrupted update is continued from what etcd has. */
 export async function settleAccounts(ports: Ports, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
   const { steps, secrets, change } = await planAccounts(ports, spec, last);
+  await rememberDeleted(new Cluster(ports, spec), steps);
   for (const step of steps) {
     await change(step);
     ports.report.step({ step: accountStepText(step) });
@@ -57,7 +61,19 @@ export async function settleAccounts(ports: Ports, spec: EtcdSpec, last: LastAcc
   return secrets;
 }
 
-async function wantedAccounts(
+/** Otherwise a snapshot would bring them back. Hosts restore none. */
+async function rememberDeleted(cluster: Cluster, steps: AccountChange[]): Promise<void> {
+  const [added, deleted] = ["add-user", "delete-user"].map((kind) =>
+    steps.flatMap((step) => (step.kind === kind && "user" in step ? [step.user] : [])),
+  ) as [string[], string[]];
+  if (cluster.spec.hosts || added.length + deleted.length === 0) return;
+  await changeLedger(cluster, (ledger) => {
+    const names = [...new Set([...(ledger.deletedUsers ?? []), ...deleted])].filter((name) => !added.includes(name));
+    return { ...ledger, deletedUsers: names.length > 0 ? names : undefined };
+  });
+}
+
+export async function wantedAccounts(
   ports: Ports,
   { namespace, auth }: EtcdSpec,
   root: EtcdUser,
@@ -73,9 +89,14 @@ async function wantedAccounts(
     if (version !== undefined) secrets[name] = version;
     accounts.push({ name, password, isNew: version !== last.secrets?.[name], permissions: permissions.map(rangeOf) });
   }
-  const names = users.map(({ name }) => name);
-  const dropped = (last.spec?.auth?.users ?? []).map(({ name }) => name).filter((name) => !names.includes(name));
+  const dropped = last.dropped ?? droppedUsers(last.spec?.auth, auth);
   return { wanted: { enabled, root: { password: root.password }, accounts, dropped }, secrets };
+}
+
+/** Users that were taken out of the list. Without a list, the config says nothing about any user. */
+export function droppedUsers(before: AuthSpec | undefined, now: AuthSpec | undefined): string[] {
+  const names = now?.users?.map(({ name }) => name);
+  return names ? (before?.users ?? []).map(({ name }) => name).filter((name) => !names.includes(name)) : [];
 }
 
 function otherRoot({ secretName: value }: AuthSpec, name: string) {

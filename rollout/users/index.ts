@@ -1,2 +1,3 @@
-export { type LastAccounts, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
+export { droppedUsers, type LastAccounts, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
+export { restoreAccounts } from "./restored";
 export { accountStepText } from "./steps";

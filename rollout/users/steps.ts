@@ -1,5 +1,5 @@
 import { ROOT } from "../cluster";
-import type { AccountChange, Accounts, Permission } from "../ports";
+import type { AccountChange, Accounts, EtcdUser, Permission } from "../ports";
 
 /** A user that the config maintains, with a role of the same name. */
 export interface Account {
@@ -42,6 +42,12 @@ function rootSteps(live: Accounts, { password }: Wanted["root"]): AccountChange[
   return [...addRole(live, ROOT), ...userSteps(live, { name: ROOT, password, isNew: true })];
 }
 
+/** Makes the update's own user an administrator with this password. etcd demands the user root next to any other. */
+export function administratorSteps(live: Accounts, { name, password }: EtcdUser): AccountChange[] {
+  if (name === ROOT) return rootSteps(live, { password });
+  return [...rootSteps(live, {}), ...userSteps(live, { name, password, isNew: true }, ROOT)];
+}
+
 function stepsFor(live: Accounts, account: Account): AccountChange[] {
   const { name: role, permissions } = account;
   const has = live.roles[role] ?? [];
@@ -51,9 +57,10 @@ function stepsFor(live: Accounts, account: Account): AccountChange[] {
   );
   return [
     ...addRole(live, role),
-    ...surplus.map((permission) => ({ kind: "revoke", role, permission }) as const),
     // A grant for the same keys replaces the earlier one.
     ...missing.map((permission) => ({ kind: "grant", role, permission }) as const),
+    // Afterwards, so that a client whose prefix is widened is never refused.
+    ...surplus.map((permission) => ({ kind: "revoke", role, permission }) as const),
     ...userSteps(live, account),
   ];
 }
@@ -62,12 +69,16 @@ function addRole(live: Accounts, role: string): AccountChange[] {
   return live.roles[role] ? [] : [{ kind: "add-role", role }];
 }
 
-function userSteps(live: Accounts, { name, password, isNew }: Omit<Account, "permissions">): AccountChange[] {
+function userSteps(
+  live: Accounts,
+  { name, password, isNew }: Omit<Account, "permissions">,
+  role = name,
+): AccountChange[] {
   const roles = live.users[name];
   return [
     ...(roles ? [] : [{ kind: "add-user", user: name, ...(password !== undefined && { password }) } as const]),
     ...(roles && isNew && password !== undefined ? [{ kind: "set-password", user: name, password } as const] : []),
-    ...(roles?.includes(name) ? [] : [{ kind: "give-role", user: name, role: name } as const]),
+    ...(roles?.includes(role) ? [] : [{ kind: "give-role", user: name, role } as const]),
   ];
 }
 

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -99,7 +100,7 @@ test("with a bucket, the snapshot goes from the node's disk to rclone", () => {
   const { image, env, envFrom } = containersOf(raw).at(-1);
   expect(image).toMatch(/^docker.io\/rclone\/rclone:/);
   expect(envFrom).toEqual([{ secretRef: { name: "s3" } }]);
-  expect(env.slice(1)).toEqual([
+  expect(env.slice(1, -2)).toEqual([
     { name: "RCLONE_CONFIG", value: "/dev/null" },
     { name: "RCLONE_S3_PROVIDER", value: "Other" },
     { name: "RCLONE_S3_ENV_AUTH", value: "true" },
@@ -128,18 +129,25 @@ case $command in
 esac
 `;
 
+  const GOOD = Buffer.concat([Buffer.from("data"), createHash("sha256").update("data").digest()]);
+  const newFolder = () => mkdtempSync(join(tmpdir(), "snapshots-"));
+
   /** Runs the script of a container in a folder with these files. `age`: in minutes. Returns the files afterwards. */
-  function run(name: string, raw: Record<string, unknown>, files: Record<string, number>) {
-    const folder = mkdtempSync(join(tmpdir(), "snapshots-"));
+  function run(
+    name: string,
+    raw: Record<string, unknown>,
+    files: Record<string, number>,
+    { variables = {}, content = GOOD, folder = newFolder() } = {},
+  ) {
     const programs = mkdtempSync(join(tmpdir(), "programs-"));
     writeFileSync(join(programs, "rclone"), RCLONE, { mode: 0o755 });
     for (const [file, age] of Object.entries(files)) {
-      writeFileSync(join(folder, file), file);
+      writeFileSync(join(folder, file), content);
       const at = Date.now() / 1000 - age * 60;
       utimesSync(join(folder, file), at, at);
     }
     const { command } = containersOf(raw).find((each) => each.name === name);
-    const env = { PATH: `${programs}:${process.env.PATH}`, BUCKET: folder, POD_NAME: "db-1-x" };
+    const env = { PATH: `${programs}:${process.env.PATH}`, BUCKET: folder, POD_NAME: "db-1-x", ...variables };
     const code = () => {
       try {
         execFileSync(command[0], command.slice(1), { cwd: folder, env, stdio: "pipe" });
@@ -152,8 +160,8 @@ esac
   }
 
   const NEW = /^db-\d{8}T\d{6}Z\.db$/;
-  const old = (day: number) => `db-2026010${day}T030000Z.db`;
-  const others = ["db-b-20260101T030000Z.db", "notes.db"];
+  const old = (day: number, suffix = "") => `db-2026010${day}T030000Z${suffix}.db`;
+  const others = ["db-20250101T030000Z-before-restore.db", "db-b-20260101T030000Z.db", "notes.db"];
 
   test("keep the newest snapshots of this cluster", () => {
     const files = Object.fromEntries([...others, old(1), old(2), old(3), "db-1-x.unverified"].map((name) => [name, 9]));
@@ -163,22 +171,61 @@ esac
     expect(left.filter((name) => !isOther(name))).toEqual([old(3), expect.stringMatching(NEW)]);
   });
 
-  test("keep snapshots up to an age", () => {
-    const files = { [old(1)]: 121, [old(2)]: 110, [others[0]!]: 121, "db-1-x.unverified": 0 };
-    const { left } = run("keep", { backup: { ...backup, retention: { age: "2h" } } }, files);
-    expect(left).toEqual([old(2), expect.stringMatching(NEW), others[0]]);
+  const FRESH = { "db-1-x.unverified": 0 };
+  const aged = (ages: number[], suffix = "") => Object.fromEntries(ages.map((age, day) => [old(day + 1, suffix), age]));
+  const keeping = (retention: object, place = {}) => ({ backup: { ...backup, retention, ...place } });
+
+  test.each([
+    [
+      [121, 110, 100, 90],
+      [2, 3, 4],
+    ],
+    [
+      [900, 800, 700, 600],
+      [3, 4],
+    ],
+  ])("keep snapshots up to an age, and always the newest three: %j", (ages, days) => {
+    const { left } = run("keep", keeping({ age: "2h" }), { ...aged(ages), ...FRESH });
+    expect(left).toEqual([...days.map((day) => old(day)), expect.stringMatching(NEW)]);
   });
 
-  test("keep the newest snapshots in a bucket, or those up to an age, or all", () => {
-    const files = { [others[0]!]: 200, [old(1)]: 121, [old(2)]: 110, [old(3)]: 9, "db-1-x.unverified": 0 };
-    const inBucket = (retention: object) => ({
-      namespace: "data",
-      backup: { ...backup, s3: { bucket: "backups" }, retention },
+  test("keep the snapshot that a restore needs, and the new one next to one from the future", () => {
+    const future = "db-29990101T030000Z.db";
+    const files = { ...aged([9, 9]), [future]: 9, ...FRESH };
+    const { left } = run("keep", keeping({ count: 1 }), files, { variables: { IN_USE: old(1) } });
+    expect(left).toEqual([old(1), expect.stringMatching(NEW), future]);
+  });
+
+  test("in a bucket, delete only what this cluster has saved", () => {
+    const upload = (retention: object, files: object, KUBERNETES_CA = "production") => {
+      const raw = { namespace: "data", ...keeping(retention, { s3: { bucket: "backups" } }) };
+      return run("upload", raw, { ...files, ...FRESH }, { variables: { KUBERNETES_CA } }).left.slice(1);
+    };
+    const [, suffix] = /Z(-[0-9a-f]{8})\.db$/.exec(upload({}, {})[0]!)!;
+    const unknown = "db-20250101T030000Z.db";
+    const files = { [unknown]: 900, ...aged([121, 110, 100, 9], suffix) };
+    const left = (...days: number[]) => [unknown, ...days.map((day) => old(day, suffix)), expect.any(String)];
+    expect(upload({ count: 2 }, files)).toEqual(left(4));
+    expect(upload({ age: "2h" }, files)).toEqual(left(2, 3, 4));
+    expect(upload({}, files)).toEqual(left(1, 2, 3, 4));
+    expect(upload({ count: 1 }, files, "a copy of the config in staging")).toEqual(left(1, 2, 3, 4));
+  });
+
+  test("in a volume that two namespaces share, a namesake deletes nothing of the first cluster", () => {
+    const shared = { folder: newFolder() };
+    const place = { volume: { claim: "nfs" } };
+    const { left } = run("keep", keeping({ count: 2 }, place), { ...aged([9, 9]), ...FRESH }, shared);
+    expect(left).toEqual([".db.owner", old(2), expect.stringMatching(NEW)]);
+    const after = run("keep", { namespace: "copy", ...keeping({ count: 1 }, place) }, FRESH, shared).left;
+    expect(after).toEqual(expect.arrayContaining([...left, expect.stringMatching(/Z-[0-9a-f]{8}\.db$/)]));
+  });
+
+  test("delete nothing for a snapshot with a wrong checksum", () => {
+    const content = Buffer.concat([Buffer.from("X"), GOOD.subarray(1)]);
+    expect(run("keep", keeping({ count: 1 }), { [old(1)]: 9, ...FRESH }, { content })).toEqual({
+      code: 1,
+      left: [old(1)],
     });
-    const left = (...kept: string[]) => ["db-1-x.unverified", ...kept, expect.stringMatching(NEW), others[0]!];
-    expect(run("upload", inBucket({ count: 2 }), files).left).toEqual(left(old(3)));
-    expect(run("upload", inBucket({ age: "2h" }), files).left).toEqual(left(old(2), old(3)));
-    expect(run("upload", inBucket({}), files).left).toEqual(left(old(1), old(2), old(3)));
   });
 
   test("delete nothing without a new snapshot", () => {

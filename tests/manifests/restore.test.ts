@@ -3,64 +3,81 @@ import { mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseSpec } from "../../config";
-import { type RestoreTask, renderRestoreJob } from "../../manifests";
+import { renderTrialJob, renderWriteJob, type TrialSource } from "../../manifests";
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests read rendered JSON of many shapes
 type Json = any;
 
 const SNAPSHOT = "db-20260101T030000Z.db";
-const into: RestoreTask["into"] = { claim: "data-db-0", scheme: "https" };
+const inVolume = { snapshot: SNAPSHOT, place: { claim: "other-backups", image: "shell" } };
+const specOf = (raw: object) => parseSpec({ name: "db", namespace: "orders", ...raw }).spec;
 
-function podOf(
-  into?: RestoreTask["into"],
-  raw: Record<string, unknown> = {},
-  from: RestoreTask["from"] = { snapshot: SNAPSHOT },
-): Json {
-  const { spec } = parseSpec({ name: "db", namespace: "orders", backup: { schedule: "@daily" }, ...raw });
-  const job: Json = renderRestoreJob(spec, { id: "1", from, into });
+function trialOf(from: TrialSource, raw = {}): Json {
+  const job: Json = renderTrialJob(specOf(raw), { id: "1", from, into: "db-recovery", clientCa: "PEM" });
   return job.spec.template.spec;
 }
 
-test("the data names the first member alone, under the URL that it listens on", () => {
-  const { containers, volumes } = podOf(into);
+test.each(["3.5.36", "3.7.3"])("etcd %s gets a new identity, a higher revision, and one member", (version) => {
+  const task = { id: "uid", from: "db-recovery", into: "data-db-0", scheme: "https", bump: "1000000007" } as const;
+  const { containers, volumes } = (renderWriteJob(specOf({ version }), task) as Json).spec.template.spec;
   const url = "https://db-0.db-pods.orders.svc.cluster.local:2380";
   expect(containers[0].args).toEqual([
     "snapshot",
     "restore",
-    `/snapshots/${SNAPSHOT}`,
+    "/source/data/member/snap/db",
+    "--skip-hash-check",
     "--data-dir=/var/lib/etcd/data",
     "--name=db-0",
     `--initial-cluster=db-0=${url}`,
     `--initial-advertise-peer-urls=${url}`,
-    "--initial-cluster-token=orders/db",
-    "--bump-revision=1000000000",
+    "--initial-cluster-token=orders/db/uid",
+    "--bump-revision=1000000007",
     "--mark-compacted",
   ]);
   expect(volumes).toEqual([
-    { name: "snapshots", persistentVolumeClaim: { claimName: "db-backups" } },
+    { name: "source", persistentVolumeClaim: { claimName: "db-recovery" } },
     { name: "data", persistentVolumeClaim: { claimName: "data-db-0" } },
   ]);
 });
 
-test("etcd 3.5 cannot raise the revision", () => {
-  expect(podOf(into, { version: "3.5.36" }).containers[0].args.join()).not.toMatch(/bump|compacted/);
+test("a trial compares the checksum, cannot write to its source, and listens only in its pod", () => {
+  const { initContainers, containers } = trialOf(inVolume);
+  expect(initContainers[1].args.slice(2, 4)).toEqual([`/source/${SNAPSHOT}`, "--data-dir=/var/lib/etcd/data"]);
+  const mounts = [...initContainers, ...containers].flatMap(({ volumeMounts }) => volumeMounts);
+  expect(mounts.filter(({ name }) => name === "source").map(({ readOnly }) => readOnly)).toEqual([true, true]);
+  const urls = containers[0].args.filter((flag: string) => flag.startsWith("--listen"));
+  expect(urls).toEqual(Array(3).fill(expect.stringMatching(/\/\/(127.0.0.1|localhost):\d+$/)));
 });
 
-test("a snapshot is verified without any volume of a member", () => {
-  const { containers, volumes } = podOf(undefined);
-  expect(containers[0].args).toEqual(["snapshot", "status", `/snapshots/${SNAPSHOT}`, "--write-out=json"]);
-  expect(volumes).toHaveLength(1);
+test("a trial runs where members may, also next to one", () => {
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+  const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "zone" }] };
+  expect(trialOf(inVolume, { pod: { affinity: { nodeAffinity, podAntiAffinity } } }).affinity).toEqual({
+    nodeAffinity,
+  });
 });
 
-test("from a bucket, rclone fetches it", () => {
-  const { initContainers } = podOf(into, { backup: { schedule: "@daily", s3: { bucket: "backups" } } });
-  expect(initContainers[0].command[2]).toContain(`rclone copyto ":s3:backups/orders/db/${SNAPSHOT}" ${SNAPSHOT}`);
-  expect(initContainers[0].env).toContainEqual({ name: "RCLONE_S3_ENV_AUTH", value: "true" });
+test("the bucket of another cluster is read with its own identity", () => {
+  const access = {
+    endpoint: "https://s3.example.org",
+    region: "north",
+    secretName: "read",
+    serviceAccountName: "reader",
+  };
+  const from = { s3: { bucket: "production", prefix: "shop/db", ...access } };
+  const raw = { backup: { schedule: "@daily", restore: { snapshot: SNAPSHOT, from } } };
+  const pod = trialOf({ snapshot: SNAPSHOT, place: specOf(raw).backup!.restore!.from! }, raw);
+  const [{ command, image, env, envFrom }] = pod.initContainers;
+  expect(command[2]).toContain(`rclone copyto ":s3:production/shop/db/${SNAPSHOT}" ./${SNAPSHOT}`);
+  expect(env).toContainEqual({ name: "RCLONE_S3_ENDPOINT", value: access.endpoint });
+  expect(env).toContainEqual({ name: "RCLONE_S3_REGION", value: "north" });
+  expect(envFrom).toEqual([{ secretRef: { name: "read" } }]);
+  expect([image, pod.serviceAccountName]).toEqual([expect.stringContaining("rclone"), "reader"]);
 });
 
 test("an error names the newest snapshots", () => {
   const folder = mkdtempSync(join(tmpdir(), "snapshots-"));
-  const { command } = podOf(undefined).initContainers[0];
+  const { command } = trialOf(inVolume).initContainers[0];
   const run = () => execFileSync(command[0], command.slice(1), { cwd: folder, stdio: "pipe" });
   for (const day of [1, 2]) writeFileSync(join(folder, `db-2026020${day}T030000Z.db`), "");
   writeFileSync(join(folder, "notes"), "");
@@ -78,12 +95,10 @@ test("an error names the newest snapshots", () => {
   expect(readdirSync(folder)).toHaveLength(4);
 });
 
-test("the data of a member needs no shell", () => {
-  const { initContainers, containers, volumes } = podOf(into, { backup: undefined }, { claim: "data-db-2" });
-  expect(initContainers).toBeUndefined();
-  expect(containers[0].args.slice(2, 4)).toEqual(["/former/data/member/snap/db", "--skip-hash-check"]);
-  expect(volumes).toEqual([
-    { name: "former", persistentVolumeClaim: { claimName: "data-db-2" } },
-    { name: "data", persistentVolumeClaim: { claimName: "data-db-0" } },
+test("the data of a member is read without a shell, on the node that has its volume", () => {
+  const { initContainers, affinity } = trialOf({ claim: "data-db-2", node: "node-7" });
+  expect(initContainers.map(({ command }: Json) => command[0])).toEqual(Array(2).fill("/usr/local/bin/etcdutl"));
+  expect(affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms).toEqual([
+    { matchFields: [{ key: "metadata.name", operator: "In", values: ["node-7"] }] },
   ]);
 });

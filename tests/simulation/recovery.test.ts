@@ -20,15 +20,17 @@ function preview(scenario: Scenario, spec: EtcdSpec, previous: EtcdSpec | undefi
 }
 
 describe("a cluster continues with the data of the member that is left", () => {
-  test.each([
-    [0, ["copy the data of db-0 to another volume"]],
-    [2, []],
-  ])("db-%d, as the preview said", async (left, middle) => {
+  test.each([0, 2])("db-%d, as the preview said", async (left) => {
     const scenario = await withOnly(left);
     const spec = recovering(tlsSpec(), `db-${left}`);
     const { planned, recorded, preview } = await scenario.once(spec);
     const written = ["delete the volume of db-0", `write the data of db-${left} to a new volume of db-0`, "start db-0"];
-    const steps = ["stop all members", ...middle, ...written, "delete the volumes that are left"];
+    const steps = [
+      `copy the data of db-${left} to another volume, and verify it`,
+      "stop all members",
+      ...written,
+      "delete the volumes that are left",
+    ];
     expect(planned.filter((step) => step.startsWith("recover:"))).toEqual(steps.map((step) => `recover: ${step}`));
     expect(recorded).toEqual(planned);
     expect(preview.notes.join("\n")).toMatch(/writes that only other members have are lost/);
@@ -43,10 +45,9 @@ describe("a cluster continues with the data of the member that is left", () => {
 describe("nothing is stopped", () => {
   test("if the members have a quorum", async () => {
     const scenario = await Scenario.settled(tlsSpec());
-    const refusal = preview(scenario, recovering(tlsSpec(), "db-1"));
-    await expect(refusal).rejects.toThrow(
-      /etcd:rollout.recover = "db-1": .*more than half of the members run.*replace/,
-    );
+    const { plan, warnings = [] } = await preview(scenario, recovering(tlsSpec(), "db-1"));
+    expect(plan).toEqual([]);
+    expect(warnings.join()).toMatch(/etcd:rollout.recover = "db-1": .*more than half of the members run.*replace/);
   });
 
   test("if they have one again after the preview", async () => {
@@ -54,14 +55,14 @@ describe("nothing is stopped", () => {
     const before = scenario.world.pods.map(({ uid }) => uid);
     const request = { spec: recovering(plainSpec(), "db-1"), owner: OWNER };
     const update = scenario.faults.run((ports) => carryOut(ports, request, plainSpec()));
-    await expect(update).rejects.toThrow(/more than half of the members run/);
+    expect((await update).steps).toEqual(["record as declined: etcd:rollout.recover: db-1"]);
     expect(scenario.world.pods.map(({ uid }) => uid)).toEqual(before);
   });
 
   test("if the member has lost its data, too", async () => {
     const scenario = await withOnly(1);
     const refusal = preview(scenario, recovering(tlsSpec(), "db-2"));
-    await expect(refusal).rejects.toThrow(/db-2 has lost its data. Name a member whose volume is still there/);
+    await expect(refusal).rejects.toThrow(/db-2 has lost its data. Write db-1 instead/);
   });
 
   test("if another member has newer data", async () => {

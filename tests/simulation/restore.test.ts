@@ -36,7 +36,7 @@ describe("a snapshot replaces the data of a running cluster", () => {
     expect(dataSteps(planned)).toEqual([...steps(), ...[1, 2].flatMap((ordinal) => added(`db-${ordinal}`))]);
     expect(recorded).toEqual(planned);
     expect(preview.notes.join("\n")).toMatch(/writes after the present data was saved are lost/);
-    expect(scenario.world.jobs.restored).toBe(`/snapshots/${SNAPSHOT}`);
+    expect(scenario.world.jobs.restored).toBe(SNAPSHOT);
     expect(scenario.world.raft.members.some(({ id }) => former.includes(id))).toBe(false);
     scenario.checkReached(spec);
     await scenario.checkQuiet(spec);
@@ -57,7 +57,7 @@ describe("a snapshot replaces the data of a running cluster", () => {
   test("of one member", async () => {
     const scenario = await Scenario.settled(plainSpec(1));
     const spec = restoring(plainSpec(1));
-    expect((await scenario.once(spec)).recorded).toEqual(steps().slice(0, -1));
+    expect((await scenario.once(spec)).recorded).toEqual(steps());
     scenario.checkReached(spec);
     scenario.verify();
   });
@@ -93,7 +93,7 @@ test.each([
       next.disturb([kill]);
       await next.until(spec);
       next.verify();
-      expect(next.world.jobs.restored).toBe(`/snapshots/${SNAPSHOT}`);
+      expect(next.world.jobs.restored).toBe(SNAPSHOT);
       return next;
     });
     expect(killed).toBeGreaterThan(10);
@@ -107,7 +107,7 @@ describe("nothing is stopped", () => {
     const before = scenario.world.pods.map(({ uid }) => uid);
     scenario.world.jobs.fail = true;
     await expect(scenario.once(restoring(plainSpec()))).rejects.toThrow(
-      /verifying the snapshot has failed, so nothing is restored: .*logs job\/db-restore/,
+      /the snapshot is damaged: its checksum is wrong. No member was touched/,
     );
     expect(scenario.world.pods.map(({ uid }) => uid)).toEqual(before);
     // Another snapshot may be chosen, or none.
@@ -124,8 +124,9 @@ describe("nothing is stopped", () => {
       world.deletePod(pod);
     }
     world.timeline.advance(60_000);
-    const refusal = previewOf(scenario, restoring(plainSpec()));
-    await expect(refusal).rejects.toThrow(/etcd:backup.restore.discard = false: the present data cannot be saved/);
+    const declined = await previewOf(scenario, restoring(plainSpec()));
+    expect(declined.plan).toEqual([`record as declined: etcd:backup.restore.snapshot: ${SNAPSHOT}`]);
+    expect(declined.warnings?.join()).toMatch(/the present data cannot be saved.*etcd:backup.restore.discard/);
     const { plan, notes } = await previewOf(scenario, restoring(plainSpec(), SNAPSHOT, true));
     expect(plan).not.toContain(steps()[1]);
     expect(notes.join("\n")).toMatch(/the present data is lost/);
@@ -160,7 +161,7 @@ test("killed at every step", async () => {
   const killed = await killEverywhere(async (kill) => {
     const scenario = await restore(3, [kill]);
     scenario.verify();
-    expect(scenario.world.jobs.restored).toBe(`/snapshots/${SNAPSHOT}`);
+    expect(scenario.world.jobs.restored).toBe(SNAPSHOT);
     return scenario;
   });
   expect(killed).toBeGreaterThan(15);

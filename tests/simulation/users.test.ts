@@ -135,3 +135,22 @@ test("a Secret with another name, or another user than root, is refused in the p
   };
   await expect(scenario.once(spec)).rejects.toThrow(/must have the user root to turn authentication on/);
 });
+
+test("without the list all users stay, also when a list without them comes later", async () => {
+  const scenario = await settled();
+  await scenario.once(specWith({ enabled: true, users: [APP] }));
+  await scenario.once(specWith({ enabled: true }));
+  await scenario.once(specWith({ enabled: true, users: [{ name: "reader", permissions: [] }] }));
+  expect(Object.keys(scenario.world.accounts.known.users)).toEqual(["root", "app", "reader"]);
+});
+
+test("a wider prefix is granted before the narrower one is revoked", async () => {
+  const scenario = await settled();
+  await scenario.once(specWith({ enabled: true, users: [APP] }));
+  const wider: UserSpec = { ...APP, permissions: [{ access: "readwrite", prefix: "/" }] };
+  const { preview } = await scenario.once(specWith({ enabled: true, users: [wider] }));
+  expect(preview.notes.filter((line) => line.startsWith("users: "))).toEqual([
+    "users: let app read and write keys that begin with /",
+    "users: no longer let app read and write keys that begin with /app/",
+  ]);
+});

@@ -7,6 +7,7 @@ import { SimulatedKube } from "./kube-port";
 import { Course, deedOf, type Moment } from "./moments";
 import type { Pod } from "./pods";
 import type { RaftMember } from "./raft";
+import { answering } from "./trial";
 import type { World } from "./world";
 
 export type FaultKind =
@@ -176,7 +177,10 @@ export class Faults {
     };
     const through = <T extends object>(port: T): T => {
       const method = (name: string) => {
-        const own = (port as Record<string, (...given: unknown[]) => Promise<unknown>>)[name]!.bind(port);
+        const own = (...args: unknown[]) =>
+          (answering(this.world, port, args) as Record<string, (...given: unknown[]) => Promise<unknown>>)[name]!(
+            ...args,
+          );
         return (...args: unknown[]) =>
           life.over ? new Promise(() => {}) : this.call(name, die, args, () => own(...args));
       };

@@ -1,10 +1,11 @@
-import { isSnapshot, recoveryClaimName, trustBundleName, withoutToken } from "../../config";
+import { isSnapshot, recoveryClaimNames, trustBundleName, withoutToken } from "../../config";
 import { DATA_VOLUME, PLAIN, type PlaneStage, type Stage, stageOf } from "../../manifests";
 import { usersOf } from "./kube-port";
 import { LeafJudge } from "./leaf-judge";
 import { trusts } from "./leaves";
 import { bundleOf, secretsOf } from "./pods";
 import type { RaftMember } from "./raft";
+import { ledgerOf } from "./requests";
 import { BEGINNING } from "./timeline";
 import type { World } from "./world";
 
@@ -115,8 +116,9 @@ export class Invariants {
   deleting(kind: string, name: string): void {
     const users = usersOf(this.world, kind, name);
     if (users.length > 0) this.fail(`${kind} ${name} is deleted while ${users.join(", ")} mounts it`);
-    const source = this.world.workload?.restoredFrom;
-    const isReplaced = source !== undefined && (this.world.jobs.isSaved || this.isCopied(source, name));
+    const source = ledgerOf(this.world).restoring?.token;
+    const isReplaced =
+      source !== undefined && (this.world.jobs.isSaved || this.isCopied(source, name) || this.isUnused());
     if (kind === "PersistentVolumeClaim" && !isReplaced && this.world.volumes.isOfMember(name))
       this.fail(`${kind} ${name} is deleted with the data of a member`);
   }
@@ -124,7 +126,13 @@ export class Invariants {
   /** Whether a cluster that continues with the data of one member needs this volume no more. */
   private isCopied(source: string, claim: string): boolean {
     const isOwn = claim === `${DATA_VOLUME}-${withoutToken(source)}`;
-    return !isSnapshot(source) && (!isOwn || this.world.volumes.isOfMember(recoveryClaimName(this.world.spec)));
+    return !isSnapshot(source) && (!isOwn || this.world.volumes.isOfMember(recoveryClaimNames(this.world.spec)[0]));
+  }
+
+  /** Whether restored data has had no write yet, and its source is still there. */
+  private isUnused(): boolean {
+    const { raft, volumes, spec } = this.world;
+    return raft.committed === 0 && recoveryClaimNames(spec).some((name) => volumes.dataOf(name) !== undefined);
   }
 
   moved(from: string, to: string): void {

@@ -103,6 +103,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Issuer" || kind === "ClusterIssuer") return issuerObject(this.world, kind, name);
     if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
     if (kind === "ConfigMap") return configMaps.get(name);
+    if (kind === "Pod") return this.all(kind, _namespace).find(({ metadata }) => metadata.name === name);
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
     if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
@@ -127,7 +128,11 @@ export class SimulatedKube implements KubePort {
 
   private all(kind: string, namespace: string | undefined): KubeObject[] {
     if (kind === "Pod")
-      return [...this.world.pods.map((pod) => podObject(pod, namespace ?? "")), ...this.world.otherPods];
+      return [
+        ...this.world.pods.map((pod) => podObject(pod, namespace ?? "")),
+        ...this.world.otherPods,
+        ...this.world.jobs.pods(),
+      ];
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
@@ -164,6 +169,7 @@ export class SimulatedKube implements KubePort {
     else if (kind === "Lease") this.world.lease = undefined;
     else if (kind === "Job") this.world.jobs.delete(name);
     else if (kind === "PersistentVolumeClaim") this.world.volumes.deleteClaim(name);
+    else if (kind === this.world.workload?.object.kind && this.world.replicas === 0) this.world.workload = undefined;
     else throw new Error(`the engine must not delete a ${kind}`);
   }
 

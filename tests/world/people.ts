@@ -4,6 +4,7 @@ import { PLAIN, stageOf } from "../../manifests";
 import { frozen } from "./frozen";
 import { isGiven } from "./given";
 import { secretsOf } from "./pods";
+import { hasReplaced } from "./requests";
 import type { World } from "./world";
 
 /** What people do to the cluster by hand. */
@@ -23,7 +24,7 @@ export class People {
     const { pods, raft, spec, workload } = this.world;
     for (const pod of [...pods]) {
       const member = this.world.member(pod);
-      if (pod.name === this.spared && !workload?.hasReplaced) continue;
+      if (pod.name === this.spared && !hasReplaced(this.world)) continue;
       if (!workload || !member || member.begun || !raft.canReplace(member)) continue;
       const stage = stageOf(workload.observed.template.metadata.annotations) ?? PLAIN;
       raft.readmit(member, stage.peer === "tls" ? "https" : "http");

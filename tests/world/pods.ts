@@ -115,15 +115,8 @@ export class Workload {
     return Object.assign({}, ...this.recordsBy.values());
   }
 
-  /** The snapshot or the member whose data replaces that of the cluster. */
-  get restoredFrom(): string | undefined {
-    const { "pulumi-etcd/restoring": record } = this.records;
-    return record && (JSON.parse(record) as { token: string }).token;
-  }
-
-  /** Whether an update has replaced a member, and none is being replaced now. */
-  get hasReplaced(): boolean {
-    return "pulumi-etcd/replaced" in this.records && !("pulumi-etcd/replacing" in this.records);
+  get isReplacing(): boolean {
+    return "pulumi-etcd/replacing" in this.records;
   }
 
   record(fieldManager: string, { metadata: { annotations = {} } }: KubeObject): void {

@@ -38,7 +38,7 @@ export async function replaceMember(drawn: ReplacementSchedule): Promise<Scenari
   scenario.disturb(faults);
   const asked = await scenario.until(after, revert ? { to: before, wavering, turn } : undefined);
   if (scenario.invariants.broken.length === 0) await scenario.checkQuiet(asked);
-  if (asked === after && world.raft.members.some(({ id }) => id === former.id && !id.endsWith("+")))
+  if (asked !== before && world.raft.members.some(({ id }) => id === former.id && !id.endsWith("+")))
     scenario.invariants.fail(`${name} was not replaced`);
   return scenario;
 }

@@ -25,6 +25,7 @@ import { Invariants } from "./invariants";
 import { accepts } from "./leaves";
 import { bundleOf } from "./pods";
 import { OWNER, preview, State, type UpdateResult, up } from "./program";
+import { askAgain } from "./requests";
 import { certificatesOfCa } from "./same-key";
 import type { Ending } from "./tally";
 import { deleteVolumes } from "./volumes";
@@ -150,6 +151,7 @@ export class Scenario {
     let detour: EtcdSpec | undefined;
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       this.updates += 1;
+      asked = askAgain(this.world, asked);
       if (asked.tls) this.withTls = asked;
       try {
         const { given, renewals: cas, unattended, failed } = this.world.certManager;
@@ -161,6 +163,7 @@ export class Scenario {
           detour = undefined;
           continue;
         }
+        if (askAgain(this.world, asked) !== asked) continue;
         // Whoever has written a Secret meanwhile runs the update once more.
         if (asked.tls?.secrets && given !== this.world.certManager.given) continue;
         // What is renewed, or fails, after it was looked at, the next update sees.

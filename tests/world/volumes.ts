@@ -1,4 +1,4 @@
-import { memberName, quantityValue, recoveryClaimName } from "../../config";
+import { memberName, quantityValue, recoveryClaimNames } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import { templateStorage } from "../../rollout/cluster";
 import { PEER_SCHEME } from "../../rollout/data/volumes";
@@ -188,7 +188,7 @@ export class Volumes {
 
   private ordinalOf(claim: string): number {
     const names = Array.from({ length: 9 }, (_, ordinal) => `${DATA_VOLUME}-${memberName(this.world.spec, ordinal)}`);
-    return [...names, recoveryClaimName(this.world.spec)].indexOf(claim);
+    return [...names, ...recoveryClaimNames(this.world.spec)].indexOf(claim);
   }
 }
 

@@ -10,6 +10,7 @@ const SERVER_VERSION = /^etcd_server_version\{server_version="([\d.]+)"\} 1$/m;
 const CLUSTER_VERSION = /^etcd_cluster_version\{cluster_version="([\d.]+)"\} 1$/m;
 const IS_LEADER = /^etcd_server_is_leader 1$/m;
 const APPLIED = /^etcd_server_proposals_applied_total (\S+)$/m;
+const REVISION = /^etcd_debugging_mvcc_current_revision (\S+)$/m;
 const SNAPSHOTS = /^etcd_snap_fsync_duration_seconds_count (\d+)$/m;
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const DEFRAGMENTATIONS = /^etcd_disk_backend_defrag_duration_seconds_count (\d+)$/m;
@@ -48,6 +49,7 @@ export async function vitals(transport: Transport, pod: PodAddress, deadlineMs: 
     version: SERVER_VERSION.exec(metrics)?.[1],
     alarm: ALARM.exec(health?.body ?? "")?.[1],
     applied: Number(APPLIED.exec(metrics)?.[1] ?? 0),
+    revision: Number(REVISION.exec(metrics)?.[1] ?? 0),
   };
 }
 

@@ -21,6 +21,9 @@ export const INVALID_TOKEN = "invalid auth token";
  */
 const OUTDATED = [INVALID_TOKEN, "revision of auth store is old", "user name is empty"];
 
+/** By so much a call may time out before its deadline. */
+const EARLY_MS = 100;
+
 /**
  * The tokens that members issued in exchange for a password.
  *
@@ -51,6 +54,8 @@ export class Tokens {
       try {
         return await run(withToken(known, deadline));
       } catch (error) {
+        // A token names a raft index. After a restore, the member waits for that index instead of refusing the token.
+        if (Date.now() >= deadline - EARLY_MS) this.#known.delete(key);
         if (!OUTDATED.some((words) => (error as Error).message.includes(words))) throw error;
       }
     }

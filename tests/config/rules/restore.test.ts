@@ -36,3 +36,8 @@ test("each new value restores once", () => {
   expect(classify(spec(recovering), spec(again)).kind).toBe("restore");
   expect(classify(spec(recovering), spec({})).kind).toBe("none");
 });
+
+test.each([{}, { claim: "other", s3: { bucket: "other" } }])("a snapshot has one place, not %j", (from) => {
+  const backup = { schedule: "@daily", restore: { snapshot: "etcd-1.db", from } };
+  expect(() => spec({ backup })).toThrow(/etcd:backup.restore.from = .*either `claim` or `s3`/);
+});

@@ -203,6 +203,21 @@ export const STEERING: Record<string, Steering> = {
   "backup.before": ["some updates take a snapshot first", "tests/rollout/snapshots/take.test.ts"],
   "backup.restore.snapshot": ["the cluster gets the data of this snapshot", "tests/simulation/restore.test.ts"],
   "backup.restore.discard": ["a snapshot is restored although no member answers", "tests/simulation/restore.test.ts"],
+  ...Object.fromEntries(
+    [
+      "claim",
+      "image",
+      "s3.bucket",
+      "s3.prefix",
+      "s3.endpoint",
+      "s3.region",
+      "s3.secretName",
+      "s3.serviceAccountName",
+    ].map((key) => [
+      `backup.restore.from.${key}`,
+      ["the pod that reads the snapshot", "tests/manifests/restore.test.ts"],
+    ]),
+  ),
   protect: ["Pulumi refuses to delete the workload", "tests/components/etcd-cluster.test.ts"],
   adopt: ["the update takes the cluster over", "tests/rollout/checks/ownership.test.ts"],
   "migrate.statefulSet": ["the members of a new cluster join its etcd", "tests/simulation/migration.test.ts"],

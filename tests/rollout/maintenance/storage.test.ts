@@ -1,6 +1,6 @@
 import type { MemberStorage } from "../../../rollout";
+import { bytes } from "../../../rollout/cluster";
 import { storageNotes } from "../../../rollout/maintenance";
-import { bytes } from "../../../rollout/maintenance/storage";
 
 const MIB = 1024 ** 2;
 const GIB = 1024 * MIB;

@@ -14,7 +14,7 @@ async function preview(scenario: Scenario, spec: EtcdSpec, previous?: EtcdSpec):
   return scenario.faults
     .run((ports) => previewRollout(ports, { spec, owner: OWNER }, previous))
     .then(
-      ({ plan, notes }) => [...plan, ...notes],
+      ({ plan, notes, warnings = [] }) => [...warnings, ...plan, ...notes],
       (error: Error) => [error.message],
     );
 }
@@ -69,7 +69,10 @@ test("a healthy member is replaced if its name is new in the config, and the pre
     CLAIM,
   ]);
   // The value may be an old one.
-  expect(await preview(scenario, asking("db-1"))).toEqual([]);
+  expect(await preview(scenario, asking("db-1"))).toEqual([
+    expect.stringMatching(/may be an old one.*write db-1\/2/),
+    "record as declined: etcd:rollout.replace: db-1",
+  ]);
   lose(scenario, 1);
   expect(await preview(scenario, asking("db-1"))).toEqual([...STEPS, CLAIM]);
 });
@@ -94,7 +97,7 @@ test("a replacement that was called off before the removal leaves nothing behind
   scenario.verify();
 });
 
-describe("refused", () => {
+describe("declined", () => {
   test("while another member is down", async () => {
     const scenario = await Scenario.settled(running(5));
     lose(scenario, 2);

@@ -127,11 +127,11 @@ describe("clients have written on since an update was interrupted", () => {
   test("a restore saves the data again before it replaces it", async () => {
     const restore = { snapshot: "db-20260101T030000Z.db" };
     const spec = plainSpec(3, { backup: { ...saved.backup, restore } });
-    const { planned, recorded, before, after } = await interrupted(spec, 2);
+    const { planned, recorded, before, after } = await interrupted(spec, 5);
     const save = "restore: save the present data as another snapshot";
     expect(planned).toContain(save);
     expect(recorded).toContain(save);
-    // Verified, saved; saved again, written.
-    expect([before, after]).toEqual([2, 4]);
+    // Verified, saved; verified and saved again, written.
+    expect([before, after]).toEqual([2, 5]);
   });
 });

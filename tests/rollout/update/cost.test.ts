@@ -129,7 +129,9 @@ test("the rest of an interrupted restore counts as restarts", async () => {
     scenario.faults.end();
     scenario.world.timeline.advance(60_000);
     const { cost, planned } = await shown(scenario, spec);
-    if (planned.some((step) => step.startsWith("restore:"))) left.push(cost!.restarts);
+    // The volumes of the other members go last, before that of the trial.
+    const hasFormer = scenario.world.volumes.dataOn(2) !== undefined;
+    if (hasFormer && planned.some((step) => step.startsWith("restore:"))) left.push(cost!.restarts);
     return { failures };
   });
   expect(left.length).toBeGreaterThan(3);

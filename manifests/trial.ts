@@ -1,0 +1,95 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { CLIENT_PORT, METRICS_PORT, PEER_PORT, type SnapshotPlace } from "../config";
+import { type PodParts, shellContainer } from "./backup-pod";
+import { fetchScript } from "./backup-scripts";
+import { DATA_PATH } from "./place";
+import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, onlyMember, restoration, SOURCE_MOUNT } from "./restore";
+import type { MemberSpec } from "./types";
+import { DATA_VOLUME } from "./volumes";
+
+/** The name in the certificate that the etcd of a trial makes for itself. */
+export const TRIAL_HOST = "localhost";
+
+const PEER_URL = `https://${TRIAL_HOST}:${PEER_PORT}`;
+const MEMBER = onlyMember("trial", PEER_URL);
+
+/** Annotation of the pod, which it mounts as a file. */
+const CLIENT_CA = "pulumi-etcd/client-ca";
+const CA_MOUNT = { name: "client-ca", mountPath: "/client-ca", readOnly: true };
+
+/** A snapshot, or a volume with a data directory. `node`: where that volume is in use. */
+export type TrialSource = { snapshot: string; place: SnapshotPlace } | { claim: string; node?: string | undefined };
+
+/** Restores data beside the members, and runs an etcd on it that only the update can reach. */
+export interface TrialTask {
+  id: string;
+  from: TrialSource;
+  /** The PersistentVolumeClaim that keeps the result. Absent: it ends with the pod. */
+  into?: string | undefined;
+  /** The CA of the update's client certificate, PEM. */
+  clientCa: string;
+}
+
+export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask): PodParts {
+  const { readers, volume, ...placement } = "snapshot" in from ? fromSnapshot(spec, from) : fromVolume(spec, from);
+  const check = { args: ["snapshot", "status", `${DATA_PATH}/${DATABASE}`], volumeMounts: [DATA_MOUNT] };
+  const caFile = { path: "ca.crt", fieldRef: { fieldPath: `metadata.annotations['${CLIENT_CA}']` } };
+  return {
+    ...placement,
+    annotations: { [CLIENT_CA]: clientCa },
+    initContainers: [...readers, etcdContainer(spec, "check", "etcdutl", check)],
+    containers: [etcdContainer(spec, "etcd", "etcd", { args: FLAGS, volumeMounts: [DATA_MOUNT, CA_MOUNT] })],
+    volumes: [
+      volume,
+      into === undefined ? { name: DATA_VOLUME, emptyDir: {} } : claimVolume(DATA_VOLUME, into),
+      { name: CA_MOUNT.name, downwardAPI: { items: [caFile] } },
+    ],
+  };
+}
+
+interface Reading extends Pick<PodParts, "affinity" | "serviceAccountName"> {
+  readers: core.v1.Container[];
+  volume: core.v1.Volume;
+}
+
+function fromSnapshot(spec: MemberSpec, { snapshot, place }: { snapshot: string; place: SnapshotPlace }): Reading {
+  const { name, mountPath: workingDir } = SOURCE_MOUNT;
+  const { s3, claim: claimName } = place;
+  const volumeMounts = [{ ...SOURCE_MOUNT, readOnly: !s3 }];
+  const fetch = shellContainer(spec, place, "fetch", fetchScript(place, snapshot), { workingDir, volumeMounts });
+  return {
+    readers: [fetch, restoration(spec, snapshot, MEMBER)],
+    volume: claimName === undefined ? { name, emptyDir: {} } : claimVolume(name, claimName),
+    serviceAccountName: s3?.serviceAccountName,
+  };
+}
+
+/** The scheduler does not know that most volumes can be attached to one node only. */
+function fromVolume(spec: MemberSpec, { claim, node }: { claim: string; node?: string | undefined }): Reading {
+  const reading = { readers: [restoration(spec, undefined, MEMBER)], volume: claimVolume(SOURCE_MOUNT.name, claim) };
+  if (node === undefined) return reading;
+  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { ...reading, affinity: { nodeAffinity } };
+}
+
+/**
+ * A client certificate makes the update root, whatever passwords the data has. `--auto-tls` would drop the check of such
+ * certificates, so the client port borrows the key that etcd makes for its peer port.
+ */
+const FLAGS = [
+  ...MEMBER,
+  `--data-dir=${DATA_PATH}`,
+  `--listen-peer-urls=${PEER_URL}`,
+  `--listen-client-urls=https://127.0.0.1:${CLIENT_PORT}`,
+  `--advertise-client-urls=https://${TRIAL_HOST}:${CLIENT_PORT}`,
+  `--listen-metrics-urls=http://127.0.0.1:${METRICS_PORT}`,
+  "--peer-auto-tls",
+  `--cert-file=${DATA_PATH}/fixtures/peer/cert.pem`,
+  `--key-file=${DATA_PATH}/fixtures/peer/key.pem`,
+  `--trusted-ca-file=${CA_MOUNT.mountPath}/ca.crt`,
+  "--client-cert-auth",
+  "--enable-grpc-gateway=false",
+  // The update compares the size with the members' quota itself.
+  "--quota-backend-bytes=-1",
+];

@@ -1,0 +1,24 @@
+export {
+  type Entry,
+  entryFor,
+  type Ledger,
+  type Restore,
+  type Staged,
+  withCalledOff,
+  withConfigs,
+  withEarlier,
+  withEntry,
+} from "./ledger";
+export {
+  anew,
+  DESTRUCTIVE,
+  dataRequest,
+  EVERY_REQUEST,
+  type Request,
+  type RequestKind,
+  requestOf,
+  requestProblem,
+  requestText,
+} from "./request";
+export { type Case, declineStep, judge, skipWarning } from "./review";
+export { changeLedger, readLedger } from "./store";

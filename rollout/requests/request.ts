@@ -1,0 +1,59 @@
+import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix, withoutToken } from "../../config";
+
+/** The config keys of which each value asks for something once. */
+const KEYS = {
+  restore: "backup.restore.snapshot",
+  recover: "rollout.recover",
+  replace: "rollout.replace",
+  defragment: "maintenance.defragment",
+} as const;
+
+export type RequestKind = keyof typeof KEYS;
+
+export const DESTRUCTIVE: readonly RequestKind[] = ["restore", "recover", "replace"];
+export const EVERY_REQUEST: readonly RequestKind[] = [...DESTRUCTIVE, "defragment"];
+
+/** A one-time request. */
+export interface Request {
+  kind: RequestKind;
+  value: string;
+  /** The other keys of the request. Who changes them asks anew for what was declined. */
+  terms?: string | undefined;
+}
+
+export function requestOf({ backup, rollout, maintenance }: EtcdSpec, kind: RequestKind): Request | undefined {
+  if (kind !== "restore") {
+    const value = kind === "defragment" ? maintenance?.defragment : rollout[kind];
+    return value === undefined ? undefined : { kind, value };
+  }
+  if (!backup?.restore) return undefined;
+  const { snapshot, discard, from } = backup.restore;
+  const terms = [discard && "discard", from?.claim, from?.s3?.bucket, from?.s3?.prefix].filter(Boolean).join(" ");
+  return { kind, value: snapshot, ...(terms && { terms }) };
+}
+
+/** The request for the data of a snapshot, or of a member. */
+export function dataRequest(value: string): Request {
+  return { kind: isSnapshot(value) ? "restore" : "recover", value };
+}
+
+export function isSame(a: Request, b: Request | undefined): boolean {
+  return a.kind === b?.kind && a.value === b.value;
+}
+
+export function requestProblem({ kind, value }: Request, { rule, fix }: RuleAndFix): ConfigProblem {
+  return problem(KEYS[kind], value, rule, fix);
+}
+
+/** As a line of the config. */
+export function requestText({ kind, value }: Request): string {
+  return `etcd:${KEYS[kind]}: ${value}`;
+}
+
+/** The same request with a value that was never used. */
+export function anew({ kind, value }: Request, used: Request[]): Request {
+  for (let token = 2; ; token++) {
+    const next = { kind, value: `${withoutToken(value)}/${token}` };
+    if (next.value !== value && !used.some((each) => isSame(each, next))) return next;
+  }
+}

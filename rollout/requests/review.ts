@@ -1,0 +1,66 @@
+import { describeProblem, type RuleAndFix, withoutToken } from "../../config";
+import type { PlanStep } from "../cluster";
+import { type Entry, entryFor, type Ledger } from "./ledger";
+import { anew, type Request, requestProblem, requestText } from "./request";
+
+/** What an operation says about a request for it. */
+export interface Case {
+  /** Whether an interrupted update has begun to carry it out. */
+  isBegun: boolean;
+  /** Whether the cluster has the fault that the request is for. */
+  isCalledFor: boolean;
+  /** Why it cannot be carried out now. */
+  obstacle(): Promise<RuleAndFix | undefined>;
+}
+
+export interface Verdict {
+  isDue: boolean;
+  /** The entry for the ledger, if this update declines the request. */
+  declined?: Entry;
+  warning?: string;
+}
+
+const OF_UNKNOWN_AGE: RuleAndFix = {
+  rule: "the stack's state is newer than the cluster, so the value may be an old one, or copied from another config",
+  fix: "Check that it is meant for this cluster",
+};
+
+/**
+ * Decides on a request. One that cannot be carried out is declined, not refused: a refusal records nothing, and a scheduled
+ * update would carry the request out as soon as the obstacle is gone. `hasState`: whether the last config is known.
+ */
+export async function judge(request: Request, found: Case, ledger: Ledger, hasState: boolean): Promise<Verdict> {
+  if (found.isBegun) return { isDue: true };
+  const entry = entryFor(ledger, request);
+  if (entry) {
+    const isQuiet = entry.declined === undefined && !entry.withdrawn && !found.isCalledFor;
+    return { isDue: false, ...(!isQuiet && { warning: skipWarning(request, ledger, usedReason(entry)) }) };
+  }
+  const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
+  const obstacle = isMeant ? await found.obstacle() : OF_UNKNOWN_AGE;
+  if (!obstacle) return { isDue: true };
+  const warning = skipWarning(request, ledger, `${obstacle.rule}. ${obstacle.fix}`);
+  return { isDue: false, declined: { ...request, declined: obstacle.rule }, warning };
+}
+
+/** Whether it is the new value that the warning about a declined one asks for. */
+function followsAdvice({ kind, value }: Request, { entries }: Ledger): boolean {
+  const last = entries.findLast((entry) => entry.kind === kind);
+  return last?.declined !== undefined && withoutToken(last.value) === withoutToken(value);
+}
+
+function usedReason({ declined }: Entry): string {
+  return declined === undefined
+    ? "this value was used before, and each value counts once"
+    : `an earlier update has declined this value (${declined})`;
+}
+
+/** Says why a request is not carried out, and what to write. */
+export function skipWarning(request: Request, { entries }: Ledger, reason: string): string {
+  const fix = `No later update acts on this value: leave the key out, or write ${anew(request, entries).value} to ask again`;
+  return describeProblem(requestProblem(request, { rule: `is not carried out: ${reason}`, fix }));
+}
+
+export function declineStep(request: Request): PlanStep {
+  return { kind: "decline", effect: "none", text: `record as declined: ${requestText(request)}` };
+}

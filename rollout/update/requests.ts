@@ -1,0 +1,106 @@
+import { describeProblem, type EtcdSpec } from "../../config";
+import { type Cluster, FatalError, type Journal, type Observation } from "../cluster";
+import {
+  type Case,
+  changeLedger,
+  declineStep,
+  type Entry,
+  entryFor,
+  judge,
+  type Ledger,
+  type Request,
+  type RequestKind,
+  readLedger,
+  requestOf,
+  requestProblem,
+  withConfigs,
+  withEntry,
+} from "../requests";
+import { replacementCase } from "../size";
+import { restoreCase } from "../snapshots";
+import { memberStates } from "../walk";
+
+/** What an update does about the one-time requests of its config. */
+export interface Review {
+  ledger: Ledger;
+  /** The values that it carries out. */
+  due: Partial<Record<RequestKind, string>>;
+  declined: Entry[];
+  warnings: string[];
+  /** Whether it ends after declining: members are down, so it would only wait for them. */
+  ends: boolean;
+}
+
+export const NO_REQUESTS: Review = { ledger: { entries: [] }, due: {}, declined: [], warnings: [], ends: false };
+
+/** The config of an update, and that of the last one if it is known. */
+export interface Configs {
+  spec: EtcdSpec;
+  previous: EtcdSpec | undefined;
+}
+
+export async function reviewRequests(
+  observation: Observation,
+  { spec, previous }: Configs,
+  kinds: readonly RequestKind[],
+): Promise<Review> {
+  const { cluster, workload, members } = observation;
+  const ledger = withConfigs(await readLedger(cluster, workload), kinds, spec, previous);
+  const review: Review = { ledger, due: {}, declined: [], warnings: [], ends: false };
+  for (const request of kinds.flatMap((kind) => requestOf(spec, kind) ?? [])) {
+    if (isTooEarly(request, observation, ledger, previous)) {
+      if (request.kind !== "restore" && !entryFor(ledger, request)) review.warnings.push(earlyWarning(request));
+      continue;
+    }
+    const found = caseFor(request, observation, spec, review);
+    const { isDue, declined, warning } = await judge(request, found, ledger, previous !== undefined);
+    if (isDue) review.due[request.kind] = request.value;
+    if (declined) review.declined.push(declined);
+    if (warning) review.warnings.push(warning);
+  }
+  if (review.declined.length === 0 || restores(review) || review.due.replace) return review;
+  return { ...review, ends: !members || memberStates(cluster.spec, observation).some(({ ready }) => !ready) };
+}
+
+/** The next update finds such a value in the last config, and counts it as used. */
+function isTooEarly({ kind }: Request, { workload }: Observation, ledger: Ledger, previous?: EtcdSpec): boolean {
+  if (kind === "defragment") return !workload || !previous;
+  return kind === "replace" ? !workload || ledger.restoring?.members === 0 : !workload && !ledger.restoring?.phase;
+}
+
+function earlyWarning(request: Request): string {
+  const rule = "is not carried out by the update that creates the cluster, or takes it over";
+  return describeProblem(requestProblem(request, { rule, fix: "Leave it out, or write a new value afterwards" }));
+}
+
+function restores({ due, ledger }: Review): boolean {
+  return dueSource({ due }) !== undefined || ledger.restoring?.phase !== undefined;
+}
+
+/** The snapshot or the member whose data the cluster is to get. */
+export function dueSource({ due }: Pick<Review, "due">): string | undefined {
+  return due.restore ?? due.recover;
+}
+
+function caseFor(request: Request, observation: Observation, spec: EtcdSpec, review: Review): Case {
+  const plain = { isBegun: false, isCalledFor: false };
+  if (request.kind === "defragment") return { ...plain, obstacle: async () => undefined };
+  if (request.kind !== "replace") return restoreCase(observation, spec, review.ledger, request);
+  if (!restores(review)) return replacementCase(observation, spec, request.value);
+  const rule = "this update restores the data of all members";
+  return { ...plain, obstacle: async () => ({ rule, fix: "See afterwards whether the member still needs it" }) };
+}
+
+/** Writes a review into the ledger. Throws if the update ends with that. */
+export async function recordReview(
+  cluster: Cluster,
+  { ledger: { entries }, declined, warnings, ends }: Review,
+  { spec, previous }: Configs,
+  kinds: readonly RequestKind[],
+  journal: Journal,
+): Promise<void> {
+  if (entries.length + declined.length === 0) return;
+  await changeLedger(cluster, (ledger) => declined.reduce(withEntry, withConfigs(ledger, kinds, spec, previous)));
+  for (const entry of declined) journal.note(declineStep(entry), entry.declined ?? "", "UpdateDatabase");
+  if (ends) throw new FatalError(warnings.join("\n"));
+}

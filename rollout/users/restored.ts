@@ -1,0 +1,61 @@
+import { describeProblem } from "../../config";
+import {
+  AUTH_PATH,
+  CALL_DEADLINE_MS,
+  type Cluster,
+  FatalError,
+  MAKE_SECRET,
+  Refusal,
+  ROOT,
+  readUser,
+  showsCertificates,
+} from "../cluster";
+import type { AccountChange, Accounts, MemberAddress } from "../ports";
+import { wantedAccounts } from "./accounts";
+import { accountSteps, accountStepText, administratorSteps } from "./steps";
+
+/** What the cluster knows and a snapshot does not. */
+export interface PresentAccounts {
+  /** Whether authentication is on now. */
+  wasOn: boolean;
+  /** Users that updates have deleted. */
+  deleted: string[];
+}
+
+/**
+ * Gives restored data the users and passwords of the config, before a client can reach it. `root`: the etcd that runs on
+ * it. Returns the texts of the changes.
+ */
+export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: PresentAccounts): Promise<string[]> {
+  const { etcd } = cluster.ports;
+  return cluster.retry("the users of the config to be set", async () => {
+    const steps = await stepsFor(cluster, await etcd.accounts(root, CALL_DEADLINE_MS), present).catch(
+      (error: Error) => {
+        throw error instanceof Refusal ? new FatalError(error.message) : error;
+      },
+    );
+    for (const step of steps) await etcd.changeAccounts(root, step, CALL_DEADLINE_MS);
+    return steps.map(accountStepText);
+  });
+}
+
+async function stepsFor({ ports, spec }: Cluster, found: Accounts, present: PresentAccounts): Promise<AccountChange[]> {
+  const { auth, namespace } = spec;
+  if (!auth) {
+    if (!found.on || showsCertificates(spec)) return [];
+    const rule = "is required, because etcd's authentication is on in this data";
+    const fix = `Name a Secret with any password, which the restore then sets: ${MAKE_SECRET}`;
+    throw new FatalError(describeProblem({ path: AUTH_PATH, rule, fix }));
+  }
+  const own = await readUser(ports, namespace, auth);
+  const { wanted } = await wantedAccounts(ports, spec, own, {});
+  // A snapshot from before authentication was turned on must not open the cluster to everybody.
+  const enabled = auth.enabled ?? (found.on || present.wasOn);
+  const kept = [ROOT, own.name, ...wanted.accounts.map(({ name }) => name)];
+  const dropped = present.deleted.filter((name) => !kept.includes(name));
+  return [
+    ...(enabled ? administratorSteps(found, own) : []),
+    ...accountSteps(found, { ...wanted, enabled: undefined, dropped }),
+    ...(enabled === found.on ? [] : [{ kind: enabled ? "enable" : "disable" } as const]),
+  ];
+}

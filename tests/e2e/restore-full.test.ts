@@ -45,7 +45,7 @@ function describeRestores() {
       await scenario.stack.set({ "etcd:backup.restore.snapshot": MISSING });
       const printed = await scenario.stack.upRefused();
       expect(printed).toContain(`there is no snapshot ${MISSING}`);
-      const found = printed.match(/etcd-(?!2000)\d{8}T\d{6}Z\.db/g) ?? [];
+      const found = printed.match(/etcd-(?!2000)\d{8}T\d{6}Z-[0-9a-f]{8}\.db/g) ?? [];
       expect(new Set(found).size).toBe(1);
       saved = found[0]!;
       expect(await uidsOf(scenario)).toEqual(before);
@@ -84,7 +84,9 @@ function describeRestores() {
     async () => {
       const scenario = current();
       second = await secondStack(scenario, {
-        ...backupSettings(`${scenario.namespace}/${CLUSTER}`),
+        ...backupSettings(),
+        ...bucketSettings("etcd:backup.restore.from.s3"),
+        "etcd:backup.restore.from.s3.prefix": `${scenario.namespace}/${CLUSTER}`,
         "etcd:backup.restore.snapshot": saved,
       });
       expect(planLines((await second.preview()).stdout)).toContain(`restore: verify the snapshot ${saved}`);
@@ -107,15 +109,17 @@ async function uidsOf(scenario: Scenario): Promise<string[]> {
   return (await scenario.pods()).map(({ uid }) => uid).sort();
 }
 
-function backupSettings(prefix?: string): Record<string, string> {
+function bucketSettings(key: string): Record<string, string> {
+  return { [`${key}.bucket`]: BUCKET, [`${key}.endpoint`]: "http://s3:9000", [`${key}.secretName`]: "s3" };
+}
+
+function backupSettings(): Record<string, string> {
   const { rcloneImage } = environment();
   return {
     // Not before somebody asks for it.
     "etcd:backup.schedule": "0 0 1 1 *",
-    "etcd:backup.s3.bucket": BUCKET,
-    "etcd:backup.s3.endpoint": "http://s3:9000",
-    "etcd:backup.s3.secretName": "s3",
-    ...(prefix !== undefined && { "etcd:backup.s3.prefix": prefix }),
+    "etcd:backup.retention.age": "24h",
+    ...bucketSettings("etcd:backup.s3"),
     ...(rcloneImage && { "etcd:backup.image": rcloneImage }),
   };
 }

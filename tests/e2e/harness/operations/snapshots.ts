@@ -40,15 +40,44 @@ export async function takeSnapshot(scenario: Scenario, name: string): Promise<vo
 
 /** Names of the snapshots in the volume, the oldest first. */
 export async function snapshotsOf(scenario: Scenario): Promise<string[]> {
-  const list = await runPod(scenario, "list", {
-    script: "ls /snapshots > /dev/termination-log",
+  return (await onVolume(scenario, `${CLUSTER}-backups`, "ls > /dev/termination-log")).split("\n").sort();
+}
+
+/** Runs a script in a volume, as the user of the members. */
+export function onVolume(scenario: Scenario, claimName: string, script: string): Promise<string> {
+  return runPod(scenario, "volume", {
+    script,
     spec: {
       securityContext: { runAsUser: 10001, fsGroup: 10001, fsGroupChangePolicy: "OnRootMismatch" },
-      volumes: [{ name: "snapshots", persistentVolumeClaim: { claimName: `${CLUSTER}-backups` } }],
+      volumes: [{ name: "volume", persistentVolumeClaim: { claimName } }],
     },
-    container: { volumeMounts: [{ name: "snapshots", mountPath: "/snapshots" }] },
+    container: { workingDir: "/volume", volumeMounts: [{ name: "volume", mountPath: "/volume" }] },
   });
-  return list.split("\n").sort();
+}
+
+/** Snapshots in a volume, on a schedule that does not come during a test. */
+export function backUpOnRequest({ stack, environment: { shellImage } }: Scenario): Promise<void> {
+  const month = ((new Date().getUTCMonth() + 6) % 12) + 1;
+  return stack.set({
+    "etcd:backup.schedule": `0 0 1 ${month} *`,
+    ...(shellImage && { "etcd:backup.image": shellImage }),
+  });
+}
+
+/** Takes a snapshot, and returns its name. */
+export async function newSnapshot(scenario: Scenario): Promise<string> {
+  await takeSnapshot(scenario, `snapshot-${Date.now()}`);
+  return (await snapshotsOf(scenario)).at(-1)!;
+}
+
+/** Returns what the update has printed. */
+export async function restore({ stack }: Scenario, snapshot: string): Promise<string> {
+  await stack.set({ "etcd:backup.restore.snapshot": snapshot });
+  return (await stack.up({ skipPreview: true })).stdout;
+}
+
+export async function claimsOf({ kube, namespace }: Scenario): Promise<string[]> {
+  return (await kube.list("v1", "PersistentVolumeClaim", namespace)).map(({ metadata }) => metadata.name).sort();
 }
 
 /** The last log lines of containers that failed. */

@@ -1,5 +1,7 @@
 import { describeCreation, describeOnCluster, eventually, onScenario } from "./harness";
 import type { Kind } from "./harness/cluster/kube";
+import { etcdctl } from "./harness/load/etcdctl";
+import { backUpOnRequest, claimsOf, newSnapshot, restore } from "./harness/operations/snapshots";
 
 const DAY_MS = 86_400_000;
 
@@ -13,9 +15,10 @@ const KINDS: Kind[] = [
   ["cert-manager.io/v1", "Certificate"],
 ];
 
-describeOnCluster("a cluster that is created with TLS, by a ClusterIssuer", () => {
-  const { step, current } = onScenario({ name: "tls", replicas: 3, issuerKind: "ClusterIssuer" }, async (scenario) => {
+describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to its end", () => {
+  const { step, current } = onScenario({ name: "tls", replicas: 1, issuerKind: "ClusterIssuer" }, async (scenario) => {
     await scenario.addTls();
+    await backUpOnRequest(scenario);
   });
 
   describeCreation("created with TLS", step, current, "https");
@@ -38,6 +41,30 @@ describeOnCluster("a cluster that is created with TLS, by a ClusterIssuer", () =
       await stack.preview({ expectNoChanges: true });
     },
     240_000,
+  );
+
+  step(
+    "grows to three members, returns to a snapshot, and has a member replaced at once",
+    async () => {
+      const scenario = current();
+      const { stack } = scenario;
+      const ctl = (...args: string[]) => etcdctl(scenario, "https", ...args);
+      await ctl("put", "order", "paid");
+      await stack.set({ "etcd:replicas": "3" });
+      await stack.up({ skipPreview: true });
+      scenario.resize(3);
+      const snapshot = await newSnapshot(scenario);
+      await ctl("put", "order", "lost");
+      expect(await restore(scenario, snapshot)).toMatch(/set etcd:backup.restore.snapshot: \S+-before-restore.db/);
+      const restored = (await ctl("member", "list")).split("\n");
+      await stack.set({ "etcd:rollout.replace": "etcd-0" });
+      await stack.up({ skipPreview: true });
+      const others = (await ctl("member", "list")).split("\n").filter((line) => !restored.includes(line));
+      expect(others).toEqual([expect.stringContaining("started, etcd-0")]);
+      expect(await ctl("get", "order", "--print-value-only")).toBe("paid\n");
+      expect(await claimsOf(scenario)).toEqual(["data-etcd-0", "data-etcd-1", "data-etcd-2", "etcd-backups"]);
+    },
+    900_000,
   );
 
   step(

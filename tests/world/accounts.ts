@@ -1,9 +1,15 @@
 import type { AccountChange, Accounts } from "../../rollout/ports";
+import type { Content } from "./data/content";
 
 /** The users and roles of etcd's own authentication: the same on every member. */
 export class SimulatedAccounts {
-  readonly known: Omit<Accounts, "on"> = { users: {}, roles: {} };
-  readonly passwords: Record<string, string | undefined> = {};
+  known: Omit<Accounts, "on"> = { users: {}, roles: {} };
+  passwords: Record<string, string | undefined> = {};
+
+  load({ accounts: { users, roles }, passwords }: Content): void {
+    this.known = structuredClone({ users, roles });
+    this.passwords = { ...passwords };
+  }
 
   /** etcd refuses what it has already, and what refers to something that it does not have. */
   change(change: AccountChange): void {

@@ -1,4 +1,5 @@
 import type { MemberStorage } from "../../rollout/ports";
+import type { Content } from "./data/content";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
 
@@ -33,6 +34,15 @@ export class Databases {
       file.size = Math.max(file.size, this.inUse);
       if (file.size >= this.quota) this.alarms.add("NOSPACE");
     }
+  }
+
+  /** The only member starts on restored data. */
+  load({ id }: RaftMember, { size, waste, alarms }: Content): void {
+    this.data = size;
+    this.compacted = this.revision;
+    this.files.set(id, { size: size + waste });
+    this.alarms.clear();
+    for (const alarm of alarms) this.alarms.add(alarm);
   }
 
   compact(revision: bigint): void {

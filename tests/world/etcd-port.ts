@@ -195,6 +195,7 @@ export class SimulatedEtcd implements EtcdPort {
       id: member.id,
       version,
       applied: member.stored,
+      revision: this.world.data.revisionOf(member),
       leads: this.world.raft.leader === member && this.world.raft.hasQuorum(),
     };
   }

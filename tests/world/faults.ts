@@ -136,6 +136,12 @@ export class Faults {
     return this.pending.filter((fault) => !isDrawn(fault));
   }
 
+  /** These faults take the place of those that are left, and count from now. */
+  restart(faults: Fault[]): void {
+    this.pending.splice(0, Infinity, ...faults);
+    [this.changes, this.callsSince, this.ended] = [0, 0, false];
+  }
+
   /** Nothing goes wrong any more. */
   end(): void {
     this.ended = true;
@@ -234,6 +240,7 @@ export class Faults {
       throw new Error(`${name}: connect ECONNREFUSED`);
     }
     if (kind === "conflict") throw new Error(`${name}: Conflict (409): the object has been modified`);
+    if (deed !== undefined) this.invariants.copies.changing();
     const answer = await perform();
     this.invariants.check();
     if (deed !== undefined) this.changes += 1;

@@ -1,11 +1,11 @@
-import { isSnapshot, recoveryClaimNames, trustBundleName, withoutToken } from "../../config";
-import { DATA_VOLUME, PLAIN, type PlaneStage, type Stage, stageOf } from "../../manifests";
+import { trustBundleName } from "../../config";
+import { PLAIN, type PlaneStage, type Stage, stageOf } from "../../manifests";
+import { CopyJudge } from "./data/copy-judge";
 import { usersOf } from "./kube-port";
 import { LeafJudge } from "./leaf-judge";
 import { trusts } from "./leaves";
 import { bundleOf, secretsOf } from "./pods";
 import type { RaftMember } from "./raft";
-import { ledgerOf } from "./requests";
 import { BEGINNING } from "./timeline";
 import type { World } from "./world";
 
@@ -41,9 +41,11 @@ export class Invariants {
   ranOut = false;
 
   private readonly leaves: LeafJudge;
+  readonly copies: CopyJudge;
 
   constructor(private readonly world: World) {
     this.leaves = new LeafJudge(world);
+    this.copies = new CopyJudge(world, (what) => this.fail(what));
     world.onWrongStart = (what) => this.fail(what);
     world.onEmptyStart = (what) => this.fail(what);
     world.onOldStopped = (name) => this.fail(`the pod of ${name} is deleted, which is still a member`);
@@ -65,6 +67,7 @@ export class Invariants {
     this.noteRecovery();
     this.checkProgress();
     this.checkAcknowledged();
+    this.copies.check();
     this.checkLeaves();
     if (world.raft.members.length === 1 || !this.stagesChanged()) return;
     this.checkNeighbours();
@@ -116,23 +119,10 @@ export class Invariants {
   deleting(kind: string, name: string): void {
     const users = usersOf(this.world, kind, name);
     if (users.length > 0) this.fail(`${kind} ${name} is deleted while ${users.join(", ")} mounts it`);
-    const source = ledgerOf(this.world).restoring?.token;
-    const isReplaced =
-      source !== undefined && (this.world.jobs.isSaved || this.isCopied(source, name) || this.isUnused());
-    if (kind === "PersistentVolumeClaim" && !isReplaced && this.world.volumes.isOfMember(name))
+    if (kind !== "PersistentVolumeClaim") return;
+    this.copies.deleting(name);
+    if (this.world.replicas > 0 && this.world.volumes.isOfMember(name))
       this.fail(`${kind} ${name} is deleted with the data of a member`);
-  }
-
-  /** Whether a cluster that continues with the data of one member needs this volume no more. */
-  private isCopied(source: string, claim: string): boolean {
-    const isOwn = claim === `${DATA_VOLUME}-${withoutToken(source)}`;
-    return !isSnapshot(source) && (!isOwn || this.world.volumes.isOfMember(recoveryClaimNames(this.world.spec)[0]));
-  }
-
-  /** Whether restored data has had no write yet, and its source is still there. */
-  private isUnused(): boolean {
-    const { raft, volumes, spec } = this.world;
-    return raft.committed === 0 && recoveryClaimNames(spec).some((name) => volumes.dataOf(name) !== undefined);
   }
 
   moved(from: string, to: string): void {
@@ -205,8 +195,9 @@ export class Invariants {
     // Whose volume is lost is no voter: it does not start until it was taken out and added anew.
     const lost = voters.filter((voter) => voter.lost).length;
     const without = voters.filter((voter) => !voter.lost && voter.stored < committed).length;
-    if (without > voters.length - majority || without + lost === voters.length)
-      this.fail("an acknowledged write is lost");
+    // In a story about data, an accident may take every volume that has a write.
+    const isNowhere = without + lost === voters.length && !this.world.data.matters;
+    if (without > voters.length - majority || isNowhere) this.fail("an acknowledged write is lost");
     if (leader?.process && leader.stored < committed) this.fail(`${leader.name} leads without an acknowledged write`);
   }
 

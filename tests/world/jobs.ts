@@ -1,7 +1,9 @@
-import { backupJobName, memberName } from "../../config";
-import { DATA_VOLUME, type KubeObject, PLAIN, stageOf } from "../../manifests";
+import { backupJobName, isNewerMinor, memberName, minorOf } from "../../config";
+import { versionInTag } from "../../config/rules";
+import { DATA_VOLUME, type KubeObject } from "../../manifests";
+import type { Content } from "./data/content";
 import { frozen } from "./frozen";
-import type { PodTemplate } from "./pods";
+import type { Container, PodTemplate } from "./pods";
 import { TrialEtcd } from "./trial";
 import type { World } from "./world";
 
@@ -10,14 +12,8 @@ export class Jobs {
   private readonly all = new Map<string, KubeObject>();
   /** The status of their pods. */
   private readonly statuses = new Map<string, object>();
-  /** The snapshot or claim from which the data on a claim comes. */
-  private readonly origins = new Map<string, string>();
   /** Whether they fail. */
   fail = false;
-  /** Whether a snapshot of the present data was taken. */
-  isSaved = false;
-  /** The snapshot or claim whose data the first member has got last. */
-  restored: string | undefined;
   /** The etcd in the pod of a trial. */
   trial: TrialEtcd | undefined;
 
@@ -30,6 +26,16 @@ export class Jobs {
   /** The one that takes a snapshot before an update. */
   get before(): KubeObject | undefined {
     return this.get(backupJobName(this.world.spec));
+  }
+
+  /** The snapshot or claim whose data the first member has got last. */
+  get restored(): string | undefined {
+    return this.world.data.base.origin;
+  }
+
+  /** Whether a Job still has to read this snapshot. */
+  reads(snapshot: string): boolean {
+    return [...this.all].some(([name, job]) => !job.status && !this.statuses.has(name) && sourceOf(job) === snapshot);
   }
 
   pods(): KubeObject[] {
@@ -46,49 +52,82 @@ export class Jobs {
   start(job: KubeObject): void {
     const { name } = job.metadata;
     this.all.set(name, job);
+    const startedAt = this.world.now();
     this.world.timeline.after(5000, () => {
       if (this.all.get(name) !== job) return;
       if (podOf(job).containers?.[0]?.name === "etcd") return this.try(job);
-      if (!this.fail) this.finish(job);
-      const type = this.fail ? "Failed" : "Complete";
-      const ended = !this.fail && { completionTime: new Date(this.world.now()).toISOString() };
-      const message = this.fail ? "Job has reached the specified backoff limit" : "";
+      const failed = this.fail || !this.finish(job, startedAt);
+      const type = failed ? "Failed" : "Complete";
+      const ended = !failed && { completionTime: new Date(this.world.now()).toISOString() };
+      const message = failed ? "Job has reached the specified backoff limit" : "";
       this.all.set(name, frozen({ ...job, status: { ...ended, conditions: [{ type, status: "True", message }] } }));
     });
   }
 
   private try(job: KubeObject): void {
     const { name } = job.metadata;
-    const { volumes, raft } = this.world;
-    const file = podOf(job).initContainers!.find((each) => each.name === "restore")!.args![2]!;
-    const snapshot = /[^/]+\.db$/.exec(file)?.[0];
-    const origin = snapshot ?? claimOf(job, "source")!;
-    const data = snapshot ?? volumes.dataOf(origin);
-    if (this.fail || data === undefined) {
-      const message = snapshot ? "Error: expected sha256 [1], got [2]" : "Error: no such file or directory";
-      const state = { terminated: { exitCode: 1, message } };
-      this.statuses.set(name, { initContainerStatuses: [{ name: "restore", state }] });
+    const content = this.read(job);
+    if (!content) return;
+    const minor = minorOf(this.versionOf(job));
+    if (isNewerMinor(content.storage, minor)) {
+      this.exit(job, "etcd", `version "${content.storage}.0" is not supported`);
       return;
     }
+    content.storage = minor;
     const target = claimOf(job, DATA_VOLUME);
-    if (target) volumes.copy(target, data);
-    if (target) this.origins.set(target, origin);
-    this.trial = new TrialEtcd(`${name}-pod`, BigInt(raft.members.find(({ id }) => id === data)?.stored ?? 2));
+    if (target) this.world.volumes.copy(target, content);
+    this.trial = new TrialEtcd(`${name}-pod`, content);
     this.statuses.set(name, { containerStatuses: [{ name: "etcd", state: { running: {} } }] });
   }
 
-  private finish(job: KubeObject): void {
-    if (job === this.before) this.isSaved = true;
-    if (podOf(job).containers?.[0]?.name === "restore") this.write(claimOf(job, "source")!);
+  /** The copy that `etcdutl snapshot restore` makes; undefined if it fails. */
+  private read(job: KubeObject): Content | undefined {
+    const { snapshots, volumes } = this.world;
+    const source = sourceOf(job)!;
+    const isFile = source.endsWith(".db");
+    const content = isFile ? snapshots.read(source) : volumes.contents().get(source);
+    if (!content && isFile) return this.exit(job, "fetch", `there is no snapshot ${source}`);
+    if (!content) return this.exit(job, "restore", "no such file or directory");
+    if (content.damaged || this.fail)
+      return this.exit(job, "restore", isFile ? "expected sha256 [1], got [2]" : "invalid database");
+    const room = volumes.bytesOf(claimOf(job, DATA_VOLUME));
+    if (content.size + content.waste > room) return this.exit(job, "restore", "no space left on device");
+    const revision = content.revision + Number(flagOf(job, "bump-revision") ?? 0);
+    return { ...content, revision, origin: isFile ? source : (content.origin ?? source) };
   }
 
-  private write(source: string): void {
-    const { pods, raft, spec, volumes, workload } = this.world;
+  private exit(job: KubeObject, container: string, reason: string): undefined {
+    const state = { terminated: { exitCode: 1, message: `Error: ${reason}` } };
+    this.statuses.set(job.metadata.name, { initContainerStatuses: [{ name: container, state }] });
+  }
+
+  private versionOf(job: KubeObject): string {
+    return versionInTag(restorationOf(job)?.image) ?? this.world.spec.version;
+  }
+
+  /** Returns whether the Job succeeds. One that the world does not know does. */
+  private finish(job: KubeObject, startedAt: number): boolean {
+    if (job === this.before) return this.save(job, startedAt);
+    return restorationOf(job) ? this.write(job) : true;
+  }
+
+  private save(job: KubeObject, at: number): boolean {
+    const { snapshots } = this.world;
+    const content = snapshots.take();
+    if (content) snapshots.saved = { name: snapshots.store(content, podOf(job).containers![0]!), at };
+    return content !== undefined;
+  }
+
+  private write(job: KubeObject): boolean {
+    const { pods, spec, volumes, data } = this.world;
     if (pods.length > 0) this.world.onEmptyStart("data is written while members run");
-    if (!volumes.dataOf(source)) this.world.onEmptyStart("a cluster continues without any data");
-    this.restored = this.origins.get(source);
-    const stage = stageOf(workload!.object.spec.template.metadata.annotations) ?? PLAIN;
-    volumes.copy(`${DATA_VOLUME}-${memberName(spec, 0)}`, raft.restore(stage.peer === "tls" ? "https" : "http").id);
+    const target = claimOf(job, DATA_VOLUME)!;
+    const content = volumes.dataOf(target) ? this.exit(job, "restore", "data-dir not empty") : this.read(job);
+    if (!content) return false;
+    data.clusterTokens.push(flagOf(job, "initial-cluster-token") ?? "");
+    if (target === `${DATA_VOLUME}-${memberName(spec, 0)}`) data.begin(content, this.versionOf(job));
+    else volumes.copy(target, content);
+    return true;
   }
 
   delete(name: string): void {
@@ -108,6 +147,23 @@ export class Jobs {
 
 function podOf(job: KubeObject): PodTemplate["spec"] {
   return (job as unknown as { spec: { template: PodTemplate } }).spec.template.spec;
+}
+
+function restorationOf(job: KubeObject): Container | undefined {
+  const { initContainers = [], containers = [] } = podOf(job);
+  return [...initContainers, ...containers].find(({ name }) => name === "restore");
+}
+
+function flagOf(job: KubeObject, flag: string): string | undefined {
+  return restorationOf(job)
+    ?.args?.find((arg) => arg.startsWith(`--${flag}=`))
+    ?.split("=")[1];
+}
+
+/** The snapshot or claim that a Job restores. A volume is mounted under its name. */
+function sourceOf(job: KubeObject): string | undefined {
+  const path = restorationOf(job)?.args?.[2];
+  return path && (/[^/]+\.db$/.exec(path)?.[0] ?? claimOf(job, path.split("/")[1]!));
 }
 
 function claimOf(job: KubeObject, volume: string): string | undefined {

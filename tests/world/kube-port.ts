@@ -114,7 +114,8 @@ export class SimulatedKube implements KubePort {
   }
 
   private claim(kind: string, name: string): KubeObject | undefined {
-    return kind === "PersistentVolumeClaim" && this.world.workload ? this.world.volumes.object(name) : undefined;
+    const { workload, data, volumes } = this.world;
+    return kind === "PersistentVolumeClaim" && (workload || data.matters) ? volumes.object(name) : undefined;
   }
 
   async list(

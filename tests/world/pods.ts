@@ -8,9 +8,10 @@ export interface PodTemplate {
   spec: { volumes?: Volume[]; initContainers?: Container[]; containers?: Container[] };
 }
 
-interface Container {
+export interface Container {
   name?: string;
   image: string;
+  command?: string[];
   args?: string[];
   env?: Variable[];
 }

@@ -94,6 +94,7 @@ export class Scenario {
   async once(spec: EtcdSpec): Promise<UpdateResult> {
     provideSecrets(this.world, spec);
     this.world.certManager.updatedAt = this.world.now();
+    this.world.data.update = { spec, startedAt: this.world.now() };
     const before = this.untouched();
     const { deletedByHand } = this.world.people;
     const evictions = this.invariants.evictions.length;
@@ -116,8 +117,8 @@ export class Scenario {
   }
 
   /** Once everything has come to rest, the same program has nothing to do, however often it looks. */
-  async checkQuiet(spec: EtcdSpec): Promise<void> {
-    for (let look = 0; look < 3; look++) await this.lookOnce(spec);
+  async checkQuiet(spec: EtcdSpec, looks = 3): Promise<void> {
+    for (let look = 0; look < looks; look++) await this.lookOnce(spec);
   }
 
   /** Whether cert-manager would issue the leaves once more: they are its own, and nobody was about to make others. */

@@ -2,6 +2,8 @@ import { memberName, quantityValue, recoveryClaimNames } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import { templateStorage } from "../../rollout/cluster";
 import { PEER_SCHEME } from "../../rollout/data/volumes";
+import type { Content } from "./data/content";
+import type { RaftMember } from "./raft";
 import type { World } from "./world";
 
 interface Volume {
@@ -10,6 +12,13 @@ interface Volume {
   deleted?: boolean;
   /** ID of the member whose data it holds. */
   data?: string;
+  /** The member that writes to it, or else what it holds. */
+  writer?: RaftMember | undefined;
+  content?: Content | undefined;
+  /** etcd cannot read it. */
+  damaged?: boolean;
+  /** It is intact, but its member does not start for now. */
+  stalled?: boolean;
   /** Annotations of its claim. */
   marks: Record<string, string>;
   /** What its claim asks for, and what it has. */
@@ -26,6 +35,7 @@ const DEFAULT_CLASS = "standard";
 export class Volumes {
   private readonly volumes = new Map<number, Volume>();
   private claims = 0;
+  private knownNames: string[] | undefined;
   /** For each claim that the update is about to make: whether the controller is faster. Afterwards it never is. */
   contested: boolean[] = [];
 
@@ -90,7 +100,48 @@ export class Volumes {
   }
 
   write(ordinal: number, member: string): void {
-    this.volumes.set(ordinal, { ...(this.volumes.get(ordinal) ?? this.fresh()), data: member });
+    const writer = this.world.raft.members.find(({ id }) => id === member);
+    this.volumes.set(ordinal, { ...(this.volumes.get(ordinal) ?? this.fresh()), data: member, writer });
+  }
+
+  /** What the claims hold that are not being deleted, by name. */
+  contents(): Map<string, Content> {
+    const found = new Map<string, Content>();
+    for (const [ordinal, { writer, content, damaged, deleted }] of this.volumes) {
+      const held = writer ? this.world.data.of(writer) : content;
+      if (held && !deleted) found.set(this.names[ordinal]!, { ...held, damaged });
+    }
+    return found;
+  }
+
+  /** The cluster that has written to them ends. */
+  detach(): void {
+    for (const volume of this.volumes.values()) {
+      if (volume.writer) volume.content = this.world.data.of(volume.writer);
+      volume.writer = undefined;
+    }
+  }
+
+  harm(ordinal: number, how: "damaged" | "stalled"): void {
+    const volume = this.volumes.get(ordinal);
+    if (volume?.data !== undefined) volume[how] = true;
+  }
+
+  revive(): void {
+    for (const volume of this.volumes.values()) volume.stalled = false;
+  }
+
+  /** Why no member starts on a volume. */
+  troubleOf(ordinal: number): string | undefined {
+    const { damaged, stalled } = this.volumes.get(ordinal) ?? {};
+    if (damaged) return "CrashLoopBackOff: failed to open database: invalid database";
+    return stalled ? "CrashLoopBackOff: OOMKilled" : undefined;
+  }
+
+  /** How much fits on a claim, or on a pod's own disk. */
+  bytesOf(name: string | undefined): number {
+    const size = name && this.sizeOf(this.ordinalOf(name));
+    return size ? quantityValue(size)! : Infinity;
   }
 
   /** ID of the member whose data a volume holds. */
@@ -103,8 +154,9 @@ export class Volumes {
     return this.dataOn(this.ordinalOf(name));
   }
 
-  copy(name: string, data: string): void {
-    this.write(this.ordinalOf(name), data);
+  copy(name: string, content: Content): void {
+    const ordinal = this.ordinalOf(name);
+    this.volumes.set(ordinal, { ...(this.volumes.get(ordinal) ?? this.fresh()), data: "a copy", content });
   }
 
   /** A new claim of the same name takes its place when the next pod is made. */
@@ -173,7 +225,7 @@ export class Volumes {
     const volume = this.volumes.get(ordinal);
     if (!volume) return undefined;
     const { members } = this.world.raft;
-    const isMember = members.some((member) => member.ordinal === ordinal);
+    const isMember = !this.world.data.matters && members.some((member) => member.ordinal === ordinal);
     const marked: Record<string, string> = members.every(({ clientUrls }) => clientUrls.length > 0)
       ? { [PEER_SCHEME]: "https" }
       : {};
@@ -187,8 +239,17 @@ export class Volumes {
   }
 
   private ordinalOf(claim: string): number {
-    const names = Array.from({ length: 9 }, (_, ordinal) => `${DATA_VOLUME}-${memberName(this.world.spec, ordinal)}`);
-    return [...names, ...recoveryClaimNames(this.world.spec)].indexOf(claim);
+    return this.names.indexOf(claim);
+  }
+
+  private get names(): string[] {
+    const { spec } = this.world;
+    this.knownNames ??= [
+      ...Array.from({ length: 9 }, (_, ordinal) => `${DATA_VOLUME}-${memberName(spec, ordinal)}`),
+      ...recoveryClaimNames(spec),
+      `${spec.name}-probe`,
+    ];
+    return this.knownNames;
   }
 }
 

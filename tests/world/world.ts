@@ -4,6 +4,8 @@ import { type KubeObject, PLAIN, stageOf } from "../../manifests";
 import type { WorkloadEvent } from "../../rollout/ports";
 import { SimulatedAccounts } from "./accounts";
 import { CertManager } from "./cert-manager";
+import { LiveData } from "./data/live";
+import { Snapshots } from "./data/snapshots";
 import { Databases } from "./databases";
 import { frozen } from "./frozen";
 import { nextGivenRenewal, renewGiven } from "./given";
@@ -54,6 +56,8 @@ export class World {
   readonly jobs = new Jobs(this);
   readonly accounts = new SimulatedAccounts();
   readonly databases = new Databases(this);
+  readonly data = new LiveData(this);
+  readonly snapshots = new Snapshots(this);
   readonly people = new People(this);
   readonly configMaps = new Map<string, KubeObject>();
   /** Names the update that may change the cluster. */
@@ -299,7 +303,7 @@ export class World {
       if (member) this.onEmptyStart(`${member.name} is to start on the data of a member that has left`);
       return "Error: the member has been permanently removed from the cluster";
     }
-    if (member?.begun) return undefined;
+    if (member?.begun) return this.volumes.troubleOf(pod.ordinal);
     const { ETCD_INITIAL_CLUSTER: list = "", ETCD_INITIAL_CLUSTER_STATE: state } = variables;
     if (!list.split(",").some((entry) => entry.startsWith(`${pod.name}=`)))
       return `Error: couldn't find local name "${pod.name}" in the initial cluster configuration`;

@@ -1,0 +1,83 @@
+import type { World } from "../world";
+import type { Content } from "./content";
+
+/** The writes of an era that may be lost: those after `from`, up to `to`. */
+interface Waiver {
+  era: number;
+  from: number;
+  to: number;
+}
+
+/**
+ * The newest good copy of the data is never deleted, and revisions never go back. It judges by volumes, snapshots and the
+ * config, and reads nothing that an update has recorded.
+ */
+export class CopyJudge {
+  private readonly waivers: Waiver[] = [];
+  /** The snapshots that stand for data which was replaced. */
+  private readonly waysBack = new Set<string>();
+  private replicas = 0;
+  private revision = 0;
+
+  constructor(
+    private readonly world: World,
+    private readonly fail: (what: string) => void,
+  ) {
+    world.snapshots.onExpiry = (name) => {
+      if (this.waysBack.has(name)) fail(`retention deletes ${name}, the only copy of the data before a restore`);
+      if (world.jobs.reads(name)) fail(`retention deletes ${name} while it is being restored`);
+    };
+  }
+
+  /** After every step. */
+  check(): void {
+    const { replicas, raft, data } = this.world;
+    if (replicas === 0 && this.replicas > 0) this.stopped();
+    this.replicas = replicas;
+    if (raft.committed === 0) return;
+    const revision = data.base.revision + raft.committed;
+    if (revision < this.revision) this.fail("clients see the revision go back");
+    this.revision = revision;
+  }
+
+  /** Writes between the snapshot and the stop are lost, as documented, if one update does both. */
+  private stopped(): void {
+    const { snapshots, data, raft } = this.world;
+    const { saved } = snapshots;
+    if (!saved || saved.at < (data.update?.startedAt ?? 0)) return;
+    const from = snapshots.files.get(saved.name)?.history[data.era] ?? 0;
+    this.waivers.push({ era: data.era, from, to: raft.committed });
+    this.waysBack.add(saved.name);
+  }
+
+  /**
+   * An update is about to change something. With `discard` and all members gone, that is the point of no return: the next
+   * update may complete the restore whatever its config says.
+   */
+  changing(): void {
+    const { data, pods, replicas, raft } = this.world;
+    if (!data.update?.spec.backup?.restore?.discard || replicas + pods.length > 0) return;
+    for (let era = 0; era <= data.era; era++)
+      this.waivers.push({ era, from: 0, to: era === data.era ? raft.committed : Infinity });
+  }
+
+  /** An update deletes a claim. */
+  deleting(claim: string): void {
+    const copies = this.world.volumes.contents();
+    const own = copies.get(claim);
+    if (!own || own.damaged || own.origin?.endsWith(".db")) return;
+    copies.delete(claim);
+    const era = Math.max(0, ...Object.keys(own.history).map(Number));
+    const writes = own.history[era] ?? 0;
+    const others = [...copies.values(), ...this.elsewhere()].filter(({ damaged }) => !damaged);
+    const kept = Math.max(0, ...others.map(({ history }) => history[era] ?? 0));
+    const isWaived = this.waivers.some((each) => each.era === era && each.from <= kept && writes <= each.to);
+    if (kept < writes && !isWaived)
+      this.fail(`the newest good copy of the data is deleted: ${claim} has ${writes} writes, the next best ${kept}`);
+  }
+
+  private elsewhere(): Content[] {
+    const { snapshots, raft, data } = this.world;
+    return [...snapshots.files.values(), ...raft.members.filter(({ isOld }) => isOld).map((old) => data.of(old))];
+  }
+}

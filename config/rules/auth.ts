@@ -7,8 +7,8 @@ export function maintainsUsers({ auth }: Pick<EtcdSpec, "auth">): boolean {
   return auth?.enabled !== undefined || auth?.users !== undefined;
 }
 
-/** Settings of `auth` with which a user could not connect, or backups would fail. */
-export function* authProblems({ auth, tls, backup }: EtcdSpec): Iterable<ConfigProblem> {
+/** Settings of `auth` with which a user could not connect. */
+export function* authProblems({ auth, tls }: EtcdSpec): Iterable<ConfigProblem> {
   if (!auth) return;
   const showsCertificates = tls?.client.auth === "required";
   const users = auth.users ?? [];
@@ -25,10 +25,5 @@ export function* authProblems({ auth, tls, backup }: EtcdSpec): Iterable<ConfigP
       const fix = 'Write `prefix: ""` if every key is meant';
       yield problem(`${path}.permissions[${number}]`, value, "must have either prefix or key", fix);
     }
-  }
-  if (auth.enabled && backup && !showsCertificates) {
-    const rule =
-      "cannot be combined with etcd:backup unless clients show certificates: etcd lets only the user root take snapshots, whom the backup's client certificate names";
-    yield problem("auth.enabled", true, rule, "Add etcd:tls with client.auth required, or leave one of the two out");
   }
 }

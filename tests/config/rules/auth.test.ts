@@ -25,12 +25,6 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
     "etcd:auth.users[0].permissions[0]",
     /either prefix or key/,
   ],
-  [
-    "backups without client certificates",
-    { auth: { secretName, enabled: true }, backup: { schedule: "0 3 * * *" } },
-    "etcd:auth.enabled",
-    /lets only the user root take snapshots/,
-  ],
 ])("refuses %s", (_, config, path, rule) => {
   expect(problemsOf(config)).toEqual([expect.objectContaining({ path, rule: expect.stringMatching(rule) })]);
 });
@@ -38,4 +32,8 @@ test.each<[string, Record<string, unknown>, string, RegExp]>([
 test("with client certificates, users need no password", () => {
   const auth = { secretName, enabled: true, users: [{ name: "app", permissions: [{ prefix: "" }] }] };
   expect(problemsOf({ tls: TLS, auth, backup: { schedule: "0 3 * * *" } })).toEqual([]);
+});
+
+test("backups need no client certificate: they use the password of root", () => {
+  expect(problemsOf({ auth: { secretName, enabled: true }, backup: { schedule: "0 3 * * *" } })).toEqual([]);
 });

@@ -1,6 +1,7 @@
 export {
   type Entry,
   entryFor,
+  isPastReturn,
   type Ledger,
   type Restore,
   type Staged,
@@ -20,5 +21,5 @@ export {
   requestProblem,
   requestText,
 } from "./request";
-export { type Case, declineStep, judge, skipWarning } from "./review";
+export { type Case, declineStep, judge, skipWarning, usedWarning } from "./review";
 export { changeLedger, readLedger } from "./store";

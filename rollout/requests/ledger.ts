@@ -37,6 +37,14 @@ export interface Restore {
   served?: true | undefined;
 }
 
+/**
+ * Whether a restore has given up a volume. Only such a one outlives its workload: before that, nothing tells whether the
+ * members have stopped for it, or have accepted writes until somebody deleted them.
+ */
+export function isPastReturn(restore: Restore | undefined): boolean {
+  return restore?.phase === "emptied" || restore?.phase === "written";
+}
+
 /** What a cluster remembers beyond its workload and the stack's state. */
 export interface Ledger {
   entries: Entry[];

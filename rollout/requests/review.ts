@@ -17,7 +17,7 @@ export interface Verdict {
   isDue: boolean;
   /** The entry for the ledger, if this update declines the request. */
   declined?: Entry;
-  warning?: string;
+  warning?: string | undefined;
 }
 
 const OF_UNKNOWN_AGE: RuleAndFix = {
@@ -32,10 +32,7 @@ const OF_UNKNOWN_AGE: RuleAndFix = {
 export async function judge(request: Request, found: Case, ledger: Ledger, hasState: boolean): Promise<Verdict> {
   if (found.isBegun) return { isDue: true };
   const entry = entryFor(ledger, request);
-  if (entry) {
-    const isQuiet = entry.declined === undefined && !entry.withdrawn && !found.isCalledFor;
-    return { isDue: false, ...(!isQuiet && { warning: skipWarning(request, ledger, usedReason(entry)) }) };
-  }
+  if (entry) return { isDue: false, warning: usedWarning(entry, ledger, found.isCalledFor) };
   const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
   const obstacle = isMeant ? await found.obstacle() : OF_UNKNOWN_AGE;
   if (!obstacle) return { isDue: true };
@@ -47,6 +44,12 @@ export async function judge(request: Request, found: Case, ledger: Ledger, hasSt
 function followsAdvice({ kind, value }: Request, { entries }: Ledger): boolean {
   const last = entries.findLast((entry) => entry.kind === kind);
   return last?.declined !== undefined && withoutToken(last.value) === withoutToken(value);
+}
+
+/** Undefined for a value that has just stayed in the config since it was carried out. */
+export function usedWarning(entry: Entry, ledger: Ledger, isCalledFor = false): string | undefined {
+  const isQuiet = entry.declined === undefined && !entry.withdrawn && !isCalledFor;
+  return isQuiet ? undefined : skipWarning(entry, ledger, usedReason(entry));
 }
 
 function usedReason({ declined }: Entry): string {

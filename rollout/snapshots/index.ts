@@ -1,5 +1,6 @@
 export { DataRestore } from "./restore";
 export { restoreCase } from "./restore-case";
-export { firstRestore, planRestore } from "./restore-plan";
-export { readRestoreState } from "./restore-state";
+export { firstRestore, recordFirstRestore } from "./restore-first";
+export { planRestore } from "./restore-plan";
+export { isUnderWay, membersWithVolumes, readRestoreState } from "./restore-state";
 export { hasSnapshot, takeSnapshot } from "./take";

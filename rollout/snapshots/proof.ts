@@ -48,6 +48,10 @@ export class Proof {
       const staged = { claim: into, revision: String(trial.revision), image: cluster.spec.image };
       return { staged, changes: [...alarms.map((alarm) => `ended its alarm ${alarm}`), ...users] };
     }).catch((error: Error) => {
+      if (error.message.includes("no space left"))
+        throw new FatalError(
+          `${error.message}. The data must fit into etcd:storage.size (${cluster.spec.storage.size})`,
+        );
       if (!(error instanceof UnusableData) || !this.named) throw error;
       throw this.failure(error.message, `Name another member. ${givingUp(cluster, this.named)}`);
     });
@@ -111,7 +115,7 @@ export class Proof {
     const { cluster } = this.observation;
     const survivors = await cluster.retry("the members", () => readSurvivors(cluster, this.state.restore));
     if (await cluster.retry("the members", () => hasLeader(cluster)))
-      throw this.failure("the members have a quorum again", "Leave it out");
+      throw new FatalError("the members have a quorum again");
     const ahead = survivors.find(({ vitals, isCorrupt }) => !isCorrupt && (vitals?.revision ?? 0) > BigInt(revision));
     if (ahead) throw this.newer(ahead);
   }

@@ -28,8 +28,7 @@ export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledg
   const own = survivors.find(({ name }) => name === member);
   const running = survivors.filter(({ vitals, isCorrupt }) => vitals && !isCorrupt);
   const [best] = running.sort((a, b) => compareData(b.vitals!, a.vitals!));
-  const instead = best && insteadOf(best.name, ledger);
-  const other = instead ?? "Name a member whose volume is still there, or restore a snapshot";
+  const other = best ? insteadOf(best.name, ledger) : anyOf(survivors);
   if (!own) return { rule: `${member} has lost its data`, fix: other };
   if (own.isCorrupt) return { rule: `${member} has found damage in its data`, fix: other };
   if (!best || (own.vitals ? compareData(best.vitals!, own.vitals) <= 0 : ledger.newest === member)) return undefined;
@@ -37,6 +36,12 @@ export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledg
     ? `${best.name} has newer data than ${member}`
     : `must name the member whose data is kept, but ${member} does not run, while ${best.name} runs and has data`;
   return { rule, fix: other };
+}
+
+function anyOf(survivors: Survivor[]): string {
+  const names = survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [] : [name]));
+  if (names.length === 0) return "No other member has any: restore a snapshot";
+  return `Name a member whose volume is still there (${names.join(", ")}), or restore a snapshot`;
 }
 
 /** The advice to name another member, with a value that counts. */

@@ -1,7 +1,7 @@
 import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix } from "../../config";
 import { type Observation, ordinalOf } from "../cluster";
 import { usedVolumes } from "../data";
-import { type Case, dataRequest, type Ledger, type Request, requestProblem } from "../requests";
+import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
 
@@ -18,12 +18,19 @@ export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Le
     isCalledFor: !members,
     async obstacle() {
       if (isOpen && !isInUse) return undefined;
-      return request.kind === "recover" ? quorumProblem(cluster, silence) : snapshotObstacle(observation, spec);
+      return request.kind === "recover"
+        ? quorumProblem(cluster, silence)
+        : snapshotObstacle(observation, spec, isOpen ? restoring.members : 0);
     },
   };
 }
 
-async function snapshotObstacle(observation: Observation, spec: EtcdSpec): Promise<RuleAndFix | undefined> {
+/** `replaced`: number of members whose volumes an unfinished restore deletes first. */
+async function snapshotObstacle(
+  observation: Observation,
+  spec: EtcdSpec,
+  replaced: number,
+): Promise<RuleAndFix | undefined> {
   const { cluster, workload, members, silence = "no member answers" } = observation;
   if (workload?.replicas === 0 && (await membersWithVolumes(cluster)) === 0) return undefined;
   if (!members && !spec.backup?.restore?.discard) {
@@ -33,7 +40,7 @@ async function snapshotObstacle(observation: Observation, spec: EtcdSpec): Promi
     };
   }
   const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
-  if (!stranger) return volumesInTheWay(observation, spec);
+  if (!stranger) return volumesInTheWay(observation, spec, replaced);
   return {
     rule: `the voter ${stranger.name || stranger.id} is no pod of this cluster, and would stay behind with the present data`,
     fix: "Remove it from the cluster first",
@@ -41,10 +48,14 @@ async function snapshotObstacle(observation: Observation, spec: EtcdSpec): Promi
 }
 
 /** Volumes of members that left earlier are not the restore's to delete, and would stop it at one member. */
-async function volumesInTheWay({ cluster, workload }: Observation, spec: EtcdSpec): Promise<RuleAndFix | undefined> {
+async function volumesInTheWay(
+  { cluster, workload }: Observation,
+  spec: EtcdSpec,
+  replaced: number,
+): Promise<RuleAndFix | undefined> {
   const pods = workload?.replicas ?? 0;
   if (pods === 0 || pods >= spec.replicas) return undefined;
-  return (await usedVolumes(cluster.withSpec(spec), pods, pods))[0];
+  return (await usedVolumes(cluster.withSpec(spec), Math.max(pods, replaced), pods))[0];
 }
 
 /** Why a cluster that serves nobody must not get this data. Nothing else could be updated, so these are refusals. */
@@ -56,11 +67,15 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
     const found = isCopied ? undefined : sourceProblem(goal, survivors, ledger);
     return found ? [requestProblem(dataRequest(goal), found)] : [];
   }
-  const { phase, token, saved, members } = restore;
-  const isSafe = phase === undefined ? state.answers : saved !== undefined || isSnapshot(token);
+  const { phase, token, saved, staged, members } = restore;
+  // As long as all volumes are there, `discard` can be taken back. Releases without a trial do not record what they saved.
+  const isGivenUp = isSnapshot(token) && (isPastReturn(restore) || !staged);
+  const isSafe = phase === undefined ? state.answers : saved !== undefined || isGivenUp;
   if (isSafe || members === 0 || backup?.restore?.discard) return [];
-  const why = phase === undefined ? "no member answers" : `the recovery from ${token} is not complete`;
+  const why =
+    phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;
   const rule = `the present data cannot be saved before it is replaced: ${why}`;
-  const fix = "Bring the cluster back first. If you do not need the members' data any more, set it to true";
+  const fix =
+    "Leave etcd:backup.restore out, and bring the cluster back first. If you do not need the members' data any more, set it to true";
   return [problem("backup.restore.discard", false, rule, fix)];
 }

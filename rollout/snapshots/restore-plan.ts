@@ -1,18 +1,10 @@
-import { type EtcdSpec, isSnapshot, memberName, problem, withoutToken } from "../../config";
+import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../config";
 import { PLAIN, stageOf } from "../../manifests";
-import {
-  type Cluster,
-  MOST_MEMBERS,
-  type Observation,
-  type PlanStep,
-  Refusal,
-  refuse,
-  withFirstMember,
-} from "../cluster";
+import { type Observation, type PlanStep, refuse, withFirstMember } from "../cluster";
 import { claimName } from "../data";
-import { entryFor, type Ledger, type Restore, requestOf } from "../requests";
+import type { Ledger } from "../requests";
 import { restoreProblems } from "./restore-case";
-import { memberClaims, membersWithVolumes, type RestoreState, readRestoreState } from "./restore-state";
+import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
 import { withWantedTemplate } from "./restore-workload";
 
@@ -74,23 +66,4 @@ function afterSteps(observation: Observation, spec: EtcdSpec, steps: PlanStep[],
   const stage = stageOf(workload.templateAnnotations) ?? PLAIN;
   const after = withFirstMember({ ...rest, ...started }, stage, [], members);
   return does("start") ? { ...after, leader: memberName(spec, 0) } : after;
-}
-
-/**
- * The restore with which a cluster without a workload begins: one that was interrupted, or that of the config if there is no
- * data. Throws `Refusal` if a new value would delete the volumes of an earlier cluster.
- */
-export async function firstRestore(cluster: Cluster, ledger: Ledger): Promise<Restore | undefined> {
-  const { spec } = cluster;
-  const request = requestOf(spec, "restore");
-  const { restoring } = ledger;
-  if (!request && !restoring) return undefined;
-  const claims = await memberClaims(cluster, MOST_MEMBERS);
-  if (restoring?.phase !== undefined && claims.length > 0) return restoring;
-  if (!request) return undefined;
-  if ((await membersWithVolumes(cluster)) === 0) return { token: request.value, members: 0 };
-  if (entryFor(ledger, request)) return undefined;
-  const rule = `the volumes of an earlier cluster are still there (PersistentVolumeClaim ${claims.join(", ")})`;
-  const fix = `Leave backup.restore out to start with their data, and restore afterwards: that saves it first. If you do not need it any more, delete it: kubectl -n ${spec.namespace} delete pvc ${claims.join(" ")}`;
-  throw new Refusal([problem("backup.restore.snapshot", request.value, rule, fix)]);
 }

@@ -1,12 +1,15 @@
 import { type EtcdSpec, memberName } from "../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
-import { type Cluster, type Observation, withTemplateStorage, writeReplacement } from "../cluster";
+import { type Cluster, DeadlineError, type Observation, withTemplateStorage, writeReplacement } from "../cluster";
 import { closeBootstrap, markVolumes } from "../data";
 import type { LiveWorkload } from "../ports";
 import { renderStage, templateHash } from "../walk";
 
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
+
+/** For how long members are awaited that had no quorum when they stopped. */
+const START_MS = 60_000;
 
 export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
@@ -83,7 +86,12 @@ export async function startFirst(observation: Observation, spec: EtcdSpec): Prom
 /** Starts members whose volumes were not touched. `wereHealthy`: whether they can be expected to answer. */
 export async function resumeMembers(cluster: Cluster, members: number, wereHealthy: boolean): Promise<void> {
   await scale(cluster, members);
-  if (wereHealthy) await cluster.retry("the members to answer", async () => cluster.members(await cluster.allPods()));
+  const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
+  await cluster
+    .wait("the members to answer", answer, wereHealthy ? {} : { deadlineMs: START_MS })
+    .catch((error: Error) => {
+      if (wereHealthy || !(error instanceof DeadlineError)) throw error;
+    });
 }
 
 /** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */

@@ -5,6 +5,7 @@ import {
   changeLedger,
   dataRequest,
   type Ledger,
+  type Request,
   type Restore,
   requestOf,
   requestText,
@@ -14,6 +15,7 @@ import {
   withEntry,
 } from "../requests";
 import { Proof } from "./proof";
+import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
 import type { RestoreState } from "./restore-state";
 import { type RestoreStep, restoreSteps } from "./restore-steps";
@@ -169,15 +171,23 @@ export class DataRestore {
 
   /** A restore that fails while the members run is over: otherwise a scheduled update would replace their data one day. */
   private async fail({ text, kind }: RestoreStep, { message }: Error): Promise<never> {
-    const { cluster, spec, goal, restore } = this;
+    const { cluster, restore } = this;
     if (restore.phase !== undefined || kind === "call-off")
       throw new FatalError([`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
-    const request = isSnapshot(goal) && restore.members > 0 ? requestOf(spec, "restore") : undefined;
+    const request = await this.failedRequest();
     if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
     await this.undoTrial();
     await this.end((ledger) => ledger);
     const reason = `${message}. No member was touched`;
     throw new FatalError(request ? skipWarning(request, this.ledger, reason) : reason);
+  }
+
+  /** The request that is declined. A cluster that serves nobody may try the same value again. */
+  private async failedRequest(): Promise<Request | undefined> {
+    const { observation, spec, goal, restore } = this;
+    if (isSnapshot(goal)) return restore.members > 0 ? requestOf(spec, "restore") : undefined;
+    const { cluster } = observation;
+    return (await cluster.retry("the members", () => hasLeader(cluster))) ? dataRequest(goal) : undefined;
   }
 
   private enter(phase: Restore["phase"], others?: Partial<Ledger>): Promise<void> {

@@ -28,7 +28,7 @@ import {
   renewMounts,
   repairProblems,
 } from "../repair";
-import { changeLedger, DESTRUCTIVE, EVERY_REQUEST, type RequestKind, readLedger } from "../requests";
+import { DESTRUCTIVE, EVERY_REQUEST, type RequestKind, readLedger } from "../requests";
 import {
   awaitJoinable,
   dueMoves,
@@ -40,7 +40,7 @@ import {
   SizeChange,
   type SizePlan,
 } from "../size";
-import { DataRestore, firstRestore, readRestoreState, takeSnapshot } from "../snapshots";
+import { DataRestore, readRestoreState, recordFirstRestore, takeSnapshot } from "../snapshots";
 import { deleteProbes, learnCa, settledBundle, sourceOf } from "../sources";
 import {
   detectEdits,
@@ -206,9 +206,7 @@ export class Execution implements Actions {
     this.state = undefined;
     const { spec } = this.request;
     const { ledger } = await this.reviewRequests(EVERY_REQUEST);
-    const restoring = await firstRestore(this.cluster, ledger);
-    if (restoring || ledger.restoring) await changeLedger(this.cluster, (stored) => ({ ...stored, restoring }));
-    if (restoring || spec.migrate) await this.createStopped(spec);
+    if ((await recordFirstRestore(this.cluster, ledger)) || spec.migrate) await this.createStopped(spec);
   }
 
   async joinOld(): Promise<void> {

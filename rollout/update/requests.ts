@@ -6,6 +6,7 @@ import {
   declineStep,
   type Entry,
   entryFor,
+  isPastReturn,
   judge,
   type Ledger,
   type Request,
@@ -13,11 +14,13 @@ import {
   readLedger,
   requestOf,
   requestProblem,
+  usedWarning,
   withConfigs,
+  withEarlier,
   withEntry,
 } from "../requests";
 import { replacementCase } from "../size";
-import { restoreCase } from "../snapshots";
+import { isUnderWay, membersWithVolumes, restoreCase } from "../snapshots";
 import { memberStates } from "../walk";
 
 /** What an update does about the one-time requests of its config. */
@@ -26,12 +29,21 @@ export interface Review {
   /** The values that it carries out. */
   due: Partial<Record<RequestKind, string>>;
   declined: Entry[];
+  /** Requests that come too early. They count as used. */
+  early: Request[];
   warnings: string[];
   /** Whether it ends after declining: members are down, so it would only wait for them. */
   ends: boolean;
 }
 
-export const NO_REQUESTS: Review = { ledger: { entries: [] }, due: {}, declined: [], warnings: [], ends: false };
+export const NO_REQUESTS: Review = {
+  ledger: { entries: [] },
+  due: {},
+  declined: [],
+  early: [],
+  warnings: [],
+  ends: false,
+};
 
 /** The config of an update, and that of the last one if it is known. */
 export interface Configs {
@@ -46,10 +58,10 @@ export async function reviewRequests(
 ): Promise<Review> {
   const { cluster, workload, members } = observation;
   const ledger = withConfigs(await readLedger(cluster, workload), kinds, spec, previous);
-  const review: Review = { ledger, due: {}, declined: [], warnings: [], ends: false };
+  const review: Review = { ledger, due: {}, declined: [], early: [], warnings: [], ends: false };
   for (const request of kinds.flatMap((kind) => requestOf(spec, kind) ?? [])) {
     if (isTooEarly(request, observation, ledger, previous)) {
-      if (request.kind !== "restore" && !entryFor(ledger, request)) review.warnings.push(earlyWarning(request));
+      await passOver(request, cluster, review);
       continue;
     }
     const found = caseFor(request, observation, spec, review);
@@ -58,14 +70,26 @@ export async function reviewRequests(
     if (declined) review.declined.push(declined);
     if (warning) review.warnings.push(warning);
   }
-  if (review.declined.length === 0 || restores(review) || review.due.replace) return review;
+  if (review.declined.length === 0 || restores(review, observation) || review.due.replace) return review;
   return { ...review, ends: !members || memberStates(cluster.spec, observation).some(({ ready }) => !ready) };
 }
 
-/** The next update finds such a value in the last config, and counts it as used. */
 function isTooEarly({ kind }: Request, { workload }: Observation, ledger: Ledger, previous?: EtcdSpec): boolean {
   if (kind === "defragment") return !workload || !previous;
-  return kind === "replace" ? !workload || ledger.restoring?.members === 0 : !workload && !ledger.restoring?.phase;
+  return kind === "replace"
+    ? !workload || ledger.restoring?.members === 0
+    : !workload && !isPastReturn(ledger.restoring);
+}
+
+/** The last config is not enough to remember such a value: that of the first half may be older. */
+async function passOver(request: Request, cluster: Cluster, { ledger, early, warnings }: Review): Promise<void> {
+  const entry = entryFor(ledger, request);
+  // `firstRestore` carries it out, or refuses it.
+  if (request.kind === "restore" && (!entry || (await membersWithVolumes(cluster)) === 0)) return;
+  const warning = entry ? usedWarning(entry, ledger) : earlyWarning(request);
+  if (warning) warnings.push(warning);
+  // New hosts have no place for a ledger yet, and their updates have one half.
+  if (!cluster.spec.hosts) early.push(request);
 }
 
 function earlyWarning(request: Request): string {
@@ -73,8 +97,8 @@ function earlyWarning(request: Request): string {
   return describeProblem(requestProblem(request, { rule, fix: "Leave it out, or write a new value afterwards" }));
 }
 
-function restores({ due, ledger }: Review): boolean {
-  return dueSource({ due }) !== undefined || ledger.restoring?.phase !== undefined;
+function restores({ due, ledger: { restoring } }: Review, observation: Observation): boolean {
+  return dueSource({ due }) !== undefined || (restoring !== undefined && isUnderWay(observation, restoring));
 }
 
 /** The snapshot or the member whose data the cluster is to get. */
@@ -86,7 +110,7 @@ function caseFor(request: Request, observation: Observation, spec: EtcdSpec, rev
   const plain = { isBegun: false, isCalledFor: false };
   if (request.kind === "defragment") return { ...plain, obstacle: async () => undefined };
   if (request.kind !== "replace") return restoreCase(observation, spec, review.ledger, request);
-  if (!restores(review)) return replacementCase(observation, spec, request.value);
+  if (!restores(review, observation)) return replacementCase(observation, spec, request.value);
   const rule = "this update restores the data of all members";
   return { ...plain, obstacle: async () => ({ rule, fix: "See afterwards whether the member still needs it" }) };
 }
@@ -94,13 +118,15 @@ function caseFor(request: Request, observation: Observation, spec: EtcdSpec, rev
 /** Writes a review into the ledger. Throws if the update ends with that. */
 export async function recordReview(
   cluster: Cluster,
-  { ledger: { entries }, declined, warnings, ends }: Review,
+  { ledger: { entries }, declined, early, warnings, ends }: Review,
   { spec, previous }: Configs,
   kinds: readonly RequestKind[],
   journal: Journal,
 ): Promise<void> {
-  if (entries.length + declined.length === 0) return;
-  await changeLedger(cluster, (ledger) => declined.reduce(withEntry, withConfigs(ledger, kinds, spec, previous)));
+  if (entries.length + declined.length + early.length === 0) return;
+  await changeLedger(cluster, (ledger) =>
+    declined.reduce(withEntry, withEarlier(withConfigs(ledger, kinds, spec, previous), early)),
+  );
   for (const entry of declined) journal.note(declineStep(entry), entry.declined ?? "", "UpdateDatabase");
   if (ends) throw new FatalError(warnings.join("\n"));
 }

@@ -11,7 +11,7 @@ import { ensureTools } from "./tools.ts";
 /** Of the planner's and the engine's branches, how many the simulation and its unit tests must go through. */
 const LEAST_BRANCHES = 95;
 
-/** In each of the seven files that search; with the updates that are killed at every step, more than ten thousand in all. */
+/** In each of the files that search; with the updates that are killed at every step, more than ten thousand in all. */
 const SCHEDULES = 1800;
 
 /** What a search has counted; see tests/world/tally.ts. */
@@ -131,6 +131,23 @@ ${table(
 
 A schedule that breaks a promise fails the run, and is printed with the line that replays it; those that once did are
 kept in \`tests/simulation/regressions.ts\`. That each check can fail is tested in \`checks-can-fail.test.ts\`.
+
+## Stories about data
+
+\`tests/simulation/data.test.ts\` draws up to seven updates in a row: restore, recover, replace, scaling and defragment, also
+during a migration, with right and wrong values, reverted commits and copied configs. Volumes are lost or damaged, snapshots
+damaged, the state lost, the workload deleted and updates killed, and the CronJob fires at any moment. The promises are judged
+from volumes, snapshots and messages, not from the ledger:
+
+- The newest good copy of the data is never deleted, unless the config says \`discard\`. Exceptions: writes between the safety
+  snapshot and the stop in one update, and the copy in a trial for which no member has stopped.
+- A destructive value never runs twice, and never after an update has passed over it.
+- Revisions never go back.
+- The plan is the record, apart from who leads and who restores a Certificate.
+- Following the messages and [recovery.md](recovery.md) ends in a healthy cluster without leftovers.
+
+Not drawn: more than four members, retention by age, accidents during a migration, a learner that breaks, and a workload that
+is deleted while members join or leave. \`data-checks-can-fail.test.ts\` breaks the first three promises on purpose.
 
 ## How the schedules ended
 

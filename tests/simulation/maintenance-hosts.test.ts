@@ -34,3 +34,10 @@ test("killed at every step, it goes on with the next member", async () => {
     return scenario;
   });
 }, 600_000);
+
+test("a value that a reverted commit brings back defragments nobody", async () => {
+  const scenario = await defragment([], false);
+  for (const value of ["2", "1"]) await scenario.until({ ca: "a", defragment: value });
+  expect(scenario.invariants.defragmentations).toHaveLength(6);
+  scenario.verify();
+});

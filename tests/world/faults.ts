@@ -108,6 +108,8 @@ export class Faults {
   /** How often each kind has happened, and how many calls the engine has made. */
   readonly counts: Partial<Record<FaultKind, number>> = {};
   calls = 0;
+  /** Called before each of them. */
+  onCall: (() => void) | undefined;
   private changes = 0;
   private callsSince = 0;
   private unreachableUntil = 0;
@@ -225,6 +227,7 @@ export class Faults {
     if (name === "storage" && !this.world.databases.matter) return perform();
     if (isForLease(name, args)) return perform();
     this.calls += 1;
+    this.onCall?.();
     this.world.timeline.advance(CALL_MS);
     const deed = CHANGES.has(name) ? deedOf(name, args) : undefined;
     const fault = this.due(name, deed);

@@ -10,11 +10,13 @@ export async function followAdvice(stack: Stack): Promise<void> {
   stack.revive();
   let changes: Partial<Config> | undefined;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    // An update that only recreates the workload leaves an interrupted trial to the next one.
+    const hadWorkload = stack.world.workload !== undefined;
     const { error } = await stack.up(changes);
     stack.wait();
     stack.verify();
-    if (error === undefined && stack.isHealthy) return;
-    changes = fromMessage(stack, error ?? "") ?? fromGuide(stack);
+    if (error === undefined && stack.isHealthy && hadWorkload) return;
+    changes = fromMessage(stack, error ?? "") ?? fromGuide(stack, error ?? "");
   }
   stack.fail("the messages do not lead to a healthy cluster");
 }
@@ -26,11 +28,13 @@ function fromMessage({ world, config }: Stack, error: string): Partial<Config> |
   if (replicas) return { ...NO_REQUEST, replicas: Number(replicas) };
   if (error.includes("Leave backup.restore out")) return NO_REQUEST;
   if (error.includes("members that have left") && deleteVolumes(world, error)) return {};
+  const [, learner] = /remove it \(etcdctl member remove (\w+)\)/.exec(error) ?? [];
+  if (learner) world.raft.remove(learner);
   return undefined;
 }
 
 /** With a quorum, replace. Without one, recover. If no volume is good, restore. */
-function fromGuide({ world, config, commits }: Stack): Partial<Config> {
+function fromGuide({ world, config, commits }: Stack, error: string): Partial<Config> {
   const { raft, pods, volumes, snapshots, spec } = world;
   const token = `/try-${commits.length}`;
   const naming = (key: "replace" | "recover", ordinal: number): Partial<Config> => ({
@@ -40,9 +44,13 @@ function fromGuide({ world, config, commits }: Stack): Partial<Config> {
   });
   const down = pods.find(({ ready }) => !ready);
   if (raft.hasQuorum()) return down ? naming("replace", down.ordinal) : NO_REQUEST;
-  const contents = volumes.contents();
-  const good = raft.voters.find(({ name }) => contents.has(`data-${name}`) && !contents.get(`data-${name}`)?.damaged);
-  if (good) return naming("recover", good.ordinal);
+  const offered = /volume is still there \((.*?)\)|No other member has any/.exec(error)?.[0];
+  const good = [0, 1, 2, 3].find((ordinal) => {
+    const name = memberName(spec, ordinal);
+    const content = volumes.contents().get(`data-${name}`);
+    return content && !content.damaged && (offered?.includes(name) ?? volumes.isOfMember(`data-${name}`));
+  });
+  if (good !== undefined) return naming("recover", good);
   snapshots.files.set("off-site.db", foreignContent());
   return { ...NO_REQUEST, restore: `off-site.db${token}`, discard: true };
 }

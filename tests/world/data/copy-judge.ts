@@ -68,6 +68,9 @@ export class CopyJudge {
     if (!own || own.damaged || own.origin?.endsWith(".db")) return;
     copies.delete(claim);
     const era = Math.max(0, ...Object.keys(own.history).map(Number));
+    // Until the members stop for it, a trial is scratch, even if an accident has hit its source since.
+    const { workload, replicas, data } = this.world;
+    if (own.origin !== undefined && era === data.era && (replicas > 0 || !workload)) return;
     const writes = own.history[era] ?? 0;
     const others = [...copies.values(), ...this.elsewhere()].filter(({ damaged }) => !damaged);
     const kept = Math.max(0, ...others.map(({ history }) => history[era] ?? 0));

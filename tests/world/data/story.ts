@@ -39,11 +39,27 @@ const ACCIDENTS = {
     snapshots.files.get(name)!.damaged = true;
   },
   "state lost": (stack) => stack.loseState(),
-  // Without any data, the next update rightly begins a new cluster.
   "workload deleted": (stack) => {
-    if (stack.world.raft.voters.some(({ begun }) => begun)) stack.deleteWorkload();
+    if (canBeRecreated(stack)) stack.deleteWorkload();
   },
 } satisfies Record<string, (stack: Stack, choice: number) => void>;
+
+/**
+ * Without any data, the next update rightly begins a new cluster. In the middle of a change of members, the marks on the
+ * volumes contradict each other, and updates have no way out.
+ */
+function canBeRecreated({ world }: Stack): boolean {
+  const { raft, volumes, workload, replicas } = world;
+  if (replicas === 0 && raft.committed === 0) return true;
+  const marks = raft.members.flatMap(
+    ({ name }) => volumes.object(`data-${name}`)?.metadata.annotations?.["pulumi-etcd/members"] ?? [],
+  );
+  return (
+    marks.length > 0 &&
+    [...marks.map(Number), raft.members.length].every((size) => size === (replicas || raft.voters.length)) &&
+    !workload?.isReplacing
+  );
+}
 
 function restoring({ config, world }: Stack, choice: number): Config {
   const names = [...world.snapshots.files.keys()];

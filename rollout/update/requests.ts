@@ -1,5 +1,5 @@
-import { describeProblem, type EtcdSpec } from "../../config";
-import { type Cluster, FatalError, type Journal, type Observation } from "../cluster";
+import { describeProblem, type EtcdSpec, withoutToken } from "../../config";
+import { type Cluster, FatalError, type Journal, namedOrdinal, type Observation } from "../cluster";
 import {
   type Case,
   changeLedger,
@@ -110,9 +110,15 @@ function caseFor(request: Request, observation: Observation, spec: EtcdSpec, rev
   const plain = { isBegun: false, isCalledFor: false };
   if (request.kind === "defragment") return { ...plain, obstacle: async () => undefined };
   if (request.kind !== "replace") return restoreCase(observation, spec, review.ledger, request);
-  if (!restores(review, observation)) return replacementCase(observation, spec, request.value);
-  const rule = "this update restores the data of all members";
-  return { ...plain, obstacle: async () => ({ rule, fix: "See afterwards whether the member still needs it" }) };
+  const declined = (rule: string): Case => ({
+    ...plain,
+    obstacle: async () => ({ rule, fix: "See afterwards whether the member still needs it" }),
+  });
+  if (restores(review, observation)) return declined("this update restores the data of all members");
+  // Members are added after a replacement, which would wait for this one's pod for ever.
+  if (namedOrdinal(spec, { token: request.value }) >= observation.workload!.replicas)
+    return declined(`${withoutToken(request.value)} is no member yet`);
+  return replacementCase(observation, spec, request.value);
 }
 
 /** Writes a review into the ledger. Throws if the update ends with that. */

@@ -86,3 +86,10 @@ describe.each([...Object.keys(OPERATIONS), "migration"])("directly after a %s", 
     await stack.verifyHealthy();
   });
 });
+
+test("a member that the update has yet to add is not replaced", async () => {
+  const stack = await Stack.running();
+  const { warnings } = await stack.succeed({ replicas: 4, replace: "db-3" });
+  expect(warnings.join()).toMatch(/db-3 is no member yet/);
+  await stack.verifyHealthy();
+});

@@ -150,6 +150,8 @@ async function liveEpisode(stack: Stack, { accident, edit, kill, cron }: Episode
   const faults: Fault[] = kill === undefined ? [] : [{ kind: "kill-before", change: kill, call: 0 }];
   const { error } = await stack.up(undefined, faults);
   if (error !== undefined) stack.wait();
+  // If only one half of an update knows the last config, their previews disagree about a new value.
+  if (!stack.scenario.state.spec) stack.loseState();
 }
 
 async function endMigration(stack: Stack): Promise<void> {

@@ -1,3 +1,4 @@
+export { lowerQuotaProblems } from "./capacity";
 export { SizeChange } from "./change";
 export {
   afterJoin,
@@ -12,6 +13,7 @@ export {
 export { type SizeStep, sizePlanStep, sizeStepText } from "./next-step";
 export { withoutOldMembers } from "./old-members";
 export { OldMembersChange } from "./old-members-change";
+export { oldSettingsNotes } from "./old-settings";
 export { afterResize, NO_SIZE_PLAN, planSize, type SizePlan } from "./plan";
 export { sizeProblems } from "./problems";
 export { MemberReplacement } from "./replacement";

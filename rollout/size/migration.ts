@@ -13,6 +13,7 @@ import {
 } from "../cluster";
 import { usedVolumes } from "../data";
 import type { LivePod, Member } from "../ports";
+import { copyProblems } from "./capacity";
 import { sizePlanStep } from "./next-step";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
 import { planSize } from "./plan";
@@ -153,6 +154,7 @@ async function findJoinable(cluster: Cluster): Promise<Joinable> {
   const { version } = await cluster.status(pods[0]!);
   const names = pods.map(({ name }) => name);
   const problems = [...strangers(spec, members, names), ...differences(spec, members, version)];
+  problems.push(...(await copyProblems(cluster, pods)));
   const learners = members.filter(({ isLearner }) => isLearner);
   const learner = learnerProblem(spec, learners);
   if (learner) problems.push(refusal(spec, learner.rule, learner.fix));

@@ -9,7 +9,7 @@ import {
 import { type Observation, refuse } from "../cluster";
 import { checkVolumes } from "../data";
 import { EVERY_REQUEST, type Ledger } from "../requests";
-import { planMigration, planSize, sizePlanStep } from "../size";
+import { oldSettingsNotes, planMigration, planSize, sizePlanStep } from "../size";
 import { firstRestore, planRestore } from "../snapshots";
 import type { Findings } from "./findings";
 import { dueSource, reviewRequests } from "./requests";
@@ -32,6 +32,7 @@ export async function planFirst(observation: Observation, previous: EtcdSpec | u
     ? await planMigration(cluster)
     : await planData(observation, { ...review.ledger, restoring }, asked);
   const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
+  if (spec.migrate) notes.push(...(await oldSettingsNotes(cluster)));
   return { ...plan, notes, ...(review.warnings.length > 0 && { warnings: review.warnings }) };
 }
 

@@ -10,6 +10,7 @@ import { union, unservableKey } from "../x509";
 import type { Execution } from "./execution";
 import { withPlan } from "./findings";
 import { widen } from "./order";
+import { demandQuota } from "./quota";
 import { carryOutUpdate, type Outcome, type Preview, previewUpdate } from "./rollout";
 import { checkHosts } from "./takeover";
 
@@ -78,6 +79,7 @@ export async function previewHosts(ports: HostsPorts, request: HostsRequest, ear
 export async function previewHostsEarly(ports: HostsPorts, spec: EtcdSpec): Promise<Preview> {
   await ports.kube.ping();
   const notes = await checkHosts(ports, spec);
+  await demandQuota(await observe(new Cluster(ports, spec)), spec);
   const text = "install the certificates that this update creates, and restart the members that need it";
   return withPlan({
     operation: "reissue",
@@ -123,6 +125,8 @@ async function carryOutAlone(ports: HostsPorts, request: HostsRequest, earlier?:
   const toClose = await closeSteps(cluster);
   const started = await install(cluster, ports.hosts, request, journal);
   const rollout = { spec, ...claimOf(request) };
+  // With missing members, the preview has not come as far as this check.
+  if (started.length > 0) await demandQuota(await observe(cluster), spec);
   let leaves: string[] = [];
   await restore(ports.hosts, journal);
   const firstHalf = async (act: Execution) => {

@@ -14,6 +14,7 @@ import {
 import {
   Cluster,
   FatalError,
+  isMigrated,
   Journal,
   type Observation,
   pruneBundle,
@@ -26,7 +27,7 @@ import {
 } from "../cluster";
 import { readStorage, storageNotes } from "../maintenance";
 import type { Ports } from "../ports";
-import { followProblems, planSize, sizePlanStep } from "../size";
+import { followProblems, oldSettingsNotes, planSize, sizePlanStep } from "../size";
 import { memberStates } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import type { Actions, UpdateRequest } from "./actions";
@@ -35,6 +36,7 @@ import { type Findings, withPlan } from "./findings";
 import { planFirst } from "./first";
 import { refuseUnhealthy } from "./health";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
+import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 import { DROP_STEP, SERVE_STEP } from "./steps";
 
@@ -109,6 +111,7 @@ async function rehearse(
   refuse(checkReplacement(spec, observation.workload, previous));
   refuse(await followProblems(observation, spec, previous));
   await demandAuthentication(observation.cluster, observation.pods);
+  await demandQuota(observation, spec, previous);
   await settle(act, await firstHalf(act), request.renewed);
   const { findings } = act;
   const { steps, notes } = findings;
@@ -119,6 +122,7 @@ async function rehearse(
     const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
     await refuseUnhealthy(cluster, act.firstRestart ? undefined : (act.leaving ?? []), act.disarms);
   }
+  if (!isMigrated(observation.workload, spec)) notes.push(...(await oldSettingsNotes(cluster)));
   if (!act.maintains) notes.push(...storageNotes(await readStorage(observation.cluster, observation.pods)));
   if (steps.length > 0 && losesUnknownTls(observation, spec, previous)) {
     return withPlan({ ...findings, operation: "remove", notes: [unknownTls(spec), ...notes] });

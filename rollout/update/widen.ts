@@ -8,6 +8,7 @@ import type { UpdateRequest } from "./actions";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { restoreBundle, widen } from "./order";
+import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 
 export interface TrustRequest extends UpdateRequest {
@@ -40,6 +41,7 @@ export async function previewTrust(ports: Ports, request: TrustRequest): Promise
   await demandGivenSecrets(cluster);
   const act = await Rehearsal.begin(cluster, request, previous);
   await demandAuthentication(act.live.observation.cluster, act.live.observation.pods);
+  await demandQuota(act.live.observation, spec, previous);
   const settled = await widen(act);
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = act.steps.length > issuersOf(spec).length;

@@ -11,6 +11,7 @@ export const OLD = "old";
 /** A StatefulSet of somebody else, whose etcd another cluster takes over. */
 export class OldSet {
   replicas: number;
+  containers: object[] = [];
 
   constructor(
     private readonly world: World,
@@ -62,7 +63,8 @@ export class OldSet {
 
   live(): LiveWorkload {
     const metadata = { name: OLD, namespace: this.world.spec.namespace };
-    const object: KubeObject = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec: { serviceName: OLD } };
+    const spec = { serviceName: OLD, template: { spec: { containers: this.containers } } };
+    const object: KubeObject = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
     return {
       kind: "StatefulSet",
       uid: OLD,

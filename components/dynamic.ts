@@ -157,6 +157,13 @@ export class Rollout extends WalkResource {
   }
 }
 
+/** If the stack is destroyed, it takes the members out of the etcd that they have joined. */
+export class Migration extends EtcdDynamicResource {
+  constructor(name: string, args: { spec: pulumi.Input<EtcdSpec> }, opts: DynamicOptions) {
+    super("migration", "Migration", name, { ...args }, opts);
+  }
+}
+
 export interface MembershipArgs {
   spec: pulumi.Input<EtcdSpec>;
   rolloutCompletedAt: pulumi.Input<string>;

@@ -21,6 +21,7 @@ import { connectionOf } from "./connection";
 import { declareOnce } from "./declared";
 import { Identity, Membership, type Place, Rollout } from "./dynamic";
 import { declareObject, kubernetesResource } from "./kubernetes-resource";
+import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import type { Condition, LastOperation, Member } from "./outputs";
 import { lastOperation, stackName } from "./rollout-outputs";
@@ -123,12 +124,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const { owner } = identity;
     const { bundle, certificates, ca, caKey, leaves } = declareTls(place, cluster, owner, prerequisites);
     const { awaits, adopt } = cluster;
+    const needed = [...prerequisites, ...certificates];
+    const migration = declareMigration(place, cluster, args.migrate, needed);
     const rollout = new Rollout(
       name,
       { spec: cluster.spec, owner, awaits, adopt, settled: bundle?.settled, ca, caKey, leaves },
-      { parent: this, connection: place.connection, dependsOn: [...prerequisites, ...certificates] },
+      { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
     );
-    const workload = this.declareWorkload(place, cluster, rollout, owner);
+    const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);
     const membership = new Membership(
       name,
       { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
@@ -196,6 +199,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     cluster: ClusterArgs,
     rollout: Rollout,
     owner: pulumi.Output<string>,
+    opts: pulumi.CustomResourceOptions,
   ): pulumi.Resource {
     const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
     const render = (spec: EtcdSpec) => {
@@ -212,6 +216,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         dependsOn: [rollout],
         hideDiffs: FOLLOWING,
         ignoreChanges: KEPT,
+        ...opts,
         ...protection(cluster.protect),
       },
       (object, spec) => onlyAfterWalk(object, rollout.spec, spec),

@@ -6,6 +6,7 @@ export type ProviderName =
   | "rollout"
   | "trustBundle"
   | "membership"
+  | "migration"
   | "authentication"
   | "certificateSecret"
   | "leafSecret"

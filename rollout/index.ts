@@ -36,6 +36,7 @@ export {
   markVolumes,
 } from "./data";
 export * from "./ports";
+export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./size";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export {
   type ChangingObjects,

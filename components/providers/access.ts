@@ -9,6 +9,7 @@ import type { ClusterAccess } from "../../rollout/adapters";
  * because a kubeconfig contains credentials, and inputs are written to the state.
  */
 let access: ClusterAccess = {};
+let protectsMigration = false;
 
 /** Must stay synchronous: Pulumi does not wait for it before it calls other methods. */
 export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void {
@@ -17,6 +18,13 @@ export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void 
     return value === undefined ? {} : { [key]: value };
   };
   access = { ...setting("kubeconfig"), ...setting("context"), ...setting("cluster") };
+  protectsMigration =
+    request.config.get("etcd:migrate") !== undefined && request.config.get("etcd:protect") !== "false";
+}
+
+/** Whether the stack config has a migration, and has not turned `protect` off. */
+export function configProtectsMigration(): boolean {
+  return protectsMigration;
 }
 
 export function configuredAccess(): ClusterAccess {

@@ -10,6 +10,7 @@ export const {
   identity,
   leafSecret,
   membership,
+  migration,
   rollout,
   trustBundle,
 } = kubernetesProviders(portsFor);

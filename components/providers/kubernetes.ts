@@ -5,6 +5,7 @@ import { copiedSecret } from "./copied-secret";
 import { identity } from "./identity";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
+import { migration } from "./migration";
 import type { ProviderPorts } from "./ports";
 import { rollout } from "./rollout";
 import { trustBundle } from "./trust-bundle";
@@ -18,6 +19,7 @@ export function kubernetesProviders(open: (inputs: CommonInputs) => ProviderPort
     certificateSecret: provider(open, certificateSecret),
     leafSecret: provider(open, leafSecret),
     copiedSecret: provider(open, copiedSecret),
+    migration: provider(open, migration),
     rollout: provider(open, rollout),
     membership: provider(open, membership),
     authentication: provider(open, authentication),

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, problem } from "../../config";
 import { finalStage } from "../../manifests";
 import {
   backupNote,
@@ -9,14 +9,19 @@ import {
   guardBootstrap,
   horizonNote,
   inspectMembership,
+  isMigrating,
   lastBackup,
+  leaveMigration,
   markVolumes,
+  Refusal,
   readTerms,
   trustOutputs,
   verifyMembership,
 } from "../../rollout";
 import { same } from "../same";
+import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
+import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
 
 interface MembershipInputs extends CommonInputs {
@@ -25,6 +30,8 @@ interface MembershipInputs extends CommonInputs {
   rolloutCompletedAt: string;
   /** Found by `check`: how the cluster differs from an unchanged spec. */
   drift?: string[];
+  /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
+  instance?: string;
 }
 
 /** Verifies the cluster through its client ports, and provides the component's outputs. */
@@ -43,14 +50,28 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 
   diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0,
 
-  async apply(ports, _olds, { spec }) {
+  async apply(ports, olds, { spec }) {
     const cluster = new Cluster(ports, spec);
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = await verifyMembership(cluster);
     await closeBootstrap(cluster);
     await markVolumes(cluster);
-    return { drift: [], ...facts, ...(await datedOutputs(cluster)) };
+    const outputs = { drift: [], ...facts, ...(await datedOutputs(cluster)) };
+    if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
+    if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
+    return outputs;
+  },
+
+  /** Pulumi deletes this resource before the workload, also in a state that has no Migration. */
+  async delete(ports, { spec, instance }) {
+    if (!(await isMigrating(ports, spec))) return;
+    const marks = await readMarks(ports, spec);
+    if (marks?.membership !== undefined && marks.membership !== instance) return;
+    // In the state of earlier releases, nothing protected comes before this resource.
+    if (!marks && configProtectsMigration())
+      throw new Refusal([problem("protect", true, "the migration is protected", "To give it up, set this to false")]);
+    await leaveMigration(ports, spec, holder);
   },
 
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */

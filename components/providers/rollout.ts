@@ -8,6 +8,7 @@ import {
   type RolloutRequest,
   textsOf,
   unforeseenCost,
+  withLiveMigration,
 } from "../../rollout";
 import type { LastOperation } from "../outputs";
 import { same } from "../same";
@@ -53,7 +54,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       ports.report.plan(missing);
       return {};
     }
-    const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), olds.spec);
+    const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
+    const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
     const page = pageOf(news.spec, found);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
@@ -74,7 +76,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   },
 
   async apply(ports, olds, news) {
-    const { timeline, ...outcome } = await carryOut(ports, { ...requestOf(olds, news), holder }, olds.spec);
+    const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
+    const { timeline, ...outcome } = await carryOut(ports, { ...requestOf(olds, news), holder }, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     return { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) } satisfies LastOperation;
   },

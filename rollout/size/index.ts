@@ -1,5 +1,6 @@
 export { lowerQuotaProblems } from "./capacity";
 export { SizeChange } from "./change";
+export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
 export {
   afterJoin,
   awaitJoinable,
@@ -18,3 +19,4 @@ export { afterResize, NO_SIZE_PLAN, planSize, type SizePlan } from "./plan";
 export { sizeProblems } from "./problems";
 export { MemberReplacement } from "./replacement";
 export { dueMoves, dueReplacements, forgetCalledOff, planReplacement, replacementCase } from "./replacement-plan";
+export { mustResume, RESUME_STEP, withLiveMigration } from "./resumption";

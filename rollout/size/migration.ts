@@ -18,6 +18,7 @@ import { sizePlanStep } from "./next-step";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
 import { planSize } from "./plan";
 import { learnerProblem } from "./problems";
+import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
 
 /** Whether the first member has yet to join the etcd of the StatefulSet of `migrate`. */
 export function joinsOld({ workload, size }: Observation, spec: EtcdSpec): boolean {
@@ -45,6 +46,10 @@ export async function planRemoval(
 /** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
 export async function planMigration(cluster: Cluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
   const { spec, ports } = cluster;
+  if (await mustResume(cluster)) {
+    const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(await cluster.oldPods()), spec) : [];
+    return { steps: [RESUME_STEP, ...removal], notes: migrationNotes(spec, spec.migrate!.removeOld === true) };
+  }
   const { steps } = planSize({ size: { members: 0, pods: 0 } }, spec);
   if (!(await hasCredentials(cluster))) {
     const pods = await cluster.oldPods();
@@ -158,7 +163,8 @@ async function findJoinable(cluster: Cluster): Promise<Joinable> {
   const learners = members.filter(({ isLearner }) => isLearner);
   const learner = learnerProblem(spec, learners);
   if (learner) problems.push(refusal(spec, learner.rule, learner.fix));
-  return { problems: [...problems, ...(await usedVolumes(cluster, all.length - members.length, 0))], members };
+  const used = await usedVolumes(cluster, all.length - members.length, (await cluster.workload())?.replicas ?? 0);
+  return { problems: [...problems, ...used], members };
 }
 
 function silence(spec: EtcdSpec, { message }: Error): ConfigProblem {
@@ -211,11 +217,26 @@ export async function followProblems(
 ): Promise<ConfigProblem[]> {
   const migrate = spec.migrate ?? previous?.migrate;
   if (!migrate || !workload || isMigrated(workload, { ...spec, migrate })) return [];
-  const old = oldMembers(members, await cluster.withSpec({ ...spec, migrate }).oldPods(), spec);
-  if (old.length === 0) return [];
+  if (members.length === 0)
+    return spec.migrate && workload.replicas === 0 && (await hasVoted(cluster.withSpec(spec))) ? [stopped(spec)] : [];
+  const pods = await cluster.withSpec({ ...spec, migrate }).oldPods();
+  const old = oldMembers(members, pods, spec);
+  if (old.length === 0) return spec.migrate && !previous && pods.some(({ ready }) => ready) ? [unrelated(spec)] : [];
   if (!spec.migrate) return [forgotten(migrate.statefulSet, old)];
   const listed = members.filter(({ id }) => old.some((each) => each.id === id));
   return differences(spec, listed, previous?.version ?? spec.version);
+}
+
+function stopped(spec: EtcdSpec): ConfigProblem {
+  const scale = `kubectl -n ${spec.namespace} scale ${spec.workload.kind.toLowerCase()} ${spec.name} --replicas=${spec.replicas}`;
+  const rule = "its members do not answer, and new members that have joined them have volumes, but no pods";
+  return refusal(spec, rule, `Start these (${scale}), then run the update again`);
+}
+
+/** `removeOld` would stop an etcd whose data nobody has copied. */
+function unrelated(spec: EtcdSpec): ConfigProblem {
+  const rule = `its pods run, but are not in the cluster that is on the volumes of ${spec.name}`;
+  return refusal(spec, rule, "If they have left it, scale that StatefulSet to 0. Otherwise choose another etcd:name");
 }
 
 function forgotten(statefulSet: string, old: OldMember[]): ConfigProblem {

@@ -38,6 +38,7 @@ import { refuseUnhealthy } from "./health";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
+import { resumeMigration } from "./resume";
 import { DROP_STEP, SERVE_STEP } from "./steps";
 
 export interface RolloutRequest extends UpdateRequest {
@@ -165,6 +166,7 @@ export async function carryOutUpdate(
   const operation = classify(previous, spec);
   const cluster = new Cluster(ports, spec);
   await refuseForeign(cluster, request, previous);
+  await resumeMigration(cluster, request, journal);
   const act = new Execution(cluster, request, previous, journal);
   await settle(act, await firstHalf(act), request.renewed);
   if (act.before.observation.workload) {

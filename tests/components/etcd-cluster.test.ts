@@ -274,3 +274,13 @@ test("the provider code in the state is only a small loader", async () => {
     ["check", "configure", "create", "delete", "diff", "read", "update"].sort(),
   );
 });
+
+test("Migration comes between the certificates and the first member, and is protected until removeOld", async () => {
+  const migrate = { statefulSet: pulumi.output("old") };
+  const all = await declare("moving", { tls: TLS, migrate });
+  expect(position(all, /Migration$/)).toBeGreaterThan(position(all, /Certificate$/));
+  expect(position(all, /Migration$/)).toBeLessThan(position(all, /Rollout$/));
+  const type = "pulumi-nodejs:dynamic/etcd:Migration";
+  expect(await protectedTypes("joining", { migrate })).toContain(type);
+  expect(await protectedTypes("moved", { migrate: { ...migrate, removeOld: true } })).not.toContain(type);
+});

@@ -1,0 +1,36 @@
+import { randomUUID } from "node:crypto";
+import type { EtcdSpec } from "../../config";
+import { labels } from "../../manifests";
+import type { Ports } from "../../rollout";
+
+/**
+ * Pulumi does not tell why it deletes a resource. A ConfigMap names the instances whose deletion means `pulumi destroy`: a
+ * replacement writes itself into it before the old instance is deleted, and an update without `migrate` deletes it.
+ */
+export interface Marks {
+  migration?: string;
+  membership?: string;
+}
+
+const nameOf = ({ name }: EtcdSpec): string => `${name}-migration`;
+
+export function readMarks({ kube }: Ports, spec: EtcdSpec): Promise<Marks | undefined> {
+  return kube.configMapData(spec.namespace, nameOf(spec));
+}
+
+export async function mark(
+  ports: Ports,
+  spec: EtcdSpec,
+  key: keyof Marks,
+  instance: string = randomUUID(),
+): Promise<string> {
+  const metadata = { name: nameOf(spec), namespace: spec.namespace, labels: labels(spec, "ledger") };
+  const data = { ...(await readMarks(ports, spec)), [key]: instance };
+  await ports.kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  return instance;
+}
+
+export async function deleteMarks(ports: Ports, spec: EtcdSpec): Promise<void> {
+  const marks = await readMarks(ports, spec);
+  if (marks?.migration || marks?.membership) await ports.kube.delete("v1", "ConfigMap", spec.namespace, nameOf(spec));
+}

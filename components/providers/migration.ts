@@ -1,0 +1,40 @@
+import type { EtcdSpec } from "../../config";
+import { giveUpMigration } from "../../rollout";
+import { same } from "../same";
+import { holder } from "./access";
+import type { CommonInputs, Methods } from "./base";
+import { deleteMarks, mark, readMarks } from "./migration-marks";
+import type { ProviderPorts } from "./ports";
+
+interface MigrationInputs extends CommonInputs {
+  spec: EtcdSpec;
+  /** Found by `check`: the instance that the cluster names. */
+  marked?: string;
+  instance?: string;
+}
+
+/** It is in the state before the first member joins, and is deleted before Services and certificates. */
+export const migration: Methods<MigrationInputs, ProviderPorts> = {
+  id: ({ spec }) => `${spec.namespace}/${spec.name}`,
+
+  async check(ports, { spec: last }, news) {
+    // Rollout refuses such a change only afterwards. The members that have joined must still be found then.
+    const strays = last && !same(placeOf(last), placeOf(news.spec)) && (await ports.kube.workload(last))?.replicas;
+    const spec = strays ? last : news.spec;
+    return { spec, marked: (await readMarks(ports, spec))?.migration };
+  },
+
+  diff: (olds, news) => !same(olds.spec, news.spec) || olds.instance !== news.marked,
+
+  apply: async (ports, olds, { spec }) => ({ instance: await mark(ports, spec, "migration", olds.instance) }),
+
+  async delete(ports, { spec, instance }) {
+    if ((await readMarks(ports, spec))?.migration !== instance) return;
+    await giveUpMigration(ports, spec, holder);
+    await deleteMarks(ports, spec);
+  },
+};
+
+function placeOf({ name, namespace, workload, clusterDomain, migrate, tls }: EtcdSpec): unknown[] {
+  return [name, namespace, workload.kind, clusterDomain, migrate?.statefulSet, tls !== undefined];
+}

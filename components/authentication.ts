@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { maintainsUsers } from "../config";
 import type { ClusterArgs } from "./cluster-args";
 import { Authentication, type Membership, type Place } from "./dynamic";
@@ -7,7 +8,7 @@ export function declareAuthentication(
   { name, parent, connection }: Place,
   cluster: ClusterArgs,
   membership: Membership,
-): void {
-  if (!maintainsUsers(cluster.shape)) return;
-  new Authentication(name, { spec: cluster.spec }, { parent, connection, dependsOn: [membership] });
+): pulumi.Resource[] {
+  if (!maintainsUsers(cluster.shape)) return [];
+  return [new Authentication(name, { spec: cluster.spec }, { parent, connection, dependsOn: [membership] })];
 }

@@ -27,7 +27,8 @@ export function declareBackup(
   cluster: ClusterArgs,
   membership: Membership,
   parent: pulumi.Resource,
-): void {
-  for (const index of renderBackup(cluster.shape).keys())
-    declareObject(name, cluster, (spec) => renderBackup(spec)[index]!, { parent, dependsOn: [membership] });
+): pulumi.Resource[] {
+  return renderBackup(cluster.shape).map((_, index) =>
+    declareObject(name, cluster, (spec) => renderBackup(spec)[index]!, { parent, dependsOn: [membership] }),
+  );
 }

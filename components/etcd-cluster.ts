@@ -24,6 +24,7 @@ import { declareObject, kubernetesResource } from "./kubernetes-resource";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import type { Condition, LastOperation, Member } from "./outputs";
+import { Protection } from "./protection";
 import { lastOperation, stackName } from "./rollout-outputs";
 import { onlyAfterWalk, withOwner, workloadArgs } from "./workload";
 
@@ -137,9 +138,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
       { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
-    declareAuthentication(place, cluster, membership);
-    declareMonitoring(name, cluster, membership, this);
-    declareBackup(name, cluster, membership, this);
+    this.declareFollowers(place, cluster, membership);
     const spec = pulumi.output(cluster.spec) as pulumi.Output<EtcdSpec>;
     this.namespace = onceThere(spec.namespace, namespace);
     this.serviceName = onceThere(spec.name, services);
@@ -192,6 +191,18 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
     const claims = declareBackupClaim(name, cluster, opts);
     return { namespace, services, objects: [...memberServices, ...policies, budget, ...claims] };
+  }
+
+  /** What comes after the verified members. */
+  private declareFollowers(place: Place, cluster: ClusterArgs, membership: Membership): void {
+    const { name } = place;
+    const dependsOn = [
+      membership,
+      ...declareAuthentication(place, cluster, membership),
+      ...declareMonitoring(name, cluster, membership, this),
+      ...declareBackup(name, cluster, membership, this),
+    ];
+    new Protection(name, { parent: this, dependsOn, ...protection(cluster.protect) });
   }
 
   private declareWorkload(

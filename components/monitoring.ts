@@ -17,17 +17,17 @@ export function declareMonitoring(
   cluster: ClusterArgs,
   membership: Membership,
   parent: pulumi.Resource,
-): void {
+): pulumi.Resource[] {
   const end = membership.trustHoldsUntil.apply(secondsOf);
-  for (const index of renderMonitoring(cluster.shape).keys()) {
+  return renderMonitoring(cluster.shape).map((_, index) =>
     declareObject(
       name,
       cluster,
       (spec) => renderMonitoring(spec, PLACEHOLDER)[index]!,
       { parent, dependsOn: [membership] },
       (object) => filledIn(object, PLACEHOLDER, end) as KubeObject,
-    );
-  }
+    ),
+  );
 }
 
 /** For PromQL. The date is empty if the verification could not read it. */

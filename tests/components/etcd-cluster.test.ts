@@ -236,16 +236,19 @@ test("a Certificate is declared exactly as rendered", async () => {
 });
 
 test("the workload and the namespace are protected unless the config says otherwise", async () => {
-  const ours = ["kubernetes:core/v1:Namespace", "kubernetes:apps/v1:StatefulSet"];
+  const ours = ["kubernetes:core/v1:Namespace", "kubernetes:apps/v1:StatefulSet", "etcd:index:Protection"];
   expect(await protectedTypes("kept", {})).toEqual(ours);
   expect(await protectedTypes("let-go", { protect: "false" })).toEqual([]);
   const petSet = { createNamespace: false, workload: "PetSet" };
-  expect(await protectedTypes("pet", petSet)).toEqual(["kubernetes:apps.k8s.appscode.com/v1:PetSet"]);
+  expect(await protectedTypes("pet", petSet)).toEqual([
+    "kubernetes:apps.k8s.appscode.com/v1:PetSet",
+    "etcd:index:Protection",
+  ]);
 });
 
 test("the component's own option protect counts if the arguments say nothing of it", async () => {
   expect(await protectedTypes("free", {}, { protect: false })).toEqual([]);
-  expect(await protectedTypes("free-but", { protect: true }, { protect: false })).toHaveLength(2);
+  expect(await protectedTypes("free-but", { protect: true }, { protect: false })).toHaveLength(3);
 });
 
 test("two clusters of one name are refused, naming both places", async () => {
@@ -283,4 +286,17 @@ test("Migration comes between the certificates and the first member, and is prot
   const type = "pulumi-nodejs:dynamic/etcd:Migration";
   expect(await protectedTypes("joining", { migrate })).toContain(type);
   expect(await protectedTypes("moved", { migrate: { ...migrate, removeOld: true } })).not.toContain(type);
+});
+
+test("a protected resource depends on every other, so that a destroy without a preview deletes none", async () => {
+  const all = new Map<pulumi.Resource, pulumi.ResourceTransformationArgs>();
+  const note: pulumi.ResourceTransformation = (args) => void all.set(args.resource, args);
+  const args: object = { tls: TLS, backup: { schedule: "@daily" }, monitoring: { podMonitor: {}, rules: {} } };
+  new EtcdCluster("held", { name: "held", ...args }, { transformations: [note] });
+  await waitForRPCs();
+  const held = new Set([...all.values()].filter(({ opts }) => opts.protect));
+  for (const { opts } of held) for (const each of (opts.dependsOn ?? []) as pulumi.Resource[]) held.add(all.get(each)!);
+  expect([...all.values()].filter((each) => !held.has(each)).map(({ type }) => type)).toEqual([
+    "etcd:index:EtcdCluster",
+  ]);
 });

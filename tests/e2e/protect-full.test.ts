@@ -66,8 +66,26 @@ describeOnCluster("a protected cluster", () => {
       expect(before.length).toBeGreaterThanOrEqual(5);
       const printed = await failureOf(() => current().stack.destroy());
       expect(printed).toContain("protect");
-      expect(printed).toContain(`StatefulSet::${CLUSTER}`);
+      expect(printed).toContain(`Protection::${CLUSTER}`);
       expect(await identities()).toEqual(before);
+    },
+    UPDATE_MS,
+  );
+
+  step(
+    "without a preview it deletes nothing either, but an update may remove the backups",
+    async () => {
+      const { stack, kube, namespace } = current();
+      const config = stack.saveConfig();
+      await stack.set({ "etcd:backup.schedule": "0 0 1 1 *", "etcd:backup.volume.size": "256Mi" });
+      await stack.up({ skipPreview: true });
+      const before = await stack.resourceCount();
+      expect(await failureOf(() => stack.destroy("--skip-preview"))).toContain("protect");
+      expect(await stack.resourceCount()).toBe(before);
+      expect(await kube.list("batch/v1", "CronJob", namespace)).toHaveLength(1);
+      stack.restoreConfig(config);
+      await stack.up({ skipPreview: true });
+      expect(await kube.list("batch/v1", "CronJob", namespace)).toEqual([]);
     },
     UPDATE_MS,
   );

@@ -169,8 +169,8 @@ export class PulumiStack {
     return this.#run(["refresh", "--yes", "--suppress-progress", ...this.#stackFlags()], UPDATE_TIMEOUT_MS);
   }
 
-  destroy(): Promise<CommandResult> {
-    return this.#run(["destroy", "--yes", "--suppress-progress", ...this.#stackFlags()], UPDATE_TIMEOUT_MS);
+  destroy(...flags: string[]): Promise<CommandResult> {
+    return this.#run(["destroy", "--yes", "--suppress-progress", ...flags, ...this.#stackFlags()], UPDATE_TIMEOUT_MS);
   }
 
   async outputs<T>(): Promise<T> {

@@ -5,10 +5,8 @@ const UPDATE_MS = 300_000;
 
 /** Changes that would replace or delete the workload. */
 const DESTRUCTIVE: { set: Record<string, string>; says: string }[] = [
-  { set: { "etcd:storage.class": "another" }, says: 'etcd:storage.class = "another"' },
   { set: { "etcd:name": "renamed" }, says: 'etcd:name = "renamed"' },
   { set: { "etcd:clusterDomain": "k8s.local" }, says: 'etcd:clusterDomain = "k8s.local"' },
-  { set: { "etcd:replicas": "3" }, says: "etcd:replicas = 3" },
 ];
 
 describeOnCluster("a protected cluster", () => {

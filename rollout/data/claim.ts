@@ -1,11 +1,18 @@
-import { type EtcdSpec, memberName } from "../../config";
+import { type EtcdSpec, memberName, quantityValue } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import type { Cluster } from "../cluster";
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
-  spec?: { storageClassName?: string; resources?: { requests?: { storage?: string } } };
-  status?: { capacity?: { storage?: string }; conditions?: ClaimCondition[] };
+  spec?: { storageClassName?: string; volumeName?: string; resources?: { requests?: { storage?: string } } };
+  status?: {
+    phase?: string;
+    capacity?: { storage?: string };
+    conditions?: ClaimCondition[];
+    /** The size that the storage system was last asked for, and what came of it. */
+    allocatedResources?: { storage?: string };
+    allocatedResourceStatuses?: { storage?: string };
+  };
 }
 
 export interface ClaimCondition {
@@ -30,4 +37,15 @@ export function readClaim(cluster: Cluster, ordinal: number): Promise<(KubeObjec
 /** The ordinals of the members that an update to this spec keeps. */
 export function keptOrdinals({ spec: present }: Cluster, { replicas }: EtcdSpec): number[] {
   return Array.from({ length: Math.min(present.replicas, replicas) }, (_, ordinal) => ordinal);
+}
+
+/** A size that is not known is no reason to do anything. */
+export function isLess(size: string | undefined, wanted: string): boolean {
+  return size !== undefined && quantityValue(size)! < quantityValue(wanted)!;
+}
+
+/** Whether a claim asks for more or for less than this size. */
+export function asksOtherSize(claim: Claim | undefined, size: string): boolean {
+  const asked = claim?.spec?.resources?.requests?.storage ?? size;
+  return quantityValue(asked) !== quantityValue(size);
 }

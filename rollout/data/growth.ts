@@ -1,6 +1,6 @@
-import { type ConfigProblem, type EtcdSpec, memberName, quantityValue } from "../../config";
-import { type Cluster, type Observation, type PlanStep, templateStorage } from "../cluster";
-import { type Claim, claimName, keptOrdinals, readClaim } from "./claim";
+import { type ConfigProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../config";
+import { type Cluster, FatalError, type Observation, type PlanStep, templateStorage } from "../cluster";
+import { asksOtherSize, type Claim, claimName, isLess, keptOrdinals, readClaim } from "./claim";
 import { isMisplaced, ownStorage } from "./volume-class";
 
 /**
@@ -72,11 +72,15 @@ export async function growVolumes(
 ): Promise<void> {
   for (const ordinal of ordinals) {
     const claim = await readClaim(cluster, ordinal);
-    if (isLess(claim?.spec?.resources?.requests?.storage, size)) await resize(cluster, ordinal, size);
+    // A lower request is the way back from a failed growth. Kubernetes accepts one that is above the capacity.
+    if (whyUngrown(claim, size) !== undefined && asksOtherSize(claim, size)) await resize(cluster, ordinal, size);
     await cluster.wait(
       `PersistentVolumeClaim ${claimName(cluster.spec, ordinal)} to grow to ${size}`,
       async () => {
-        return whyUngrown(await readClaim(cluster, ordinal), size) ?? { done: undefined };
+        const growing = await readClaim(cluster, ordinal);
+        const why = whyUngrown(growing, size);
+        if (growing && why !== undefined && isInfeasible(growing)) throw infeasible(growing.metadata.name, size, why);
+        return why ?? { done: undefined };
       },
       { deadlineMs: GROWTH_DEADLINE_MS },
     );
@@ -95,9 +99,20 @@ function whyUngrown(claim: Claim | undefined, size: string): string | undefined 
   return [`it has ${has}`, ...reasons].join("; ");
 }
 
-/** A size that is not known is no reason to do anything. */
-function isLess(size: string | undefined, wanted: string): boolean {
-  return size !== undefined && quantityValue(size)! < quantityValue(wanted)!;
+/** Whether the storage system has given up on the present request. Its verdict on an earlier one stays for a while. */
+function isInfeasible(claim: Claim): boolean {
+  const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
+  const tried = allocatedResources?.storage;
+  // Older releases of Kubernetes say "Failed".
+  const isFinal = /Resize(Infeasible|Failed)$/.test(allocatedResourceStatuses?.storage ?? "");
+  return isFinal && (tried === undefined || !asksOtherSize(claim, tried));
+}
+
+function infeasible(name: string, size: string, why: string): FatalError {
+  const rule = `the storage system refuses to grow PersistentVolumeClaim ${name} to this size: ${why}`;
+  return new FatalError(
+    describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the former one")),
+  );
 }
 
 async function resize({ ports: { kube }, spec }: Cluster, ordinal: number, storage: string, dryRun = false) {

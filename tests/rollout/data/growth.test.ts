@@ -8,6 +8,8 @@ const GI = (count: number) => ({ storage: `${count}Gi` });
 interface State {
   asked: number;
   has: number;
+  /** The size that the storage system has refused for good. */
+  refused?: number;
   conditions?: { type: string; status: string; message?: string }[];
 }
 
@@ -15,7 +17,7 @@ const bigger = { ...plainSpec(), storage: { size: "16Gi" } };
 
 /** A settled cluster whose claims are all in one state. */
 async function withClaims<T>(
-  { asked, has, conditions = [] }: State,
+  { asked, has, refused, conditions = [] }: State,
   run: (observed: Observation) => Promise<T>,
   refuses?: string,
 ): Promise<T> {
@@ -26,10 +28,21 @@ async function withClaims<T>(
       kind: "PersistentVolumeClaim",
       metadata: { name: "data" },
       spec: { resources: { requests: GI(asked) } },
-      status: { capacity: GI(has), conditions },
+      status: {
+        capacity: GI(has),
+        conditions,
+        ...(refused && {
+          allocatedResources: GI(refused),
+          allocatedResourceStatuses: { storage: "ControllerResizeInfeasible" },
+        }),
+      },
     };
     const apply: Ports["kube"]["apply"] = async (object) => {
       if (refuses !== undefined) throw new Error(refuses);
+      Object.assign(claim.spec, object.spec);
+      scenario.world.timeline.after(5000, () => {
+        claim.status.capacity = claim.spec.resources.requests;
+      });
       return object;
     };
     const kube = { ...ports.kube, apply, get: async () => claim };
@@ -68,5 +81,18 @@ test("a volume that does not grow ends the update, with the reason", async () =>
     await expect(growVolumes(cluster, bigger, [0, 1, 2])).rejects.toThrow(
       "waited 900 s for PersistentVolumeClaim data-db-0 to grow to 16Gi: it has 8Gi; ControllerResizeError: the pool is full",
     );
+  });
+});
+
+test.each([undefined, 9000])("a request that was too large is lowered (refused: %s)", async (refused) => {
+  await withClaims({ asked: 9000, has: 8, refused }, async (observed) => {
+    await growVolumes(observed.cluster, bigger, [0]);
+    expect(await smallVolumes(observed, bigger)).toEqual([]);
+  });
+});
+
+test("a size that the storage system refuses for good ends the update at once", async () => {
+  await withClaims({ asked: 16, has: 8, refused: 16 }, async ({ cluster }) => {
+    await expect(growVolumes(cluster, bigger, [0])).rejects.toThrow(/^etcd:storage.size = "16Gi": .*refuses.*smaller/s);
   });
 });

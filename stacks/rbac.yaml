@@ -64,7 +64,7 @@ rules:
     resources: [pods/portforward]
     verbs: [get, create]
   # Annotates each volume with the registration of its member. `create`: the volume of `etcd:backup`, which is never
-  # deleted, and new volumes if `etcd:storage.class` changes.
+  # deleted, and new volumes of members.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, patch, create]

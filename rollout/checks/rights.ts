@@ -90,8 +90,8 @@ export function demandSecretRights(cluster: Cluster): Promise<void> {
 }
 
 /** Throws `Refusal` if the user may not delete and make PersistentVolumeClaims. */
-export function demandVolumeRights(cluster: Cluster): Promise<void> {
-  return demandVerbs(cluster, "persistentvolumeclaims", ["create", "delete"]);
+export function demandVolumeRights(cluster: Cluster, verbs: string[] = ["create", "delete"]): Promise<void> {
+  return demandVerbs(cluster, "persistentvolumeclaims", verbs);
 }
 
 async function demandVerbs({ ports, spec: { namespace } }: Cluster, resource: string, verbs: string[]): Promise<void> {

@@ -17,7 +17,7 @@ export interface Replacement {
   formerId?: string | undefined;
   /** uid of its PersistentVolumeClaim; absent if it had none. */
   formerClaim?: string | undefined;
-  /** The new volume, if the update makes it: the workload's controller would make one of another StorageClass. */
+  /** The new volume, if the update makes it: the workload's controller would make one of another StorageClass or size. */
   storage?: EtcdSpec["storage"] | undefined;
   /** uid of the new claim, if the update has made it. */
   claim?: string | undefined;

@@ -12,11 +12,13 @@ export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 export { fixedByRestart, hasLostData, isUnknownMember, lostMember, REPLACE_MEMBER, withAdvice } from "./lost-data";
+export { roomProblem } from "./room";
 export {
   classProblems,
   deleteVolume,
   makeVolume,
   misplacedMembers,
+  nextStorage,
   ownStorage,
   releaseClaim,
   type VolumeState,

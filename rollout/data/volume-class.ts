@@ -9,15 +9,21 @@ import {
   templateStorage,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
-import { type Claim, claimName, claimNames, keptOrdinals, readClaim } from "./claim";
+import { type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
 
 /**
- * Kubernetes does not change the StorageClass in a workload, whose controller would make every new volume of the first class. If
- * the spec has another one, the update makes the PersistentVolumeClaims itself: the controller uses those that it finds.
+ * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class and size. If the spec
+ * has outgrown these, the update makes the PersistentVolumeClaims itself: the controller uses those that it finds.
  */
 export function ownStorage(workload: LiveWorkload, { storage }: EtcdSpec): EtcdSpec["storage"] | undefined {
-  const isSame = storage.className === undefined || storage.className === templateStorage(workload)?.className;
-  return isSame ? undefined : storage;
+  const template = templateStorage(workload);
+  const { size, className = template?.className } = storage;
+  return className !== template?.className || isLess(template?.size, size) ? { size, className } : undefined;
+}
+
+/** Class and size of the next volume of a member, whoever makes it. */
+export function nextStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] {
+  return ownStorage(workload, spec) ?? templateStorage(workload) ?? spec.storage;
 }
 
 /** The ordinals of members whose volumes have another StorageClass than the spec. */
@@ -73,6 +79,7 @@ export async function volumeState(cluster: Cluster, ordinal: number, volume: Rep
 }
 
 function isOld(claim: KubeObject & Claim, { formerClaim, storage }: ReplacedVolume): boolean {
+  if (storage && isLess(claim.spec?.resources?.requests?.storage, storage.size)) return true;
   // An interrupted update has begun to delete a held claim, perhaps for another StorageClass than this one.
   return isHeld(claim) || claim.metadata.uid === formerClaim || isMisplaced(claim, storage);
 }
@@ -104,11 +111,10 @@ export async function makeVolume(
   if (held) await release(cluster, ordinal);
   const name = claimName(cluster.spec, ordinal);
   const made: KubeObject & Claim = await cluster.ports.kube.create(claimFromTemplate(workload, name, own));
-  const className = classOf(made);
-  if (className === own.className) return made.metadata.uid;
+  if (!isOld(made, { storage: own })) return made.metadata.uid;
   // Otherwise the update would delete and make volumes for ever.
   throw new FatalError(
-    `PersistentVolumeClaim ${name} was created with the StorageClass ${own.className}, but something in Kubernetes has made it ${className}`,
+    `PersistentVolumeClaim ${name} was created with ${own.size} of the StorageClass ${own.className ?? classOf(made)}, but something in Kubernetes has made it ${made.spec?.resources?.requests?.storage} of ${classOf(made)}`,
   );
 }
 
@@ -136,6 +142,6 @@ async function applyFinalizers({ ports, spec }: Cluster, ordinal: number, finali
   await ports.kube.apply({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata }, { fieldManager: HOLD_MANAGER });
 }
 
-function classOf({ spec }: Claim): string {
+export function classOf({ spec }: Claim): string {
   return spec?.storageClassName ?? "";
 }

@@ -1,15 +1,16 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
 import { type Observation, ordinalOf } from "../cluster";
-import { usedVolumes } from "../data";
+import { nextStorage, roomProblem, usedVolumes } from "../data";
 import type { Member } from "../ports";
 import type { SizeStep } from "./next-step";
 
 /** Problems that would stop a change of `replicas` half-way. */
 export async function sizeProblems(
-  { cluster, size, members, silence }: Observation,
+  observation: Observation,
   spec: EtcdSpec,
   steps: SizeStep[],
 ): Promise<ConfigProblem[]> {
+  const { cluster, workload, size, members, silence } = observation;
   if (!size || steps.length === 0) return [];
   if (!members) {
     const rule = `members are added and removed only while the others answer: ${silence ?? "no member answers"}`;
@@ -23,6 +24,8 @@ export async function sizeProblems(
   });
   const tooMany = learnerProblem(spec, learners);
   if (tooMany) return [{ path: "etcd:replicas", value: spec.replicas, ...tooMany }];
+  const tooSmall = workload && (await roomProblem(observation, nextStorage(workload, spec).size));
+  if (tooSmall) return [tooSmall];
   const first = size.members + (size.joining ? 1 : 0);
   return usedVolumes(cluster.withSpec(spec), first, size.pods);
 }

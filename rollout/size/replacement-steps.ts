@@ -1,3 +1,4 @@
+import type { EtcdSpec } from "../../config";
 import type { Effect, PlanStep } from "../cluster";
 import type { VolumeState } from "../data";
 import { allSteps } from "../walk";
@@ -11,15 +12,15 @@ export interface ReplacementState {
    */
   entry?: "former" | "added" | "joined" | "voter" | undefined;
   volume: VolumeState;
-  /** StorageClass of the new volume, if the update makes it. */
-  storageClass?: string | undefined;
+  /** The new volume, if the update makes it. */
+  storage?: EtcdSpec["storage"] | undefined;
   /** The member that takes over the leadership; absent if the former member does not lead. */
   heir?: string | undefined;
 }
 
 export type ReplacementStep =
   | { kind: "move-leader"; member: string; heir: string }
-  | { kind: "create-volume"; member: string; storageClass: string }
+  | { kind: "create-volume"; member: string; storage: EtcdSpec["storage"] }
   | { kind: "remove" | "delete-volume" | "add" | "start" | "promote"; member: string };
 
 /**
@@ -29,12 +30,12 @@ export type ReplacementStep =
  * The volume is deleted as long as nobody is registered: etcd does not start a new member on the data of another one.
  */
 export function nextReplacementStep(state: ReplacementState): ReplacementStep | undefined {
-  const { member, entry, volume, storageClass, heir } = state;
+  const { member, entry, volume, storage, heir } = state;
   if (entry === "voter") return undefined;
   if (entry === "former")
     return heir === undefined ? { kind: "remove", member } : { kind: "move-leader", member, heir };
   if (volume === "old") return { kind: "delete-volume", member };
-  if (volume === "missing") return { kind: "create-volume", member, storageClass: storageClass! };
+  if (volume === "missing") return { kind: "create-volume", member, storage: storage! };
   if (entry === undefined) return { kind: "add", member };
   return { kind: entry === "added" ? "start" : "promote", member };
 }
@@ -47,7 +48,7 @@ function afterStep(state: ReplacementState, { kind }: ReplacementStep): Replacem
     case "remove":
       return { ...state, entry: undefined };
     case "delete-volume":
-      return { ...state, volume: state.storageClass === undefined ? "new" : "missing" };
+      return { ...state, volume: state.storage === undefined ? "new" : "missing" };
     case "create-volume":
       return { ...state, volume: "new" };
     case "add":
@@ -93,7 +94,7 @@ function textOf(step: ReplacementStep): string {
     case "delete-volume":
       return `delete the volume of ${step.member}`;
     case "create-volume":
-      return `create a volume ${classText(step.storageClass)} for ${step.member}`;
+      return `create a volume ${volumeText(step.storage)} for ${step.member}`;
     case "add":
       return `add ${step.member} as a learner`;
     case "start":
@@ -103,6 +104,7 @@ function textOf(step: ReplacementStep): string {
   }
 }
 
-function classText(storageClass: string): string {
-  return storageClass === "" ? "without a StorageClass" : `of StorageClass ${storageClass}`;
+function volumeText({ className, size }: EtcdSpec["storage"]): string {
+  if (className === undefined) return `of ${size}`;
+  return className === "" ? "without a StorageClass" : `of StorageClass ${className}`;
 }

@@ -45,7 +45,7 @@ export async function readState(
     member,
     entry,
     volume,
-    ...(storage && { storageClass: storage.className }),
+    storage,
     ...(isFormer && leader === member && { heir: heir?.name }),
   };
 }

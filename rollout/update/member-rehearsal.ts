@@ -1,6 +1,6 @@
 import { type EtcdSpec, withoutToken } from "../../config";
 import { checkRestoreSource, demandVolumeRights } from "../checks";
-import { MOST_MEMBERS, namedOrdinal, type Observation, type PlanStep, refuse } from "../cluster";
+import { MOST_MEMBERS, namedOrdinal, type Observation, type PlanStep, refuse, templateStorage } from "../cluster";
 import { classProblems, growthProblems, growthStep, ownStorage, smallVolumes } from "../data";
 import {
   afterJoin,
@@ -123,7 +123,9 @@ export class MemberRehearsal {
     if (!this.restores) refuse(await sizeProblems(now, this.spec, steps));
     const { workload } = this.live;
     const starts = steps.some(({ kind }) => kind === "start");
-    if (starts && workload && ownStorage(workload, this.spec)) await this.demandVolumes();
+    const own = starts && workload && ownStorage(workload, this.spec);
+    if (own && own.className !== templateStorage(workload)?.className) await this.demandVolumes();
+    else if (own) await demandVolumeRights(now.cluster, ["create"]);
     const { members = 0 } = now.size ?? {};
     for (let ordinal = members; ordinal < this.spec.replicas; ordinal++) this.renewed.push(ordinal);
     return { steps: steps.map(sizePlanStep), notes, after: afterResize(now, plan, this.spec) };

@@ -24,28 +24,32 @@ describe("larger volumes, and nothing interferes", () => {
     scenario.verify();
   });
 
-  test("members that join later get small volumes, which grow as well", async () => {
+  test("members that join later get large volumes at once", async () => {
     const scenario = await Scenario.settled(plainSpec());
     await scenario.once(withVolumes(plainSpec(), "16Gi"));
     const spec = withVolumes(plainSpec(5), "16Gi");
     const { planned, recorded } = await scenario.once(spec);
-    expect(planned.at(-1)).toBe("volumes: grow to 16Gi: db-3, db-4");
+    expect(planned.at(-1)).toBe("grow: promote db-4 to a voter");
     expect(recorded).toEqual(planned);
     scenario.checkReached(spec);
     scenario.verify();
   });
 
-  test("a member that is replaced gets a small volume, which grows before anything else", async () => {
-    const scenario = await Scenario.settled(plainSpec());
-    const grown = withVolumes(plainSpec(), "16Gi");
-    await scenario.once(grown);
-    const spec = { ...grown, rollout: { ...grown.rollout, replace: "db-1" } };
-    const { planned, recorded } = await scenario.once(spec);
-    expect(planned.at(-1)).toBe("volumes: grow to 16Gi: db-1");
-    expect(recorded).toEqual(planned);
-    scenario.checkReached(spec);
-    scenario.verify();
-  });
+  test.each([false, true])(
+    "a member that is replaced gets a large volume at once (contested: %s)",
+    async (contested) => {
+      const scenario = await Scenario.settled(plainSpec());
+      const grown = withVolumes(plainSpec(), "16Gi");
+      await scenario.once(grown);
+      scenario.world.volumes.contested = [contested];
+      const spec = { ...grown, rollout: { ...grown.rollout, replace: "db-1" } };
+      const { planned, recorded } = await scenario.once(spec);
+      expect(planned).toContain("replace: create a volume of 16Gi for db-1");
+      expect([...new Set(recorded)]).toEqual(planned);
+      scenario.checkReached(spec);
+      scenario.verify();
+    },
+  );
 });
 
 /** A settled cluster, larger volumes and perhaps more members, and faults until both are there or reverted. */

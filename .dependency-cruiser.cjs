@@ -10,7 +10,15 @@ const MAY_USE = {
   "rollout/certificates": ["config", "manifests", "rollout/x509", "rollout/cluster"],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
   "rollout/walk": ["config", "manifests", "rollout/cluster", "rollout/data"],
-  "rollout/size": ["config", "manifests", "rollout/requests", "rollout/cluster", "rollout/data", "rollout/walk"],
+  "rollout/size": [
+    "config",
+    "manifests",
+    "rollout/requests",
+    "rollout/cluster",
+    "rollout/data",
+    "rollout/walk",
+    "rollout/snapshots",
+  ],
   "rollout/maintenance": ["config", "manifests", "rollout/requests", "rollout/cluster", "rollout/walk"],
   "rollout/snapshots": [
     "config",

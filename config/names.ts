@@ -100,6 +100,11 @@ export function recoveryClaimNames({ name }: Pick<EtcdSpec, "name">): [string, s
   return [`${name}-recovery`, `${name}-recovery-2`];
 }
 
+/** The PersistentVolumeClaim and the Job that show that a member can get a new volume. */
+export function volumeProbeName({ name }: Pick<EtcdSpec, "name">): string {
+  return `${name}-probe`;
+}
+
 /** ConfigMap with the one-time requests that were carried out or declined. */
 export function ledgerName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-ledger`;

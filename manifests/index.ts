@@ -48,6 +48,7 @@ export * from "./stages";
 export { TRIAL_HOST, type TrialSource } from "./trial";
 export { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "./trust-bundle";
 export * from "./types";
+export { isProbe, probeJob, probeMetadata } from "./volume-probe";
 export { DATA_VOLUME } from "./volumes";
 export { WORKLOAD_API_VERSION } from "./workload";
 

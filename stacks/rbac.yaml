@@ -36,7 +36,8 @@ rules:
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, watch, create, patch, delete]
-  # Only for `etcd:backup.before`, `etcd:backup.restore` and `etcd:rollout.recover`.
+  # Only for `etcd:backup.before`, `etcd:backup.restore` and `etcd:rollout.recover`. Optional for
+  # `etcd:rollout.replace` and another `etcd:storage.class`: a Job then tries a new volume before a member is removed.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, create, patch, delete]
@@ -140,6 +141,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
+  # Optional, for static volumes: a member is then removed only if a spare one is available.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [list]
   # Only for programs with an explicit provider of @pulumi/kubernetes: checks that it uses the same cluster.
   - apiGroups: [""]
     resources: [namespaces]

@@ -21,6 +21,11 @@ export interface Replacement {
   storage?: EtcdSpec["storage"] | undefined;
   /** uid of the new claim, if the update has made it. */
   claim?: string | undefined;
+  /**
+   * Present as long as the member is untouched, and a probe for its new volume may exist. `dropped`: the replacement ends
+   * with the removal of the probe.
+   */
+  proof?: "due" | "dropped" | undefined;
 }
 
 export interface ReplacementRecord {

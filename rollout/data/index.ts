@@ -7,12 +7,13 @@ export {
   guardBootstrap,
   keepClosed,
 } from "./bootstrap";
-export { claimName, claimNames } from "./claim";
+export { claimName, claimNames, readClaim } from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 export { fixedByRestart, hasLostData, isUnknownMember, lostMember, REPLACE_MEMBER, withAdvice } from "./lost-data";
 export { roomProblem } from "./room";
+export { hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
   classProblems,
   deleteVolume,

@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
+import { type ConfigProblem, type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
 import { PLAIN, peerScheme, stageOf } from "../../manifests";
 import {
   namedOrdinal,
@@ -10,13 +10,14 @@ import {
   readReplacement,
   writeReplacement,
 } from "../cluster";
-import { claimName, hasLostData, misplacedMembers, ownStorage } from "../data";
+import { claimName, hasLostData, misplacedMembers, ownStorage, readClaim } from "../data";
 import type { LivePod } from "../ports";
 import { type Case, changeLedger, withCalledOff } from "../requests";
 import { memberAt } from "./members";
 import { readState } from "./replacement";
-import { membershipProblem, silentProblem, unhealthyProblem } from "./replacement-problems";
-import { type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
+import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
+import { probeFor } from "./replacement-proof";
+import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /**
  * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of
@@ -30,10 +31,22 @@ export async function dueReplacements(
   const { workload } = observation;
   if (!workload || spec.hosts) return [];
   const begun = begunReplacement(observation, asked);
-  // The StorageClass may have changed since.
-  const due = begun ? [{ ...begun, storage: ownStorage(workload, spec) }] : [];
+  const due = begun ? [await resumed(observation, spec, begun)] : dropped(observation);
   if (asked === undefined || asked === begun?.token) return due;
   return [...due, await replacementOf(observation, spec, asked)];
+}
+
+/** The StorageClass may have changed since a replacement began, or stopped working. */
+async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+  const { formerId, storage, proof } = await replacementOf(observation, spec, begun.token);
+  const isUntouched = formerId !== undefined && formerId === begun.formerId;
+  return { ...begun, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
+}
+
+/** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
+function dropped({ workload, members }: Observation): Replacement[] {
+  const { replacing } = readReplacement(workload!);
+  return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
 }
 
 /** The replacements of members whose volumes have another StorageClass than the spec. The leader comes last. */
@@ -48,14 +61,25 @@ export async function dueMoves(observation: Observation, spec: EtcdSpec): Promis
 }
 
 async function replacementOf(
-  { cluster, workload, members = [] }: Observation,
+  { cluster, workload, pods, members = [] }: Observation,
   spec: EtcdSpec,
   token: string,
 ): Promise<Replacement> {
   const ordinal = namedOrdinal(cluster.spec, { token });
-  const claim = await cluster.get("v1", "PersistentVolumeClaim", claimName(cluster.spec, ordinal));
+  const claim = await readClaim(cluster, ordinal);
   const formerId = memberAt(cluster, ordinal, members)?.id;
-  return { token, formerId, formerClaim: claim?.metadata.uid, storage: ownStorage(workload!, spec) };
+  // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
+  const isEmpty =
+    !claim ||
+    claim.status?.phase === "Pending" ||
+    hasLostData(pods.find((pod) => pod.ordinal === ordinal)?.trouble ?? "");
+  return {
+    token,
+    formerId,
+    formerClaim: claim?.metadata.uid,
+    storage: ownStorage(workload!, spec),
+    proof: isEmpty ? undefined : "due",
+  };
 }
 
 /**
@@ -64,10 +88,10 @@ async function replacementOf(
  */
 function begunReplacement({ workload, members }: Observation, asked: string | undefined): Replacement | undefined {
   const { replacing } = readReplacement(workload!);
-  if (!replacing) return undefined;
+  if (!replacing || replacing.proof === "dropped") return undefined;
   const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
   if (isAsked && replacing.reason === undefined) return { ...replacing, token: asked };
-  const isRemoved = members !== undefined && !members.some(({ id }) => id === replacing.formerId);
+  const isRemoved = !replacing.proof && members !== undefined && !members.some(({ id }) => id === replacing.formerId);
   return isRemoved ? replacing : undefined;
 }
 
@@ -79,7 +103,8 @@ export async function forgetCalledOff(observation: Observation, asked: string | 
   if (!replacing || begunReplacement(observation, asked)) return;
   if (replacing.reason === undefined)
     await changeLedger(cluster, (ledger) => withCalledOff(ledger, { kind: "replace", value: replacing.token }));
-  await writeReplacement(cluster.ports.kube, workload.object, {});
+  // The record of a proof stays until its probe is removed.
+  if (!replacing.proof) await writeReplacement(cluster.ports.kube, workload.object, {});
 }
 
 /** What speaks for and against a value of `rollout.replace`. */
@@ -87,33 +112,45 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   const { workload, pods, members } = observation;
   const { replacing } = readReplacement(workload!);
   return {
-    isBegun: replacing?.token === token && replacing.reason === undefined,
+    isBegun: replacing?.token === token && replacing.reason === undefined && replacing.proof !== "dropped",
     isCalledFor: hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
     async obstacle() {
       const replacement = await replacementOf(observation, spec, token);
       if (!members) return silentProblem(observation, replacement);
-      return membershipProblem(observation, replacement) ?? unhealthyProblem(observation, replacement);
+      return obstacleTo(observation, replacement);
     },
   };
+}
+
+async function obstacleTo(observation: Observation, replacement: Replacement): Promise<ConfigProblem | undefined> {
+  return (
+    membershipProblem(observation, replacement) ??
+    (await unhealthyProblem(observation, replacement)) ??
+    volumeProblem(observation, replacement)
+  );
 }
 
 export interface ReplacementPlan {
   steps: PlanStep[];
   notes: string[];
+  warnings?: string[];
   /** The cluster afterwards. */
   after: Observation;
 }
 
 /** Plans a replacement. Throws `Refusal` if it could cost the quorum or data, or could not be carried out. */
 export async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
-  const { cluster, pods, leader, members } = observation;
+  const { cluster, workload, pods, leader, members } = observation;
+  const proof = replacement.proof ? [proofStep(replacement)] : [];
+  if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
   if (!members) throw new Refusal([silentProblem(observation, replacement)]);
   const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader }));
-  if (steps.length === 0) return { steps: [], notes: [], after: observation };
-  const found = membershipProblem(observation, replacement) ?? (await unhealthyProblem(observation, replacement));
+  if (steps.length === 0) return { steps: proof, notes: [], after: observation };
+  const found = await obstacleTo(observation, replacement);
   if (found) throw new Refusal([found]);
   return {
-    steps: steps.map(replacementPlanStep),
+    steps: [...proof, ...steps.map(replacementPlanStep)],
+    warnings: replacement.proof && (await probeFor(cluster, workload!, replacement).warnings()),
     notes: notesFor(observation, replacement, steps),
     after: afterReplacement(observation, replacement),
   };

@@ -1,7 +1,17 @@
-import { type ConfigProblem, promotionFloor, promotionRisk, withoutToken } from "../../config";
-import { lastingProblem, namedOrdinal, type Observation, ordinalOf, type Replacement } from "../cluster";
+import { type ConfigProblem, promotionFloor, promotionRisk, volumeProbeName, withoutToken } from "../../config";
+import { isProbe } from "../../manifests";
+import {
+  lastingProblem,
+  namedOrdinal,
+  type Observation,
+  ordinalOf,
+  type Replacement,
+  readReplacement,
+} from "../cluster";
+import { may, roomProblem } from "../data";
 import { shutGate } from "./members";
 import { learnerProblem } from "./problems";
+import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
 function problem({ cluster }: Observation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
@@ -62,4 +72,36 @@ export async function unhealthyProblem(
   const rule = `${name} is replaced only while all other members are healthy: ${shut}`;
   const fix = `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`;
   return problem(observation, replacement, rule, fix);
+}
+
+/** What speaks against the new volume even before its proof. */
+export async function volumeProblem(
+  observation: Observation,
+  replacement: Replacement,
+): Promise<ConfigProblem | undefined> {
+  const { cluster, workload } = observation;
+  const { namespace } = cluster.spec;
+  const { storage, proof } = replacement;
+  if (storage && !(await may(cluster, { group: "", resource: "persistentvolumeclaims", verb: "create", namespace }))) {
+    const rule = "the user of the kubeconfig context may not create persistentvolumeclaims";
+    return problem(observation, replacement, rule, "Grant this right as in stacks/rbac.yaml of pulumi-etcd");
+  }
+  const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNamesake(observation));
+  if (taken)
+    return problem(
+      observation,
+      replacement,
+      `the check of the new volume needs the name of ${taken}`,
+      "Delete that, if you do not need it",
+    );
+  return roomProblem(observation, (storage ?? cluster.spec.storage).size);
+}
+
+/** An object of somebody else, which the update would delete as its own probe. */
+async function probeNamesake({ cluster }: Observation): Promise<string | undefined> {
+  if (!(await mayProbe(cluster))) return undefined;
+  const name = volumeProbeName(cluster.spec);
+  const found = [await cluster.get("v1", "PersistentVolumeClaim", name), await cluster.get("batch/v1", "Job", name)];
+  const foreign = found.find((object) => object && !isProbe(object));
+  return foreign && `${foreign.kind} ${name}`;
 }

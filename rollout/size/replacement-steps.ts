@@ -1,5 +1,5 @@
-import type { EtcdSpec } from "../../config";
-import type { Effect, PlanStep } from "../cluster";
+import { type EtcdSpec, withoutToken } from "../../config";
+import type { Effect, PlanStep, Replacement } from "../cluster";
 import type { VolumeState } from "../data";
 import { allSteps } from "../walk";
 
@@ -78,6 +78,16 @@ const EFFECTS: Record<ReplacementStep["kind"], Effect> = {
 /** The member has no vote while it is away, so the others keep their quorum however few they are. */
 export function replacementPlanStep(step: ReplacementStep): PlanStep {
   return { ...step, pass: "replace", effect: EFFECTS[step.kind], text: replacementStepText(step) };
+}
+
+/** The step before all others: they begin only when a new volume is known to work. */
+export function proofStep({ token, proof }: Replacement): PlanStep {
+  const member = withoutToken(token);
+  const [kind, text] =
+    proof === "due"
+      ? ["prove-volume", `check that ${member} can get a new volume`]
+      : ["drop-probe", `clean up after the interrupted check for ${member}`];
+  return { kind, member, pass: "replace", effect: "none", text: `replace: ${text}` };
 }
 
 /** The text of a step. A preview prints it, and an update records it. */

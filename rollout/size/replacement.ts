@@ -9,14 +9,15 @@ import {
   type Observation,
   type Replacement,
   type StepwiseChange,
-  writeReplacement,
 } from "../cluster";
 import { claimName, closeBootstrap, deleteVolume, makeVolume, markVolumes, volumeState } from "../data";
 import type { ConditionType, MemberAddress } from "../ports";
 import { changeLedger, withEarlier } from "../requests";
 import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate } from "./members";
+import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
 import {
   nextReplacementStep,
+  proofStep,
   type ReplacementState,
   type ReplacementStep,
   replacementStepText,
@@ -75,22 +76,20 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   async run(): Promise<void> {
-    await this.remember({ replacing: this.replacement });
-    const { token: value, reason } = this.replacement;
+    const { cluster, replacement, journal } = this;
+    const { token: value, reason, proof } = replacement;
+    if (proof === "dropped") {
+      await dropReplacement(cluster);
+      journal.note(proofStep(replacement), "", "UpdateDatabase");
+      return;
+    }
+    // Before the first step: afterwards nothing else tells the new member from the former one.
+    const workload = await recordReplacement(cluster, { replacing: replacement });
     if (reason === undefined)
-      await changeLedger(this.cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
-    await carryOutSteps(this.cluster, this.journal, this);
-    await this.remember({});
-  }
-
-  /** The record is written before the first step: afterwards nothing else tells the new member from the former one. */
-  private async remember(record: Parameters<typeof writeReplacement>[2]): Promise<void> {
-    await this.cluster.wait("the replacement to be recorded", async () => {
-      const workload = await this.cluster.workload();
-      if (!workload) return "there is no workload";
-      await writeReplacement(this.cluster.ports.kube, workload.object, record);
-      return { done: undefined };
-    });
+      await changeLedger(cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
+    if (proof === "due") await proveReplacement(cluster, workload, replacement, journal);
+    await carryOutSteps(cluster, journal, this);
+    await recordReplacement(cluster, {});
   }
 
   async look(): Promise<Look> {
@@ -170,7 +169,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private async createVolume({ workload }: Look): Promise<string> {
     const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!);
     // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
-    await this.remember({ replacing: { ...this.replacement, claim } });
+    await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
     return "it was created a moment ago";
   }
 

@@ -1,3 +1,4 @@
+export { removeJob, runJob } from "./job";
 export { DataRestore } from "./restore";
 export { restoreCase } from "./restore-case";
 export { firstRestore, recordFirstRestore } from "./restore-first";

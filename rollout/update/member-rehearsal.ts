@@ -82,11 +82,12 @@ export class MemberRehearsal {
     const part: PlannedPart = { steps: [], notes: [], after: now };
     if (this.restores) return part;
     for (const replacement of await dueReplacements(this.live, this.spec, asked)) {
-      const { steps, notes, after } = await planReplacement(part.after, replacement);
+      const { steps, notes, warnings, after } = await planReplacement(part.after, replacement);
+      part.warnings ??= warnings;
       part.steps.push(...steps);
       part.notes.push(...notes);
       part.after = after;
-      if (steps.length > 0) this.renewed.push(namedOrdinal(this.spec, replacement));
+      if (steps.some(({ kind }) => kind === "start")) this.renewed.push(namedOrdinal(this.spec, replacement));
     }
     return part;
   }
@@ -98,7 +99,8 @@ export class MemberRehearsal {
     if (moves.length === 0) return part;
     await this.demandVolumes();
     for (const move of moves) {
-      const { steps, after } = await planReplacement(part.after, move);
+      const { steps, warnings, after } = await planReplacement(part.after, move);
+      part.warnings ??= warnings;
       part.steps.push(...steps);
       part.after = after;
       this.renewed.push(namedOrdinal(this.spec, move));

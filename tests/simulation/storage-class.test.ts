@@ -20,6 +20,8 @@ async function settled(spec: EtcdSpec): Promise<Scenario> {
   return scenario;
 }
 
+const check = (member: string) => `replace: check that ${member} can get a new volume`;
+
 const steps = (member: string, className = "fast") => [
   `replace: remove ${member} from the cluster`,
   `replace: delete the volume of ${member}`,
@@ -45,7 +47,8 @@ describe("another StorageClass, and nothing interferes", () => {
     const others = ["db-0", "db-1", "db-2"].filter((name) => name !== leader);
     const heir = others[0]!;
     expect(planned).toEqual([
-      ...others.flatMap((name) => steps(name)),
+      ...others.flatMap((name) => [check(name), ...steps(name)]),
+      check(leader),
       `replace: move leadership from ${leader} to ${heir}`,
       ...steps(leader),
     ]);

@@ -64,6 +64,7 @@ test("the preview shows how the member is replaced, and each value replaces it o
 test("a healthy member is replaced if its name is new in the config, and the preview says what that costs", async () => {
   const scenario = await Scenario.settled(running());
   expect(await preview(scenario, asking("db-1"), running())).toEqual([
+    "replace: check that db-1 can get a new volume",
     ...STEPS,
     expect.stringMatching(/^db-1 is healthy, and is replaced because .*survives one failure less$/),
     CLAIM,

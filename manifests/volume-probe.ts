@@ -1,0 +1,93 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { quantityValue, volumeProbeName } from "../config";
+import { SNAPSHOT_FOR } from "./annotations";
+import { labels } from "./labels";
+import { claimVolume, DATA_MOUNT } from "./restore";
+import type { KubeObject } from "./types";
+
+const COMPONENT = "app.kubernetes.io/component";
+const PROBE = "volume-probe";
+
+type Amounts = Record<string, string>;
+type Resources = { requests?: Amounts; limits?: Amounts };
+
+/** Enough to print a version. Nodes and quota need not have room for a further member. */
+const ENOUGH: Amounts = { cpu: "100m", memory: "128Mi", "ephemeral-storage": "64Mi" };
+
+interface Template {
+  metadata: Pick<KubeObject["metadata"], "labels" | "annotations">;
+  spec: core.v1.PodSpec & { affinity?: core.v1.Affinity; containers: core.v1.Container[] };
+}
+
+export interface ProbeTask {
+  id: string;
+  /** Whether the pod mounts the claim of its name. */
+  mounts: boolean;
+  /** Whether it asks for as much as a member. */
+  isFullSize: boolean;
+}
+
+/** For the claim and the Job. Kubernetes deletes both with the workload, should no further update come. */
+export function probeMetadata({ apiVersion, kind, metadata }: KubeObject): KubeObject["metadata"] {
+  const { name, namespace, uid } = metadata;
+  const owned = { ownerReferences: [{ apiVersion, kind, name, uid: uid! }] };
+  return {
+    name: volumeProbeName(metadata),
+    namespace,
+    labels: { ...labels(metadata, "member"), [COMPONENT]: PROBE },
+    ...owned,
+  };
+}
+
+export function isProbe({ metadata }: KubeObject): boolean {
+  return metadata.labels?.[COMPONENT] === PROBE;
+}
+
+/** A Job whose pod is admitted and placed like the next pod of a live workload, and ends at once. */
+export function probeJob(workload: KubeObject, task: ProbeTask): KubeObject {
+  const { template } = workload.spec as { template: Template };
+  const metadata = { ...probeMetadata(workload), annotations: { [SNAPSHOT_FOR]: task.id } };
+  const pod = {
+    metadata: {
+      labels: { ...template.metadata.labels, ...metadata.labels },
+      annotations: template.metadata.annotations,
+    },
+    spec: probePod(template.spec, metadata.name, task),
+  };
+  return { apiVersion: "batch/v1", kind: "Job", metadata, spec: { backoffLimit: 1, template: pod } };
+}
+
+function probePod(member: Template["spec"], claim: string, { mounts, isFullSize }: ProbeTask): core.v1.PodSpec {
+  const {
+    image,
+    imagePullPolicy,
+    command,
+    securityContext,
+    terminationMessagePolicy,
+    resources = {},
+  } = member.containers[0]!;
+  const { requests, limits } = resources as Resources;
+  const container = {
+    name: "probe",
+    ...{ image, imagePullPolicy, command, securityContext, terminationMessagePolicy },
+    args: ["--version"],
+    resources: isFullSize ? resources : { requests: capped(requests), limits: capped(limits) },
+    volumeMounts: mounts ? [DATA_MOUNT] : [],
+  };
+  return {
+    ...member,
+    restartPolicy: "Never",
+    // The rules that keep members apart would keep it off every node: the former member still runs.
+    affinity: { nodeAffinity: member.affinity?.nodeAffinity },
+    topologySpreadConstraints: [],
+    initContainers: [],
+    containers: [container],
+    volumes: mounts ? [claimVolume(DATA_MOUNT.name, claim)] : [],
+  };
+}
+
+/** A ResourceQuota refuses a pod that leaves out an amount which it counts, so the names stay those of a member. */
+function capped(amounts: Amounts = {}): Amounts {
+  const least = (a: string, b: string = a): string => (quantityValue(a)! < quantityValue(b)! ? a : b);
+  return Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, least(amount, ENOUGH[name])]));
+}

@@ -1,0 +1,91 @@
+import type { EtcdSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { type Cluster, claimFromTemplate } from "../cluster";
+import type { LiveWorkload, Right } from "../ports";
+import { type Claim, isLess, keptOrdinals, readClaim } from "./claim";
+import { classOf } from "./volume-class";
+
+/** Where new volumes come from. */
+export interface Supply {
+  className: string;
+  /** Whether somebody makes them in advance, so that every claim uses one up; absent if nothing tells. */
+  isStatic?: boolean;
+  /** Whether they outlive their claims. */
+  retains?: boolean;
+}
+
+const GET_CLASS: Right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
+export const LIST_VOLUMES: Right = { group: "", resource: "persistentvolumes", verb: "list" };
+
+export async function may({ ports }: Cluster, ...rights: Right[]): Promise<boolean> {
+  return (await ports.kube.missingRights(rights)).length === 0;
+}
+
+export async function readSupply(
+  cluster: Cluster,
+  workload: LiveWorkload,
+  storage: EtcdSpec["storage"],
+): Promise<Supply> {
+  const claims = await memberClaims(cluster);
+  const className = storage.className ?? (await defaultClass(cluster, workload)) ?? classOf(claims[0] ?? {});
+  if (className === "") return { className, isStatic: true };
+  const found =
+    (await may(cluster, GET_CLASS)) &&
+    (await cluster.ports.kube.get("storage.k8s.io/v1", "StorageClass", undefined, className));
+  if (found)
+    return {
+      className,
+      isStatic: found.provisioner === "kubernetes.io/no-provisioner",
+      retains: found.reclaimPolicy === "Retain",
+    };
+  const alike = claims.find((claim) => classOf(claim) === className);
+  return { className, isStatic: alike && hasStaticVolume(alike) };
+}
+
+/** Kubernetes annotates a claim when it asks a provisioner for its volume. */
+export function hasStaticVolume({ metadata, spec }: KubeObject & Claim): boolean {
+  return (
+    Boolean(spec?.volumeName) &&
+    !Object.keys(metadata.annotations ?? {}).some((key) => key.endsWith("/storage-provisioner"))
+  );
+}
+
+interface Volume {
+  spec?: Claim["spec"] & {
+    capacity?: { storage?: string };
+    accessModes?: string[];
+    volumeMode?: string;
+    claimRef?: { name: string; namespace: string };
+  };
+  status?: { phase?: string };
+}
+
+/** Whether a PersistentVolume waits that this claim could bind. */
+export async function hasSpareVolume(
+  { ports, spec: { namespace } }: Cluster,
+  claim: string,
+  { className, size }: EtcdSpec["storage"],
+): Promise<boolean> {
+  const volumes: (KubeObject & Volume)[] = await ports.kube.list("v1", "PersistentVolume", undefined);
+  return volumes.some(({ metadata, spec = {}, status }) => {
+    const { claimRef, capacity, accessModes = [], volumeMode } = spec;
+    if (status?.phase !== "Available" || metadata.deletionTimestamp !== undefined) return false;
+    if (claimRef && (claimRef.name !== claim || claimRef.namespace !== namespace)) return false;
+    const isMountable = accessModes.includes("ReadWriteOnce") && volumeMode !== "Block";
+    return isMountable && classOf({ spec }) === className && !isLess(capacity?.storage, size);
+  });
+}
+
+/** A dry run tells it without rights outside of the namespace. Undefined if there is none, or if the dry run is refused. */
+async function defaultClass({ ports, spec }: Cluster, workload: LiveWorkload): Promise<string | undefined> {
+  const claim = claimFromTemplate(workload, `${spec.name}-default-class`, { size: spec.storage.size });
+  const admitted: (KubeObject & Claim) | undefined = await ports.kube
+    .apply(claim, { dryRun: true })
+    .catch(() => undefined);
+  return admitted?.spec?.storageClassName;
+}
+
+async function memberClaims(cluster: Cluster): Promise<(KubeObject & Claim)[]> {
+  const claims = await Promise.all(keptOrdinals(cluster, cluster.spec).map((ordinal) => readClaim(cluster, ordinal)));
+  return claims.filter((claim) => claim !== undefined);
+}

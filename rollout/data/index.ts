@@ -13,10 +13,11 @@ export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 export { fixedByRestart, hasLostData, isUnknownMember, lostMember, REPLACE_MEMBER, withAdvice } from "./lost-data";
 export { roomProblem } from "./room";
-export { hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
+export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
   classProblems,
   deleteVolume,
+  isUnwanted,
   makeVolume,
   misplacedMembers,
   nextStorage,

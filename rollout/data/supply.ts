@@ -1,9 +1,9 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type Cluster, claimFromTemplate } from "../cluster";
+import { type Cluster, claimFromTemplate, type Observation } from "../cluster";
 import type { LiveWorkload, Right } from "../ports";
 import { type Claim, isLess, keptOrdinals, readClaim } from "./claim";
-import { classOf } from "./volume-class";
+import { classOf, nextStorage } from "./volume-class";
 
 /** Where new volumes come from. */
 export interface Supply {
@@ -74,6 +74,17 @@ export async function hasSpareVolume(
     const isMountable = accessModes.includes("ReadWriteOnce") && volumeMode !== "Block";
     return isMountable && classOf({ spec }) === className && !isLess(capacity?.storage, size);
   });
+}
+
+/** The note that new volumes get a default StorageClass which the members do not have. */
+export async function defaultClassNotes({ cluster, workload }: Observation, spec: EtcdSpec): Promise<string[]> {
+  if (!workload || spec.hosts || nextStorage(workload, spec).className !== undefined) return [];
+  const next = await defaultClass(cluster, workload);
+  const present = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
+  if (next === undefined || present === undefined) return [];
+  return [
+    `new volumes get the default StorageClass "${next}", while members have "${present}": to keep that, write it into etcd:storage.class`,
+  ];
 }
 
 /** A dry run tells it without rights outside of the namespace. Undefined if there is none, or if the dry run is refused. */

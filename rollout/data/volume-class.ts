@@ -9,7 +9,7 @@ import {
   templateStorage,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
-import { type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
+import { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
 
 /**
  * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class and size. If the spec
@@ -82,6 +82,17 @@ function isOld(claim: KubeObject & Claim, { formerClaim, storage }: ReplacedVolu
   if (storage && isLess(claim.spec?.resources?.requests?.storage, storage.size)) return true;
   // An interrupted update has begun to delete a held claim, perhaps for another StorageClass than this one.
   return isHeld(claim) || claim.metadata.uid === formerClaim || isMisplaced(claim, storage);
+}
+
+/**
+ * Whether a claim that an interrupted replacement has left is not what the config wants now. `made`: what the update made
+ * claims with then.
+ */
+export function isUnwanted(claim: Claim, wanted: EtcdSpec["storage"], made: EtcdSpec["storage"] | undefined): boolean {
+  const isClassDropped = wanted.className === undefined && classOf(claim) === made?.className;
+  // Until it is bound, a claim cannot be given another size.
+  const isStuck = claim.status?.phase === "Pending" && asksOtherSize(claim, wanted.size);
+  return isMisplaced(claim, wanted) || isClassDropped || isStuck;
 }
 
 /** Deletes the old volume of a member. Kubernetes keeps the claim as long as a pod uses it. */

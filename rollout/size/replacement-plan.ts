@@ -10,7 +10,7 @@ import {
   readReplacement,
   writeReplacement,
 } from "../cluster";
-import { claimName, hasLostData, misplacedMembers, ownStorage, readClaim } from "../data";
+import { claimName, hasLostData, isUnwanted, misplacedMembers, nextStorage, ownStorage, readClaim } from "../data";
 import type { LivePod } from "../ports";
 import { type Case, changeLedger, withCalledOff } from "../requests";
 import { memberAt } from "./members";
@@ -40,7 +40,10 @@ export async function dueReplacements(
 async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
   const { formerId, storage, proof } = await replacementOf(observation, spec, begun.token);
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
-  return { ...begun, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
+  const claim = await readClaim(observation.cluster, namedOrdinal(spec, begun));
+  const isLeftOver = claim && isUnwanted(claim, nextStorage(observation.workload!, spec), begun.storage);
+  const formerClaim = isLeftOver ? claim.metadata.uid : begun.formerClaim;
+  return { ...begun, formerClaim, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
 }
 
 /** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
@@ -92,7 +95,9 @@ function begunReplacement({ workload, members }: Observation, asked: string | un
   const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
   if (isAsked && replacing.reason === undefined) return { ...replacing, token: asked };
   const isRemoved = !replacing.proof && members !== undefined && !members.some(({ id }) => id === replacing.formerId);
-  return isRemoved ? replacing : undefined;
+  if (!isRemoved) return undefined;
+  // The rest of a move is all that a request for the same member needs.
+  return isAsked ? { ...replacing, token: asked, reason: undefined } : replacing;
 }
 
 /** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */

@@ -36,8 +36,8 @@ export async function readState(
   const started = found?.clientUrls.length ? "joined" : "added";
   const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
   // Once the new member has joined, it needs its volume, whatever that is.
-  const storage = entry === "joined" ? undefined : replacement.storage;
-  const volume = await volumeState(cluster, ordinal, { formerClaim: replacement.formerClaim, storage });
+  const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : replacement;
+  const volume = await volumeState(cluster, ordinal, { formerClaim, storage });
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const heir = pods.find(({ name, ready, terminating }) => {
     return name !== member && ready && !terminating && voters.includes(name);

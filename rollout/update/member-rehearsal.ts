@@ -1,7 +1,7 @@
 import { type EtcdSpec, withoutToken } from "../../config";
 import { checkRestoreSource, demandVolumeRights } from "../checks";
 import { MOST_MEMBERS, namedOrdinal, type Observation, type PlanStep, refuse, templateStorage } from "../cluster";
-import { classProblems, growthProblems, growthStep, ownStorage, smallVolumes } from "../data";
+import { classProblems, defaultClassNotes, growthProblems, growthStep, ownStorage, smallVolumes } from "../data";
 import {
   afterJoin,
   afterResize,
@@ -38,6 +38,7 @@ export class MemberRehearsal {
   /** The ordinals of members whose volumes grow. */
   readonly grown: number[] = [];
   private restores = false;
+  private isClassNoted = false;
   /** Whether the first member starts on restored data. */
   startsAnew = false;
 
@@ -58,7 +59,7 @@ export class MemberRehearsal {
     this.restores = plan.replaces;
     this.startsAnew = does("start");
     for (let ordinal = 0; plan.replaces && ordinal < MOST_MEMBERS; ordinal++) this.renewed.push(ordinal);
-    return plan;
+    return this.withClassNote(plan);
   }
 
   /** The first member of a new cluster, whose first update was interrupted before it joined another StatefulSet's etcd. */
@@ -89,7 +90,7 @@ export class MemberRehearsal {
       part.after = after;
       if (steps.some(({ kind }) => kind === "start")) this.renewed.push(namedOrdinal(this.spec, replacement));
     }
-    return part;
+    return this.withClassNote(part);
   }
 
   /** Members whose volumes have another StorageClass than the spec. */
@@ -130,7 +131,14 @@ export class MemberRehearsal {
     else if (own) await demandVolumeRights(now.cluster, ["create"]);
     const { members = 0 } = now.size ?? {};
     for (let ordinal = members; ordinal < this.spec.replicas; ordinal++) this.renewed.push(ordinal);
-    return { steps: steps.map(sizePlanStep), notes, after: afterResize(now, plan, this.spec) };
+    return this.withClassNote({ steps: steps.map(sizePlanStep), notes, after: afterResize(now, plan, this.spec) });
+  }
+
+  /** Once, with the first part that makes a volume. */
+  private async withClassNote(part: PlannedPart): Promise<PlannedPart> {
+    if (this.isClassNoted || this.renewed.length === 0) return part;
+    this.isClassNoted = true;
+    return { ...part, notes: [...part.notes, ...(await defaultClassNotes(this.live, this.spec))] };
   }
 
   private isRenewed(ordinal: number): boolean {

@@ -2,6 +2,7 @@ export { bytes, quotaOf } from "./capacity";
 export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster } from "./cluster";
 export { contains } from "./contains";
+export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";
 export { isBeingDeleted } from "./deletion";
 export { AUTH_PATH, MAKE_SECRET, ROOT, readUser, readVersionedUser, showsCertificates } from "./etcd-user";
 export { withFailureEvent } from "./failure-event";

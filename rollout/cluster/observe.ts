@@ -1,9 +1,11 @@
-import { memberName, peerUrl } from "../../config";
+import { memberName, peerUrl, withoutToken } from "../../config";
 import { type MemberTls, peerScheme, type Stage, TLS_SETTINGS } from "../../manifests";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 import { withTemplateStorage } from "./claim-template";
 import { CALL_DEADLINE_MS, Cluster } from "./cluster";
+import { type Corruption, corruptionText, readCorruption } from "./corruption";
 import { readWorkload } from "./deletion";
+import { readReplacement } from "./replacement";
 import { readSize, type Size } from "./size";
 
 /** The state of the cluster that decisions are based on, read at one moment. */
@@ -20,6 +22,8 @@ export interface Observation {
   leader?: string;
   /** Why no member answered. */
   silence?: string;
+  /** IDs that the alarm CORRUPT names, if that is why. */
+  blamed?: string[];
   /** TLS settings with which the running members were rendered; absent on a cluster without TLS. */
   liveTls?: MemberTls;
   /** TLS settings of the last update that succeeded, from the stack's state. Their Secrets stay until the next one does. */
@@ -36,24 +40,38 @@ export async function observe(asked: Cluster): Promise<Observation> {
   const cluster = new Cluster(asked.ports, withTemplateStorage(asked.spec, workload), liveTls);
   if (!workload) return { cluster, pods: [] };
   const all = await cluster.allPods();
-  const answer = await askMembers(cluster, all);
+  const answer = await askMembers(cluster, workload, all);
   const size = await readSize(cluster.ports, cluster.spec, workload, answer.members);
-  const pods = all.filter(({ ordinal }) => ordinal < size.members);
+  const pods = all.filter(({ ordinal }) => ordinal < size.members).map((pod) => despiteAlarm(pod, answer));
   return { cluster: cluster.ofSize(size.members), workload, size, pods, ...(liveTls && { liveTls }), ...answer };
 }
 
-async function askMembers(
-  cluster: Cluster,
-  pods: LivePod[],
-): Promise<{ members?: Member[]; leader?: string; silence?: string }> {
+type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;
+
+async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<Answer> {
   try {
     const members = await cluster.members(pods);
     const status = await cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS));
     const leader = members.find((member) => member.id === status.leader)?.name;
     return { members, ...(leader && { leader }) };
   } catch (error) {
-    return { silence: (error as Error).message };
+    const corruption = await readCorruption(cluster, pods);
+    return corruption ? duringAlarm(cluster, workload, corruption) : { silence: (error as Error).message };
   }
+}
+
+/** The members count as answering only for the replacement of the damaged one: nothing else ends the alarm. */
+function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corruption): Answer {
+  const { members, leader, blamed, damaged } = corruption;
+  const isAsked = damaged === withoutToken(spec.rollout.replace ?? "");
+  const isBegun = blamed.every((id) => id === readReplacement(workload).replacing?.formerId);
+  return { silence: corruptionText(spec, corruption), blamed, ...((isAsked || isBegun) && { members, leader }) };
+}
+
+/** The good members can be asked, and their pods are ready as soon as the replacement has ended the alarm. */
+function despiteAlarm(pod: LivePod, { members = [], blamed }: Answer): LivePod {
+  const isGood = blamed && members.some(({ id, name }) => name === pod.name && !blamed.includes(id));
+  return isGood ? { ...pod, ready: true } : pod;
 }
 
 /** TLS settings with which a workload was rendered. The engine stores them in an annotation. */

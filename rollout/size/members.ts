@@ -1,5 +1,13 @@
 import { memberName } from "../../config";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, ordinalOf } from "../cluster";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  type Corruption,
+  FatalError,
+  type Journal,
+  ordinalOf,
+  readCorruption,
+} from "../cluster";
 import { admitMember, withAdvice } from "../data";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 import { evaluateGate } from "../walk";
@@ -11,6 +19,8 @@ export interface Members {
   members: Member[];
   /** Name of the leader; absent if it is not known. */
   leader: string | undefined;
+  /** Present during the alarm CORRUPT. */
+  corruption?: Corruption;
 }
 
 export async function readMembers(cluster: Cluster, journal: Journal): Promise<Members> {
@@ -18,6 +28,8 @@ export async function readMembers(cluster: Cluster, journal: Journal): Promise<M
   const workload = await cluster.workload();
   if (!workload) throw new FatalError(`${spec.workload.kind} ${spec.name} is gone`);
   const pods = await cluster.allPods();
+  const corruption = await readCorruption(cluster, pods);
+  if (corruption) return { workload, pods, members: corruption.members, leader: corruption.leader, corruption };
   const members = await cluster.members(pods);
   const { leader: id } = await cluster.askAny(pods, (address) => ports.etcd.status(address, CALL_DEADLINE_MS));
   const leader = members.find((member) => member.id === id)?.name;

@@ -118,7 +118,9 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   const { replacing } = readReplacement(workload!);
   return {
     isBegun: replacing?.token === token && replacing.reason === undefined && replacing.proof !== "dropped",
-    isCalledFor: hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
+    isCalledFor:
+      observation.blamed !== undefined ||
+      hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
     async obstacle() {
       const replacement = await replacementOf(observation, spec, token);
       if (!members) return silentProblem(observation, replacement);
@@ -145,11 +147,11 @@ export interface ReplacementPlan {
 
 /** Plans a replacement. Throws `Refusal` if it could cost the quorum or data, or could not be carried out. */
 export async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
-  const { cluster, workload, pods, leader, members } = observation;
+  const { cluster, workload, pods, leader, members, blamed } = observation;
   const proof = replacement.proof ? [proofStep(replacement)] : [];
   if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
   if (!members) throw new Refusal([silentProblem(observation, replacement)]);
-  const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader }));
+  const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader, blamed }));
   if (steps.length === 0) return { steps: proof, notes: [], after: observation };
   const found = await obstacleTo(observation, replacement);
   if (found) throw new Refusal([found]);
@@ -186,7 +188,7 @@ function afterReplacement(observation: Observation, replacement: Replacement): O
   const urls = { peerUrls: [peerUrl(cluster.spec, ordinal, scheme)], clientUrls: [] };
   const others = members.filter((member) => ordinalOf(cluster.spec, member) !== ordinal);
   const isMeant = (pod: LivePod) => pod.ordinal === ordinal;
-  const { leader: _, ...rest } = observation;
+  const { leader: _, silence, blamed, ...rest } = observation;
   return {
     ...rest,
     ...(leader !== undefined && leader !== name && { leader }),

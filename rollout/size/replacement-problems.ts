@@ -11,6 +11,7 @@ import {
 import { may, roomProblem } from "../data";
 import { shutGate } from "./members";
 import { learnerProblem } from "./problems";
+import { isBlamed } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
@@ -27,6 +28,7 @@ function leave({ reason }: Replacement): string {
 
 export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
   const why = observation.silence ?? "no member answers";
+  if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
   const rule = `a member is replaced only while more than half of the members answer: ${why}`;
   const fix = `${leave(replacement)} until more than half of them run (kubectl get pods). If most volumes are lost, set etcd:rollout.recover instead, see docs/recovery.md (Most of the volumes are lost)`;
   return problem(observation, replacement, rule, fix);
@@ -64,6 +66,9 @@ export async function unhealthyProblem(
   observation: Observation,
   replacement: Replacement,
 ): Promise<ConfigProblem | undefined> {
+  // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
+  if (observation.blamed)
+    return isBlamed(replacement, observation) ? undefined : silentProblem(observation, replacement);
   if (replacement.reason === "class") return undefined;
   const { cluster } = observation;
   const name = withoutToken(replacement.token);

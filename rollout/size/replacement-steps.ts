@@ -12,6 +12,8 @@ export interface ReplacementState {
    */
   entry?: "former" | "added" | "joined" | "voter" | undefined;
   volume: VolumeState;
+  /** Whether the alarm CORRUPT names the former member. etcd raises it again as long as that is there. */
+  isBlamed?: boolean;
   /** The new volume, if the update makes it. */
   storage?: EtcdSpec["storage"] | undefined;
   /** The member that takes over the leadership; absent if the former member does not lead. */
@@ -21,7 +23,7 @@ export interface ReplacementState {
 export type ReplacementStep =
   | { kind: "move-leader"; member: string; heir: string }
   | { kind: "create-volume"; member: string; storage: EtcdSpec["storage"] }
-  | { kind: "remove" | "delete-volume" | "add" | "start" | "promote"; member: string };
+  | { kind: "disarm" | "remove" | "delete-volume" | "add" | "start" | "promote"; member: string };
 
 /**
  * The next step of a replacement; undefined if the new member has a vote. As with `nextSizeStep`, preview and update both
@@ -31,6 +33,7 @@ export type ReplacementStep =
  */
 export function nextReplacementStep(state: ReplacementState): ReplacementStep | undefined {
   const { member, entry, volume, storage, heir } = state;
+  if (state.isBlamed) return { kind: "disarm", member };
   if (entry === "voter") return undefined;
   if (entry === "former")
     return heir === undefined ? { kind: "remove", member } : { kind: "move-leader", member, heir };
@@ -43,6 +46,8 @@ export function nextReplacementStep(state: ReplacementState): ReplacementStep | 
 /** The state after a step. */
 function afterStep(state: ReplacementState, { kind }: ReplacementStep): ReplacementState {
   switch (kind) {
+    case "disarm":
+      return { ...state, isBlamed: false };
     case "move-leader":
       return { ...state, heir: undefined };
     case "remove":
@@ -66,6 +71,7 @@ export function replacementSteps(observed: ReplacementState): ReplacementStep[] 
 }
 
 const EFFECTS: Record<ReplacementStep["kind"], Effect> = {
+  disarm: "none",
   "move-leader": "none",
   remove: "none",
   "delete-volume": "delete-volume",
@@ -97,6 +103,8 @@ export function replacementStepText(step: ReplacementStep): string {
 
 function textOf(step: ReplacementStep): string {
   switch (step.kind) {
+    case "disarm":
+      return `disarm the alarm CORRUPT of ${step.member}`;
     case "move-leader":
       return `move leadership from ${step.member} to ${step.heir}`;
     case "remove":

@@ -3,6 +3,7 @@ import { PLAIN, peerScheme, stageOf } from "../../manifests";
 import {
   CALL_DEADLINE_MS,
   type Cluster,
+  CORRUPT,
   carryOutSteps,
   type Journal,
   namedOrdinal,
@@ -23,11 +24,16 @@ import {
   replacementStepText,
 } from "./replacement-steps";
 
+/** Whether the alarm CORRUPT names the former member, and no other. */
+export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
+  return blamed?.every((id) => id === formerId) ?? false;
+}
+
 /** How far a replacement has got. */
 export async function readState(
   cluster: Cluster,
   replacement: Replacement,
-  { pods, members, leader }: Pick<Observation, "pods" | "leader"> & Pick<Members, "members">,
+  { pods, members, leader, blamed }: Pick<Observation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
 ): Promise<ReplacementState> {
   const member = withoutToken(replacement.token);
   const ordinal = namedOrdinal(cluster.spec, replacement);
@@ -45,6 +51,7 @@ export async function readState(
   return {
     member,
     entry,
+    isBlamed: isBlamed(replacement, { blamed }),
     volume,
     storage,
     ...(isFormer && leader === member && { heir: heir?.name }),
@@ -94,7 +101,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
 
   async look(): Promise<Look> {
     const found = await readMembers(this.cluster, this.journal);
-    return { ...found, state: await readState(this.cluster, this.replacement, found) };
+    const { blamed } = found.corruption ?? {};
+    return { ...found, state: await readState(this.cluster, this.replacement, { ...found, blamed }) };
   }
 
   next({ state }: Look): ReplacementStep | undefined {
@@ -112,6 +120,10 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   shows({ pods, state }: Look, { kind }: ReplacementStep): boolean | string {
     const { entry, volume, heir } = state;
     switch (kind) {
+      case "disarm":
+        if (state.isBlamed) return false;
+        // The leadership goes only to a pod that is ready.
+        return pods.every(({ name, ready }) => ready || name === this.name) || "the other members are not ready yet";
       case "move-leader":
         return heir === undefined;
       case "remove":
@@ -132,6 +144,9 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
 
   async act(look: Look, step: ReplacementStep): Promise<string> {
     switch (step.kind) {
+      case "disarm":
+        await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
+        return "it was disarmed a moment ago";
       case "move-leader":
         return (await this.shut()) ?? handOver(this.cluster, step, look);
       case "remove":

@@ -1,6 +1,6 @@
 import { memberName } from "../../config";
 import type { KubeObject } from "../../manifests";
-import type { Cluster } from "../cluster";
+import { blamedIn, type Cluster } from "../cluster";
 import { claimName, hasLostData } from "../data";
 import type { LivePod, Vitals } from "../ports";
 import type { Restore } from "../requests";
@@ -24,7 +24,7 @@ export async function readSurvivors(cluster: Cluster, { members, phase }: Restor
     if (!hasVolume(await cluster.get("v1", "PersistentVolumeClaim", claim))) continue;
     const vitals = pod && (await cluster.vitals(pod).catch(() => undefined));
     if (!vitals && hasLostData(pod?.trouble ?? "")) continue;
-    const isCorrupt = pod !== undefined && vitals?.alarm === "CORRUPT" && (await isBlamed(cluster, pod, vitals));
+    const isCorrupt = pod !== undefined && vitals?.alarm !== undefined && (await isBlamed(cluster, pod, vitals));
     survivors.push({ name: memberName(cluster.spec, ordinal), claim, vitals, isCorrupt });
   }
   return survivors;
@@ -39,8 +39,7 @@ function hasVolume(claim: KubeObject | undefined): boolean {
 /** Every member reports the alarm, whichever has raised it. */
 async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
   const { errors = [] } = (await cluster.status(pod).catch(() => undefined)) ?? {};
-  const own = new RegExp(`memberID:\\s*${BigInt(`0x${id}`)}\\s+alarm:\\s*CORRUPT`);
-  return errors.some((error) => own.test(error));
+  return blamedIn(errors).includes(id);
 }
 
 /** Positive if `a` has newer data than `b`. Users and leases change without a new revision. */

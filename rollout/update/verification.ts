@@ -45,7 +45,7 @@ export interface Inspection {
   /** All differences between the cluster and its spec. */
   reasons: string[];
   facts?: MembershipFacts;
-  /** The reason that says that the workload was changed after the walk. Waiting does not fix that. */
+  /** The reason that says that the workload was changed after the walk, or that data is damaged. Waiting does not fix that. */
   changed?: string;
 }
 
@@ -66,7 +66,7 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
 export async function inspectMembership(cluster: Cluster): Promise<Inspection> {
   const { spec } = cluster;
   const verdict = await evaluateGate(cluster);
-  if (!verdict.open) return { reasons: verdict.reasons };
+  if (!verdict.open) return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
   const pods = await cluster.pods();
   const workload = await cluster.workload();
   const old = pods.filter(({ revision }) => workload && revision !== workload.updateRevision);

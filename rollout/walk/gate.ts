@@ -1,5 +1,5 @@
 import { memberName, peerUrl } from "../../config";
-import { type Cluster, ordinalOf } from "../cluster";
+import { type Cluster, corruptionText, ordinalOf, readCorruption } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, Member, MemberStatus } from "../ports";
 
@@ -10,6 +10,8 @@ export interface Verdict {
   members: Member[];
   /** Name of the leader. */
   leader?: string;
+  /** Whether it stays shut until somebody acts. */
+  isLasting?: boolean;
 }
 
 /** The alarm of a member whose database has reached its quota. Until it is disarmed, etcd accepts no writes. */
@@ -33,6 +35,8 @@ export async function evaluateGate(cluster: Cluster, exempt?: string, tolerated:
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);
   }
   const pods = await cluster.pods();
+  const corruption = await readCorruption(cluster, pods);
+  if (corruption) return { ...shut([corruptionText(cluster.spec, corruption)]), isLasting: true };
   const podReasons = checkPods(cluster, pods, exempt);
   if (podReasons.length > 0) return shut(podReasons);
   try {
@@ -45,7 +49,8 @@ export async function evaluateGate(cluster: Cluster, exempt?: string, tolerated:
 /** What an alarm means, and how to end it. etcd never ends an alarm by itself. */
 const ALARMS: Record<string, string> = {
   NOSPACE: " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm)",
-  CORRUPT: " (the data of a member differs: replace that member, then run etcdctl alarm disarm)",
+  CORRUPT:
+    " (the data of a member differs: etcdctl endpoint hashkv --cluster shows which. Run etcdctl alarm disarm, then replace that member)",
 };
 
 function raised(alarm: string): string {

@@ -135,7 +135,10 @@ test("the gate is open if a late voter has caught up at the second question", as
 
 test.each([
   ["NOSPACE", /^alarm NOSPACE is raised \(no write is accepted.*etcd:maintenance\.defragment frees space.*\)$/],
-  ["CORRUPT", /^alarm CORRUPT is raised \(the data of a member differs.*etcdctl alarm disarm\)$/],
+  [
+    "CORRUPT",
+    /^alarm CORRUPT is raised \(the data of a member differs.*etcdctl alarm disarm, then replace that member\)$/,
+  ],
   // An alarm that a later release of etcd may have.
   ["3", /^alarm 3 is raised$/],
 ])("the gate is shut by the alarm %s", async (alarm, words) => {

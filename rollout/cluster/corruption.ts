@@ -1,0 +1,66 @@
+import { chosenFlags, type EtcdSpec } from "../../config";
+import type { LivePod, Member, MemberAddress } from "../ports";
+import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
+
+/** The alarm that members have different data. Whichever member it names, all refuse clients and no pod is ready. */
+export const CORRUPT = "CORRUPT";
+
+/** A cluster with a quorum and that alarm. */
+export interface Corruption {
+  members: Member[];
+  leader: string | undefined;
+  /** IDs that the alarm names; `0` if etcd cannot tell. */
+  blamed: string[];
+  /** Name of the damaged member, if it is certain and all others run. */
+  damaged: string | undefined;
+  /** A member that answers. */
+  address: MemberAddress;
+}
+
+/** Asks the pods although they are not ready. Undefined without the alarm, or without a quorum. */
+export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise<Corruption | undefined> {
+  if (pods.some(({ ready }) => ready)) return undefined;
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+  const pod = pods.find((_, index) => vitals[index]?.leads && vitals[index].alarm !== undefined);
+  if (!pod) return undefined;
+  try {
+    const { errors, version } = await cluster.status(pod);
+    const blamed = blamedIn(errors);
+    if (blamed.length === 0) return undefined;
+    const address = await cluster.address(pod);
+    const members = await cluster.ports.etcd.memberList(address, CALL_DEADLINE_MS);
+    const othersRun = members.every(({ id }) => id === blamed[0] || vitals.some((each) => each?.id === id));
+    const isCertain = blamed.length === 1 && members.length > 2 && blamesByMajority(cluster.spec, version);
+    const damaged = isCertain && othersRun ? members.find(({ id }) => id === blamed[0])?.name : undefined;
+    return { members, leader: pod.name, blamed, damaged, address };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The IDs that the alarm names in the errors of a status. etcd prints them in decimal, and leaves 0 out. */
+export function blamedIn(errors: string[]): string[] {
+  return errors
+    .filter((error) => /\balarm:\s*CORRUPT/.test(error))
+    .map((error) => BigInt(/memberID:\s*(\d+)/.exec(error)?.[1] ?? 0).toString(16));
+}
+
+/** The periodic check, and every check of 3.5, blames a member that differs from the leader, even if the leader is damaged. */
+function blamesByMajority(spec: EtcdSpec, version: string): boolean {
+  return (
+    !version.startsWith("3.5.") && !Object.keys(chosenFlags(spec)).some((flag) => flag.endsWith("corrupt-check-time"))
+  );
+}
+
+/** What has happened, and the way out that keeps the good copies. */
+export function corruptionText({ hosts }: EtcdSpec, { members, blamed, damaged }: Corruption): string {
+  const names = members.filter(({ id }) => blamed.includes(id)).map(({ name }) => name);
+  const raised = `alarm ${CORRUPT} is raised${names.length > 0 ? ` for ${names.join(", ")}` : ""}, so all members refuse clients`;
+  if (names.length === 0 && !blamed.includes("0"))
+    return `${raised}. The damaged member has left: run etcdctl alarm disarm`;
+  if (members.length === 1) return `${raised}. No other member has the data: restore a snapshot`;
+  if (damaged !== undefined && !hosts)
+    return `${raised}. The others have good data, and need no restore or recovery: name ${damaged} in etcd:rollout.replace, with a value that is new. That disarms the alarm, then replaces the member`;
+  const how = hosts ? "by hand (docs/recovery.md)" : "with a new value of etcd:rollout.replace";
+  return `${raised}. etcd may blame the wrong one: while all members run, find the one that differs from the majority (etcdctl endpoint hashkv --cluster). Run etcdctl alarm disarm, then replace that member ${how}. If the alarm returns too soon, remove the member first (etcdctl member remove)`;
+}

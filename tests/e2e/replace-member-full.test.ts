@@ -68,7 +68,7 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
   );
 
   step(
-    "unknown members are refused, and so is everybody while another member is down",
+    "unknown members are refused, and everybody is declined while another member is down",
     async () => {
       const scenario = current();
       const { stack } = scenario;
@@ -77,7 +77,9 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
       await loseVolume(scenario, "etcd-2");
       await endedWithoutData(scenario, ["etcd-2"]);
       await stack.set({ "etcd:rollout.replace": "etcd-0/3" });
-      expect(await stack.previewRefused()).toMatch(/only while all other members are healthy: etcd-2: is not ready/);
+      const { stdout } = await stack.preview();
+      expect(stdout).toMatch(/is not carried out: .*only while all other members are healthy: etcd-2: is not ready/);
+      expect(stdout).toContain("record as declined: etcd:rollout.replace: etcd-0/3");
       await stack.set({ "etcd:rollout.replace": "etcd-2" });
       await stack.up();
       await scenario.membersUp();

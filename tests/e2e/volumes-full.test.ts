@@ -140,6 +140,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       await stack.set({ "etcd:storage.class": OTHER });
       const planned = planLines((await stack.preview()).stdout);
       expect(planned.filter((line) => line.includes(`create a volume of StorageClass ${OTHER}`))).toHaveLength(3);
+      expect(planned.filter((line) => line.endsWith("can get a new volume"))).toHaveLength(3);
       const seen = await underLoad(scenario, "move", { from: "https", to: "https" }, async () => {
         const { durationMs } = await stack.up({ skipPreview: true });
         return { durationMs, ...recordedBetween(before.records, recordsIn(await stack.exportState())) };

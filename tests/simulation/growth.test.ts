@@ -1,6 +1,8 @@
 import "../world/quick";
 import type { EtcdSpec } from "../../config";
+import { Cluster, observe } from "../../rollout/cluster";
 import { type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import { override } from "../world/override";
 import { searchVolumes } from "../world/search";
 
 const withVolumes = (spec: EtcdSpec, size: string): EtcdSpec => ({ ...spec, storage: { ...spec.storage, size } });
@@ -41,7 +43,8 @@ describe("larger volumes, and nothing interferes", () => {
       const scenario = await Scenario.settled(plainSpec());
       const grown = withVolumes(plainSpec(), "16Gi");
       await scenario.once(grown);
-      scenario.world.volumes.contested = [contested];
+      // The first claim is that of the probe.
+      scenario.world.volumes.contested = [false, contested];
       const spec = { ...grown, rollout: { ...grown.rollout, replace: "db-1" } };
       const { planned, recorded } = await scenario.once(spec);
       expect(planned).toContain("replace: create a volume of 16Gi for db-1");
@@ -78,12 +81,17 @@ test.each([3, 5])(
 );
 
 test("a new member without a vote does not count while no member answers", async () => {
-  const volume = "apply PersistentVolumeClaim data-db-3";
-  const faults: Fault[] = [
-    { kind: "kill-before", after: volume, choice: 0 },
-    { kind: "pod-deleted", after: [volume, volume], ms: 15_120, choice: 0 },
-  ];
-  (await grow(5, faults)).verify();
+  const scenario = await Scenario.settled(tlsSpec());
+  const spec = withVolumes(tlsSpec(5), "16Gi");
+  scenario.disturb([{ kind: "kill-before", at: "promote" }]);
+  await expect(scenario.once(spec)).rejects.toThrow();
+  const { size } = await scenario.faults.run((ports) => {
+    const etcd = override(ports.etcd, { memberList: () => Promise.reject(new Error("no leader")) });
+    return observe(new Cluster({ ...ports, etcd }, spec));
+  });
+  expect(size).toEqual({ members: 3, pods: 4 });
+  await scenario.checkQuiet(await scenario.until(spec));
+  scenario.verify();
 });
 
 test("whatever goes wrong, the volumes grow, and no write is lost", async () => {

@@ -60,7 +60,8 @@ describe("another StorageClass, and nothing interferes", () => {
 
   test("a volume that the workload's controller makes before the update does is deleted again", async () => {
     const scenario = await settled(plainSpec());
-    scenario.world.volumes.contested = [true];
+    // The first claim is that of the probe.
+    scenario.world.volumes.contested = [false, true];
     const spec = inClass(plainSpec(), "fast");
     const { recorded } = await scenario.once(spec);
     expect(recorded.filter((step) => step === "replace: delete the volume of db-1")).toHaveLength(2);
@@ -138,7 +139,7 @@ test("members that do not answer for a moment are moved all the same", async () 
 test.each([
   ["", false, []],
   [", and the config is reverted", true, []],
-  [", the controller makes a volume first, and the config is reverted", true, [true]],
+  [", the controller makes a volume first, and the config is reverted", true, [false, true]],
 ])(
   "killed at every step%s",
   async (_, revert, contested) => {

@@ -26,6 +26,7 @@ const OPTIONAL = [
   "Role create events",
   "ClusterRole list issuers.cert-manager.io",
   "ClusterRole get namespaces",
+  "ClusterRole list persistentvolumes",
   "ClusterRole get storageclasses.storage.k8s.io",
 ];
 

@@ -5,6 +5,7 @@ import {
   type Cluster,
   CORRUPT,
   carryOutSteps,
+  FatalError,
   type Journal,
   namedOrdinal,
   type Observation,
@@ -58,6 +59,9 @@ export async function readState(
   };
 }
 
+/** The controller makes its own claim after each failure, which begins a step with a new deadline. */
+const MOST_LOST_CLAIMS = 10;
+
 interface Look extends Members {
   state: ReplacementState;
 }
@@ -72,6 +76,9 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private readonly name: string;
   /** Whether the volumes were marked before the promotion. */
   private marked = false;
+  /** Why the last claim could not be made, until the one in its place is deleted. */
+  private refusal: string | undefined;
+  private lostClaims = 0;
 
   constructor(
     private readonly cluster: Cluster,
@@ -175,6 +182,9 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   /** Kubernetes deletes a claim when no pod uses it any more, and the controller then makes both again. */
   private async deleteVolume({ pods }: Look): Promise<string> {
     const { ports, spec } = this.cluster;
+    if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
+      throw new FatalError(`PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`);
+    this.refusal = undefined;
     await deleteVolume(this.cluster, this.ordinal, this.replacement);
     const pod = pods.find(({ ordinal }) => ordinal === this.ordinal);
     if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
@@ -182,7 +192,12 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   private async createVolume({ workload }: Look): Promise<string> {
-    const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!);
+    const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!).catch(
+      (error: Error) => {
+        this.refusal = error.message;
+        throw error;
+      },
+    );
     // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
     await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
     return "it was created a moment ago";

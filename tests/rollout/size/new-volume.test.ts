@@ -182,3 +182,11 @@ test.each([
   }));
   expect(preview.notes.join().includes("get the default StorageClass")).toBe(isNoted);
 });
+
+test("without a proof, a claim that is always refused ends the update, and the next one continues", async () => {
+  const scenario = await settled();
+  scenario.world.forbidden.add("create jobs");
+  await expect(upWith(scenario, inClass("fast"), noQuota)).rejects.toThrow("cannot be created: exceeded quota");
+  await scenario.once(inClass("fast"));
+  scenario.checkReached(inClass("fast"));
+});

@@ -77,7 +77,7 @@ const MAY_USE = {
 /** Folders that others enter by their index.ts alone. */
 const DOORS = [
   "config",
-  ...["change", "input", "rules", "spec"].map((folder) => `config/${folder}`),
+  ...["change", "input", "pem", "rules", "spec"].map((folder) => `config/${folder}`),
   "manifests",
   "manifests/hosts",
   ...[

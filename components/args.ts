@@ -297,7 +297,7 @@ export interface ExtraEnvArgs {
 }
 
 export interface SettingsArgs {
-  /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. etcd suggests at most 8Gi. Default: 2Gi. */
+  /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
   /** Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off. */
   autoCompaction?: AutoCompactionArgs | undefined;

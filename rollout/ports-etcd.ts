@@ -45,6 +45,8 @@ export interface MemberStatus {
   isLearner: boolean;
   version: string;
   errors: string[];
+  /** Size of the database file, in bytes. */
+  size?: number;
 }
 
 /** The versions that a member reports. */

@@ -65,7 +65,7 @@ export const settings = section({
   quota: text(QUANTITY, atLeast("16Mi"))
     .optional()
     .describe(
-      "Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. etcd suggests at most 8Gi. Default: 2Gi.",
+      "Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi.",
     ),
   autoCompaction: autoCompaction
     .optional()

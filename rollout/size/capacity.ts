@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, problem, quantityValue } from "../../config";
 import { bytes, type Cluster, type Observation, quotaOf } from "../cluster";
-import type { LivePod, MemberStatus } from "../ports";
+import type { LivePod } from "../ports";
 
 /**
  * Whether the data fits the members of a spec. Each member, also a learner, compares its database file with its own quota,
@@ -50,7 +50,7 @@ export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<C
 
 /** The status comes first: `storage` needs the metrics port, which members of somebody else may lack. */
 async function sizeOf(cluster: Cluster, pod: LivePod): Promise<number> {
-  const status: MemberStatus & { size?: number } = await cluster.status(pod);
+  const status = await cluster.status(pod);
   return status.size ?? (await cluster.storage(pod).catch(() => undefined))?.size ?? 0;
 }
 

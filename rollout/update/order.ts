@@ -124,7 +124,7 @@ export async function settle(act: Actions, settled: Trust | undefined, renewed =
   await walkToSpec(act, dropped.length > 0 ? { label: "settle" } : {});
   await changeSize(act);
   await act.moveVolumes();
-  // New members begin with volumes of the size that the workload was created with.
+  // A new member may have found a smaller claim that was left.
   await act.growVolumes();
   await act.removeOld();
 }

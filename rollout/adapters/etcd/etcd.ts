@@ -58,6 +58,7 @@ export class EtcdAdapter implements EtcdPort {
         isLearner: answer.isLearner,
         version: answer.version,
         errors: answer.errors,
+        size: Number(answer.dbSize),
       };
     });
   }

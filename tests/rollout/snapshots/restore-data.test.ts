@@ -42,6 +42,7 @@ test.each<[string, Partial<Content>, Partial<Config>, Partial<Config>]>([
   ["an older release", { storage: "3.6" }, { version: "3.7.3" }, { version: "3.6.17" }],
   ["a newer release, under TLS", { storage: "3.7" }, { version: "3.6.17", tls: true }, { version: "3.7.3" }],
   ["a larger quota", { size: 300 * MIB }, { settings: { quota: "256Mi" } }, { settings: { quota: "1Gi" } }],
+  ["larger volumes", { size: 1500 * MIB }, { storage: { size: "1Gi" } }, { storage: { size: "8Gi" } }],
   ["more members", {}, {}, { replicas: 5 }],
   ["fewer members", {}, {}, { replicas: 1 }],
   ["TLS", {}, {}, { tls: true }],

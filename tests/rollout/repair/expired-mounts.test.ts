@@ -146,7 +146,10 @@ describe("if no leaf exists that members accept, an expired placeholder gets one
     expect(await renew(scenario, tlsSpec(), "before certificates")).toEqual([]);
     expect(secrets.get("db-peer-own-cert")).toBe(placeholder);
     const due = ["server", "peer", "client"].map(renewals);
-    expect(await steps(scenario, tlsSpec(), "after certificates")).toEqual({ found: true, steps: due });
+    expect(await steps(scenario, tlsSpec(), "after certificates")).toMatchObject({
+      found: true,
+      steps: due.map((text) => ({ text })),
+    });
     expect(await renew(scenario, tlsSpec(), "after certificates")).toEqual(due);
     expect(secrets.get("db-peer-own-cert")?.certificate).toBe(secrets.get("db-peer-cert")?.certificate);
   });

@@ -104,11 +104,11 @@ test.each([0, 2, 4, 6, 8, 10])("an update that is killed after change %d needs n
 });
 
 describe("clients have written on since an update was interrupted", () => {
-  /** Updates until the engine is killed after this change, and two hours later once more. */
-  async function interrupted(spec: EtcdSpec, change: number) {
+  /** Updates until the engine is killed at this moment, and two hours later once more. */
+  async function interrupted(spec: EtcdSpec, moment: { change: number; call: number } | { after: string }) {
     const scenario = await Scenario.settled(plainSpec(3, saved));
     const started = countJobs(scenario);
-    scenario.disturb([{ kind: "kill-after", change, call: 0 }]);
+    scenario.disturb([{ kind: "kill-after", ...moment }]);
     await expect(scenario.once(spec)).rejects.toThrow(EngineKilled);
     scenario.world.timeline.advance(2 * 3_600_000);
     const before = started();
@@ -118,7 +118,7 @@ describe("clients have written on since an update was interrupted", () => {
   }
 
   test("a change of TLS takes another snapshot, as its preview says", async () => {
-    const { planned, recorded, before, after } = await interrupted(tlsSpec(3, saved), 12);
+    const { planned, recorded, before, after } = await interrupted(tlsSpec(3, saved), { change: 12, call: 0 });
     expect(planned).toContain(STEP);
     expect(recorded).toContain(STEP);
     expect([before, after]).toEqual([1, 2]);
@@ -127,7 +127,7 @@ describe("clients have written on since an update was interrupted", () => {
   test("a restore saves the data again before it replaces it", async () => {
     const restore = { snapshot: "db-20260101T030000Z.db" };
     const spec = plainSpec(3, { backup: { ...saved.backup, restore } });
-    const { planned, recorded, before, after } = await interrupted(spec, 5);
+    const { planned, recorded, before, after } = await interrupted(spec, { after: "save the present data" });
     const save = "restore: save the present data as another snapshot";
     expect(planned).toContain(save);
     expect(recorded).toContain(save);

@@ -59,6 +59,11 @@ export class DataRestore {
   async run(): Promise<void> {
     const { state, spec, journal } = this;
     refuse(restoreProblems(state, spec, this.ledger));
+    const { token, saved } = this.restore;
+    if (this.goal === saved && token !== saved)
+      this.cluster.ports.report.warn?.(
+        `the interrupted restore of ${token} is called off: the cluster returns to the data that was saved before it, ${saved}`,
+      );
     for (const step of restoreSteps(state, spec)) {
       journal.progress(step.text);
       const detail = await this.perform(step).catch((error: Error) => this.fail(step, error));

@@ -65,7 +65,7 @@ const NOT_THE_DATA =
   /no space left|quota exceeded|permission denied|read-only file system|out of memory|cannot allocate/;
 
 function errorOf({ container, code, reason }: Exit, version: string): FatalError {
-  if (container === "fetch") return new FatalError(reason);
+  if (container === "fetch") return new FatalError(`${reason}. Check the name and the place of the snapshot`);
   // From 126 on, the program was killed or never ran.
   if (code >= 126 || NOT_THE_DATA.test(reason)) return new FatalError(`the trial restore has failed: ${reason}`);
   if (container === "etcd") {

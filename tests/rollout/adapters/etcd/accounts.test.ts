@@ -76,7 +76,7 @@ describeWithEtcd("users and roles in a real etcd", () => {
   test("a permission for every key replaces those for some", async () => {
     const permissions = [{ access: "readwrite" as const, ...prefixRange("") }];
     const wanted = { accounts: [{ ...app, permissions }] };
-    expect(await settle(wanted, root)).toEqual(["revoke", "grant"]);
+    expect(await settle(wanted, root)).toEqual(["grant", "revoke"]);
     expect(await mayWrite("/other")).toBe(true);
     expect(await settle(wanted, root)).toEqual([]);
   });

@@ -1,4 +1,4 @@
-import { bootstrapName } from "../../config";
+import { backupJobName, bootstrapName, restoreJobName } from "../../config";
 import {
   type Bootstrap,
   closedBootstrap,
@@ -117,4 +117,12 @@ export async function forgetCluster(cluster: Cluster): Promise<void> {
   if (workload && !isBeingDeleted(workload)) return;
   await ports.kube.delete("v1", "ConfigMap", spec.namespace, bootstrapName(spec));
   await ports.kube.delete("coordination.k8s.io/v1", "Lease", spec.namespace, leaseName(spec));
+  if (spec.backup || spec.rollout.recover !== undefined) await deleteJobs(cluster);
+}
+
+/** The pods of an update's Jobs would keep their volumes for hours. Who may not delete Jobs has made none. */
+async function deleteJobs({ ports: { kube }, spec }: Cluster): Promise<void> {
+  const { namespace } = spec;
+  if ((await kube.missingRights([{ group: "batch", resource: "jobs", verb: "delete", namespace }])).length > 0) return;
+  for (const name of [backupJobName(spec), restoreJobName(spec)]) await kube.delete("batch/v1", "Job", namespace, name);
 }

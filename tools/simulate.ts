@@ -146,8 +146,7 @@ from volumes, snapshots and messages, not from the ledger:
 - The plan is the record, apart from who leads and who restores a Certificate.
 - Following the messages and [recovery.md](recovery.md) ends in a healthy cluster without leftovers.
 
-Not drawn: more than four members, retention by age, accidents during a migration, a learner that breaks, a lost state of
-which only a part is back, and a workload that is deleted while members join or leave.
+Not drawn: more than four members, retention by age, and accidents during a migration.
 \`data-checks-can-fail.test.ts\` breaks the first three promises on purpose.
 
 ## How the schedules ended

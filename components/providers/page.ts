@@ -16,13 +16,22 @@ export interface Page extends Findings {
   cost: Cost;
 }
 
+interface TrustPart extends Findings {
+  /** The last config that TrustBundle knows. */
+  previous?: EtcdSpec | undefined;
+}
+
 /** The previews of TrustBundle, by cluster. The row of Rollout shows both plans as one. */
-const trust = new Map<string, Findings>();
+const trust = new Map<string, TrustPart>();
 
 const placeOf = ({ namespace, name }: EtcdSpec) => `${namespace}/${name}`;
 
-export function rememberTrust(spec: EtcdSpec, part: Findings): void {
+export function rememberTrust(spec: EtcdSpec, part: TrustPart): void {
   trust.set(placeOf(spec), part);
+}
+
+export function previousOfTrust(spec: EtcdSpec): EtcdSpec | undefined {
+  return spec.tls && trust.get(placeOf(spec))?.previous;
 }
 
 /** Joins the plan of TrustBundle and the plan of the rollout. */

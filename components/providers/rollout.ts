@@ -14,7 +14,7 @@ import type { LastOperation } from "../outputs";
 import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, pageLines, pageOf, warnOf } from "./page";
+import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf } from "./page";
 import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
@@ -97,6 +97,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     settled: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
+    previousOfFirstHalf: previousOfTrust(spec),
     renewed: leaves !== undefined && !same(olds.leaves, leaves),
   };
 }

@@ -45,7 +45,10 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
-    rememberTrust(news.spec, isDue ? part : { steps: [], notes: [], warnings: part.warnings });
+    rememberTrust(
+      news.spec,
+      isDue ? { ...part, previous: olds.spec } : { steps: [], notes: [], warnings: part.warnings },
+    );
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps });
     return { plan: isDue ? plan : [], ...found };

@@ -2,6 +2,9 @@ import { chosenFlags, type EtcdSpec } from "../../config";
 
 const DEFAULT_QUOTA = 2 * 1024 ** 3;
 
+/** Above this part of the quota or volume, the next writes could fill it. */
+export const FULL = 0.9;
+
 /** The size of the database at which members of this spec accept no more writes, in bytes. */
 export function quotaOf(spec: EtcdSpec): number {
   const quota = Number(chosenFlags(spec)["quota-backend-bytes"] ?? 0);

@@ -1,4 +1,4 @@
-export { bytes, quotaOf } from "./capacity";
+export { bytes, FULL, quotaOf } from "./capacity";
 export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster } from "./cluster";
 export { contains } from "./contains";

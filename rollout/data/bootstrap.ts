@@ -8,7 +8,7 @@ import {
   type PlaneStage,
   renderBootstrap,
 } from "../../manifests";
-import { type Cluster, isBeingDeleted, leaseName } from "../cluster";
+import { type Cluster, isBeingDeleted, leaseName, ordinalOf } from "../cluster";
 import type { Member } from "../ports";
 import { holdsCluster } from "./volumes";
 
@@ -36,8 +36,9 @@ function same(live: Partial<Bootstrap> | undefined, wanted: Bootstrap): boolean 
 /** Runs before the workload is created. The ConfigMap is open, unless the volumes contain a cluster already. */
 export async function beginBootstrap(cluster: Cluster): Promise<void> {
   const { spec } = cluster;
-  const open = openBootstrap(spec, finalStage(spec).peer);
-  await write(cluster, (await holdsCluster(cluster)) ? closedBootstrap(spec) : open);
+  // The settings of a deleted workload tell which member was still joining.
+  if (await holdsCluster(cluster)) await keepClosed(cluster);
+  else await write(cluster, openBootstrap(spec, finalStage(spec).peer));
 }
 
 /**
@@ -63,6 +64,9 @@ export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promis
  */
 async function haveAllStarted(cluster: Cluster): Promise<boolean> {
   const members = await cluster.members(await cluster.pods()).catch(() => []);
+  const isLast = (member: Member) => ordinalOf(cluster.spec, member) === cluster.spec.replicas - 1;
+  // Closed settings would turn a member that is joining into a learner for good.
+  if (!cluster.spec.hosts && members.some((member) => member.isLearner && isLast(member))) return false;
   const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
   return started.length >= cluster.spec.replicas && started.length === members.length;
 }

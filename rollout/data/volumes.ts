@@ -90,7 +90,7 @@ export async function checkVolumes(cluster: Cluster): Promise<ConfigProblem[]> {
   const former = all.filter(({ left, ordinal }) => left && ordinal < spec.replicas);
   const problem =
     otherScheme(spec, claims) ??
-    otherSize(spec, claims) ??
+    otherSize(spec, all) ??
     otherCluster(spec, claims) ??
     lostMajority(spec, claims) ??
     ofFormerMembers(spec, former, 0);
@@ -135,14 +135,25 @@ function otherScheme(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefined
   };
 }
 
-function otherSize(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefined {
-  const { replicas } = spec;
-  const others = claims.filter(({ members, ordinal }) => ordinal >= replicas || (members ?? replicas) !== replicas);
-  if (others.length === 0) return undefined;
+/**
+ * The number of pods with which every member of these volumes starts. The marks differ if the workload was deleted while
+ * members joined or left.
+ */
+function sizeOf(all: Claim[]): number {
+  const claims = all.filter(({ left }) => !left);
   const least = Math.max(...claims.map(({ ordinal }) => ordinal)) + 1;
-  const noted = others.find(({ members }) => members !== undefined)?.members;
-  const was = noted ?? least;
-  const size = noted === undefined ? `${least} members or more` : `${was} member${was === 1 ? "" : "s"}`;
+  const gone = all.flatMap(({ ordinal }) => (ordinal >= least ? [ordinal] : []));
+  return Math.min(Math.max(least, ...claims.map(({ members = 0 }) => members)), ...gone);
+}
+
+function otherSize(spec: EtcdSpec, all: Claim[]): ConfigProblem | undefined {
+  const { replicas } = spec;
+  const claims = all.filter(({ left }) => !left);
+  const isNoted = claims.some(({ members }) => members !== undefined);
+  const was = sizeOf(all);
+  if (isNoted ? was === replicas : was <= replicas) return undefined;
+  const others = isNoted ? claims : claims.filter(({ ordinal }) => ordinal >= replicas);
+  const size = isNoted ? `${was} member${was === 1 ? "" : "s"}` : `${was} members or more`;
   return {
     path: "etcd:replicas",
     value: replicas,

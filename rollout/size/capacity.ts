@@ -1,14 +1,11 @@
 import { type ConfigProblem, type EtcdSpec, problem, quantityValue } from "../../config";
-import { bytes, type Cluster, type Observation, quotaOf } from "../cluster";
+import { bytes, type Cluster, FULL, type Observation, quotaOf } from "../cluster";
 import type { LivePod } from "../ports";
 
 /**
  * Whether the data fits the members of a spec. Each member, also a learner, compares its database file with its own quota,
  * and its alarm ends the writes of all.
  */
-
-/** Above this part of the quota or volume, the next writes could fill it. */
-const FULL = 0.9;
 
 interface Database {
   member: string;

@@ -8,7 +8,7 @@ import {
   ordinalOf,
   readCorruption,
 } from "../cluster";
-import { admitMember, withAdvice } from "../data";
+import { admitMember, hasLostData, withAdvice } from "../data";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 import { evaluateGate } from "../walk";
 
@@ -47,6 +47,15 @@ export async function shutGate(cluster: Cluster, exempt?: string): Promise<strin
   return open ? undefined : reasons.join("; ");
 }
 
+/** As `shutGate`, for a replacement. Pods of members that were removed wait for their own. */
+export async function shutWithout(cluster: Cluster, replaced: string, members: Member[]): Promise<string | undefined> {
+  const ordinals = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => ordinal);
+  const removed = ordinals.filter((ordinal) => !memberAt(cluster, ordinal, members));
+  const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
+  const { open, reasons } = await evaluateGate(cluster, replaced, [], names);
+  return open ? undefined : reasons.join("; ");
+}
+
 /** Lets the process of a new member join the cluster. Returns why it has not joined yet. */
 export async function letJoin(
   cluster: Cluster,
@@ -70,7 +79,8 @@ export async function lagOf(
   const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
   if (!learner || !leader) return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no pod`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
-  if (cluster.spec.auth) return undefined;
+  if (cluster.spec.auth)
+    return learner.trouble && hasLostData(learner.trouble) ? withAdvice(learner.trouble) : undefined;
   const { raftIndex } = await cluster.status(leader);
   // Its pod is not Ready before its promotion.
   const answer = await cluster.status(learner).catch((error: Error) => error.message);

@@ -14,7 +14,7 @@ import { claimName, hasLostData, isUnwanted, misplacedMembers, nextStorage, ownS
 import type { LivePod } from "../ports";
 import { type Case, changeLedger, withCalledOff } from "../requests";
 import { memberAt } from "./members";
-import { readState } from "./replacement";
+import { readState, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";
 import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
@@ -38,12 +38,23 @@ export async function dueReplacements(
 
 /** The StorageClass may have changed since a replacement began, or stopped working. */
 async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
-  const { formerId, storage, proof } = await replacementOf(observation, spec, begun.token);
+  const fresh = await replacementOf(observation, spec, begun.token);
+  const { formerId, storage, proof } = fresh;
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
   const claim = await readClaim(observation.cluster, namedOrdinal(spec, begun));
+  // A new value asks for more than the rest: the new member has broken, too.
+  if (begun.token !== readReplacement(observation.workload!).replacing?.token && isBroken(observation, begun))
+    return fresh;
   const isLeftOver = claim && isUnwanted(claim, nextStorage(observation.workload!, spec), begun.storage);
   const formerClaim = isLeftOver ? claim.metadata.uid : begun.formerClaim;
   return { ...begun, formerClaim, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
+}
+
+/** Whether the member has joined once, and its process fails now. */
+function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
+  const ordinal = namedOrdinal(cluster.spec, replacement);
+  const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
+  return hasJoined && pods.some((pod) => pod.ordinal === ordinal && pod.trouble !== undefined);
 }
 
 /** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
@@ -187,15 +198,17 @@ function afterReplacement(observation: Observation, replacement: Replacement): O
   const scheme = peerScheme(stageOf(annotations) ?? PLAIN);
   const urls = { peerUrls: [peerUrl(cluster.spec, ordinal, scheme)], clientUrls: [] };
   const others = members.filter((member) => ordinalOf(cluster.spec, member) !== ordinal);
-  const isMeant = (pod: LivePod) => pod.ordinal === ordinal;
+  const pod: LivePod = { name, uid: "", ordinal, annotations, revision, ready: true, terminating: false };
   const { leader: _, silence, blamed, ...rest } = observation;
+  const isFurther = ordinal >= cluster.spec.replicas;
   return {
     ...rest,
     ...(leader !== undefined && leader !== name && { leader }),
-    members: [...others, { id: "", name, isLearner: false, ...urls }],
-    pods: pods.map(({ trouble, ...pod }) => {
-      if (isMeant(pod)) return { ...pod, annotations, revision, ready: true, terminating: false };
-      return trouble === undefined ? pod : { ...pod, trouble };
+    ...(isFurther && {
+      cluster: withReplaced(cluster, replacement),
+      size: { members: ordinal + 1, pods: workload!.replicas },
     }),
+    members: [...others, { id: "", name, isLearner: false, ...urls }],
+    pods: [...pods.filter((each) => each.ordinal !== ordinal), pod].sort((a, b) => a.ordinal - b.ordinal),
   };
 }

@@ -9,9 +9,9 @@ import {
   readReplacement,
 } from "../cluster";
 import { may, roomProblem } from "../data";
-import { shutGate } from "./members";
+import { shutWithout } from "./members";
 import { learnerProblem } from "./problems";
-import { isBlamed } from "./replacement";
+import { isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
@@ -37,7 +37,7 @@ export function silentProblem(observation: Observation, replacement: Replacement
 /** What etcd itself would refuse, or could not do safely. */
 export function membershipProblem(observation: Observation, replacement: Replacement): ConfigProblem | undefined {
   const { cluster, members = [] } = observation;
-  const { spec } = cluster;
+  const { spec } = withReplaced(cluster, replacement);
   if (spec.replicas === 1) {
     const rule = "the cluster has no other member that the data could be copied from";
     const other =
@@ -70,13 +70,25 @@ export async function unhealthyProblem(
   if (observation.blamed)
     return isBlamed(replacement, observation) ? undefined : silentProblem(observation, replacement);
   if (replacement.reason === "class") return undefined;
-  const { cluster } = observation;
+  const { cluster, members = [] } = observation;
   const name = withoutToken(replacement.token);
-  const shut = await lastingProblem(cluster.ports.clock, () => shutGate(cluster, name));
+  const shut = await lastingProblem(cluster.ports.clock, () => shutWithout(cluster, name, members));
   if (shut === undefined) return undefined;
   const rule = `${name} is replaced only while all other members are healthy: ${shut}`;
   const fix = `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`;
-  return problem(observation, replacement, rule, fix);
+  return problem(observation, replacement, rule, otherMemberFix(observation, name) ?? fix);
+}
+
+/** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
+function otherMemberFix({ pods, members = [] }: Observation, named: string): string | undefined {
+  const isDown = (name: string) => pods.some((pod) => pod.name === name && !pod.ready);
+  const others = members.filter(({ name }) => name !== named && isDown(name));
+  if (others.length === 0) return undefined;
+  const names = others.map(({ name }) => name).join(" and ");
+  if (!isDown(named))
+    return `${named} is healthy. Fix ${names} first (kubectl describe pod, kubectl logs), or name that member instead`;
+  const commands = others.map(({ id }) => `etcdctl member remove ${id}`).join("; ");
+  return `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`;
 }
 
 /** What speaks against the new volume even before its proof. */

@@ -15,7 +15,7 @@ import {
 import { claimName, closeBootstrap, deleteVolume, makeVolume, markVolumes, volumeState } from "../data";
 import type { ConditionType, MemberAddress } from "../ports";
 import { changeLedger, withEarlier } from "../requests";
-import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate } from "./members";
+import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutWithout } from "./members";
 import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
 import {
   nextReplacementStep,
@@ -28,6 +28,11 @@ import {
 /** Whether the alarm CORRUPT names the former member, and no other. */
 export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
   return blamed?.every((id) => id === formerId) ?? false;
+}
+
+/** The cluster with the member of a replacement, also if that broke before it got its vote. */
+export function withReplaced(cluster: Cluster, replacement: Replacement): Cluster {
+  return cluster.ofSize(Math.max(cluster.spec.replicas, namedOrdinal(cluster.spec, replacement) + 1));
 }
 
 /** How far a replacement has got. */
@@ -72,6 +77,7 @@ interface Look extends Members {
  * cluster shows.
  */
 export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> {
+  private readonly cluster: Cluster;
   private readonly ordinal: number;
   private readonly name: string;
   /** Whether the volumes were marked before the promotion. */
@@ -81,11 +87,12 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private lostClaims = 0;
 
   constructor(
-    private readonly cluster: Cluster,
+    cluster: Cluster,
     private readonly replacement: Replacement,
     private readonly journal: Journal,
   ) {
     this.ordinal = namedOrdinal(cluster.spec, replacement);
+    this.cluster = withReplaced(cluster, replacement);
     this.name = withoutToken(replacement.token);
   }
 
@@ -155,7 +162,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return (await this.shut()) ?? handOver(this.cluster, step, look);
+        return (await this.shut(look)) ?? handOver(this.cluster, step, look);
       case "remove":
         return this.remove(look);
       case "delete-volume":
@@ -172,8 +179,10 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   private async remove(look: Look): Promise<string> {
-    const shut = await this.shut();
+    const shut = await this.shut(look);
     if (shut) return shut;
+    // The former member may have been joining, with settings that would admit its pod too early.
+    await closeBootstrap(this.cluster);
     const { formerId } = this.replacement;
     await this.ask(look, (address) => this.cluster.ports.etcd.removeMember(address, formerId!, CALL_DEADLINE_MS));
     return "it was removed a moment ago";
@@ -205,7 +214,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
 
   /** The new pod starts on the template that the workload has now, also in the middle of a change of TLS. */
   private async add(look: Look): Promise<string> {
-    const shut = await this.shut();
+    const shut = await this.shut(look);
     if (shut) return shut;
     await this.cancelDowngrade(look);
     const stage = stageOf(look.workload.templateAnnotations) ?? PLAIN;
@@ -230,7 +239,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
       await markVolumes(this.cluster);
       this.marked = true;
     }
-    const shut = (await this.shut()) ?? (await lagOf(this.cluster, this.ordinal, look));
+    const shut = (await this.shut(look)) ?? (await lagOf(this.cluster, this.ordinal, look));
     if (shut) return shut;
     const { id } = memberAt(this.cluster, this.ordinal, look.members)!;
     await this.ask(look, (address) => this.cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
@@ -244,7 +253,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   /** Why the others are not healthy; undefined if they are. */
-  private shut(): Promise<string | undefined> {
-    return shutGate(this.cluster, this.name);
+  private shut({ members }: Look): Promise<string | undefined> {
+    return shutWithout(this.cluster, this.name, members);
   }
 }

@@ -1,10 +1,7 @@
 import { describeProblem, problem, quantityValue } from "../../config";
-import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, quotaOf, untilAnswered } from "../cluster";
+import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, FULL, quotaOf, untilAnswered } from "../cluster";
 import type { MemberStorage } from "../ports";
 import type { Trial } from "./trial";
-
-/** Above this part of the quota or volume, the first writes could fill it. */
-const FULL = 0.9;
 
 /**
  * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns

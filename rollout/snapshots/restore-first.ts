@@ -1,5 +1,5 @@
 import { problem, recoveryClaimNames } from "../../config";
-import { type Cluster, MOST_MEMBERS, Refusal } from "../cluster";
+import { type Cluster, type Journal, MOST_MEMBERS, Refusal } from "../cluster";
 import {
   changeLedger,
   dataRequest,
@@ -11,6 +11,7 @@ import {
   withCalledOff,
 } from "../requests";
 import { memberClaims, membersWithVolumes } from "./restore-state";
+import { callOffStep } from "./restore-steps";
 import { deleteClaims } from "./restore-volumes";
 
 /**
@@ -33,13 +34,14 @@ export async function firstRestore(cluster: Cluster, ledger: Ledger): Promise<Re
 }
 
 /** Records that restore, and calls off one that has ended with its workload. Returns whether there is one. */
-export async function recordFirstRestore(cluster: Cluster, ledger: Ledger): Promise<boolean> {
+export async function recordFirstRestore(cluster: Cluster, ledger: Ledger, journal: Journal): Promise<boolean> {
   const restoring = await firstRestore(cluster, ledger);
   const ended = ledger.restoring;
   if (restoring) await changeLedger(cluster, (stored) => ({ ...stored, restoring }));
   else if (ended) {
     await deleteClaims(cluster, recoveryClaimNames(cluster.spec));
     await changeLedger(cluster, (stored) => ({ ...withCalledOff(stored, dataRequest(ended.token)), restoring }));
+    journal.note(callOffStep(ended), "", "UpdateDatabase");
   }
   return restoring !== undefined;
 }

@@ -1,6 +1,7 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../config";
 import type { Effect, PlanStep } from "../cluster";
 import { claimName } from "../data";
+import type { Restore } from "../requests";
 import type { RestoreState } from "./restore-state";
 
 const EFFECTS = {
@@ -29,13 +30,23 @@ export interface RestoreStep extends PlanStep {
  */
 export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[] {
   const { restore, goal = restore.token } = state;
-  const pass = isSnapshot(goal) ? "restore" : "recover";
+  const pass = passOf(goal);
   return kindsOf(state, spec).map((kind) => {
     const members = membersOf(kind, state, spec);
     // A new cluster has no clients to keep waiting, and no data to lose.
     const effect = restore.members === 0 ? "none" : EFFECTS[kind];
     return { kind, members, pass, effect, text: `${pass}: ${textOf(kind, goal, members.join(", "))}` };
   });
+}
+
+/** The end of a restore whose workload was deleted before it gave up a volume. */
+export function callOffStep({ token }: Restore): PlanStep {
+  const pass = passOf(token);
+  return { kind: "call-off", pass, effect: "none", text: `${pass}: ${textOf("call-off", token, "")}` };
+}
+
+function passOf(goal: string): string {
+  return isSnapshot(goal) ? "restore" : "recover";
 }
 
 /**

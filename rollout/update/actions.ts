@@ -21,6 +21,8 @@ export interface UpdateRequest extends Claim {
   ca?: string;
   /** Only in a preview: whether the update creates a new key for the cluster's own CA. */
   createsCaKey?: boolean;
+  /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
+  previousOfFirstHalf?: EtcdSpec | undefined;
   /**
    * Name of the process that carries out the update, such as host and process ID. Only one holder at a time may update
    * a cluster. Absent: no other update is possible, so there is no Lease.

@@ -206,7 +206,7 @@ export class Execution implements Actions {
     this.state = undefined;
     const { spec } = this.request;
     const { ledger } = await this.reviewRequests(EVERY_REQUEST);
-    if ((await recordFirstRestore(this.cluster, ledger)) || spec.migrate) await this.createStopped(spec);
+    if ((await recordFirstRestore(this.cluster, ledger, this.journal)) || spec.migrate) await this.createStopped(spec);
   }
 
   async joinOld(): Promise<void> {

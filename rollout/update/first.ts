@@ -10,7 +10,7 @@ import { type Observation, refuse } from "../cluster";
 import { checkVolumes } from "../data";
 import { EVERY_REQUEST, type Ledger } from "../requests";
 import { oldSettingsNotes, planMigration, planSize, sizePlanStep } from "../size";
-import { firstRestore, planRestore } from "../snapshots";
+import { callOffStep, firstRestore, planRestore } from "../snapshots";
 import type { Findings } from "./findings";
 import { dueSource, reviewRequests } from "./requests";
 
@@ -33,7 +33,9 @@ export async function planFirst(observation: Observation, previous: EtcdSpec | u
     : await planData(observation, { ...review.ledger, restoring }, asked);
   const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
   if (spec.migrate) notes.push(...(await oldSettingsNotes(cluster)));
-  return { ...plan, notes, ...(review.warnings.length > 0 && { warnings: review.warnings }) };
+  const ended = restoring ? undefined : review.ledger.restoring;
+  const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
+  return { ...plan, steps, notes, ...(review.warnings.length > 0 && { warnings: review.warnings }) };
 }
 
 async function planData(observation: Observation, ledger: Ledger, asked: string | undefined): Promise<Findings> {

@@ -12,7 +12,7 @@ import {
   type Repair,
   repairProblems,
 } from "../repair";
-import { declineStep, type RequestKind } from "../requests";
+import { DESTRUCTIVE, declineStep, type RequestKind } from "../requests";
 import type { SizePlan } from "../size";
 import { hasSnapshot } from "../snapshots";
 import { hasProbes, issuersOf, peekCa, settledBundle, sourceOf, subjectOf } from "../sources";
@@ -138,11 +138,9 @@ export class Rehearsal implements Actions {
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     const open = kinds.filter((kind) => !this.reviewed.includes(kind));
     if (this.review.ends) return this.review;
-    const found = await reviewRequests(
-      this.live.observation,
-      { spec: this.request.spec, previous: this.previous },
-      open,
-    );
+    const { spec, previousOfFirstHalf } = this.request;
+    const previous = this.previous ?? (kinds === DESTRUCTIVE ? previousOfFirstHalf : undefined);
+    const found = await reviewRequests(this.live.observation, { spec, previous }, open);
     this.reviewed.push(...open);
     this.steps.push(...found.declined.map(declineStep));
     this.warnings.push(...found.warnings);

@@ -24,9 +24,15 @@ export const NO_SPACE = "NOSPACE";
  *
  * Ready pods are not sufficient: a Ready member may serve no requests for some seconds.
  *
- * `tolerated`: alarms that do not shut the gate.
+ * `tolerated`: alarms that do not shut the gate. `removed`: names of further pods that need not be Ready, because they
+ * are no members.
  */
-export async function evaluateGate(cluster: Cluster, exempt?: string, tolerated: string[] = []): Promise<Verdict> {
+export async function evaluateGate(
+  cluster: Cluster,
+  exempt?: string,
+  tolerated: string[] = [],
+  removed: string[] = [],
+): Promise<Verdict> {
   const workload = await cluster.workload();
   if (!workload) {
     return shut([`${cluster.spec.hosts ? "HostSet" : cluster.spec.workload.kind} ${cluster.spec.name} does not exist`]);
@@ -37,7 +43,7 @@ export async function evaluateGate(cluster: Cluster, exempt?: string, tolerated:
   const pods = await cluster.pods();
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { ...shut([corruptionText(cluster.spec, corruption)]), isLasting: true };
-  const podReasons = checkPods(cluster, pods, exempt);
+  const podReasons = checkPods(cluster, pods, [exempt, ...removed]);
   if (podReasons.length > 0) return shut(podReasons);
   try {
     return await checkVoters(cluster, pods, exempt, tolerated);
@@ -61,11 +67,11 @@ function shut(reasons: string[]): Verdict {
   return { open: false, reasons, members: [] };
 }
 
-function checkPods(cluster: Cluster, pods: LivePod[], exempt: string | undefined): string[] {
+function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefined)[]): string[] {
   const reasons: string[] = [];
   for (let ordinal = 0; ordinal < cluster.spec.replicas; ordinal++) {
     const name = memberName(cluster.spec, ordinal);
-    if (name === exempt) continue;
+    if (exempt.includes(name)) continue;
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
     if (!pod) reasons.push(`${name}: has no pod`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);

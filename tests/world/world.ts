@@ -331,7 +331,7 @@ export class World {
     const member = this.member(pod);
     this.deletePod(pod);
     this.volumes.delete(pod.ordinal);
-    if (member) this.raft.lose(member);
+    if (member?.begun) this.raft.lose(member);
   }
 
   /**

@@ -15,6 +15,7 @@ class Claims {
     const kube = {
       workload: async () => ({ uid: this.uid }),
       get: async (_api: string, _kind: string, _namespace: string, name: string) => this.objects.get(name),
+      configMapData: async (_namespace: string, name: string) => this.objects.get(name)?.data,
       apply: async (object: KubeObject, options?: ApplyOptions) => {
         this.managers.add(options?.fieldManager);
         this.objects.set(object.metadata.name, object);

@@ -69,9 +69,7 @@ test("a deleted workload is not taken for members that a killed restore has stop
   const { error } = await stack.up();
   stack.verify();
   expect(error).toMatch(/Leave backup.restore out/);
-  await stack.succeed(NO_REQUEST);
-  // With the last config, Pulumi alone recreates the workload.
-  expect((await stack.succeed()).recorded).toEqual([`restore: call off ${first}, and delete its trial`]);
+  expect((await stack.succeed(NO_REQUEST)).recorded).toEqual([`restore: call off ${first}, and delete its trial`]);
 });
 
 test("the update that recreates the workload for a restore does not defragment, as its preview says", async () => {

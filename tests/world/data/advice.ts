@@ -10,12 +10,10 @@ export async function followAdvice(stack: Stack): Promise<void> {
   stack.revive();
   let changes: Partial<Config> | undefined;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    // An update that only recreates the workload leaves an interrupted trial to the next one.
-    const hadWorkload = stack.world.workload !== undefined;
     const { error } = await stack.up(changes);
     stack.wait();
     stack.verify();
-    if (error === undefined && stack.isHealthy && hadWorkload) return;
+    if (error === undefined && stack.isHealthy) return;
     changes = fromMessage(stack, error ?? "") ?? fromGuide(stack, error ?? "");
   }
   stack.fail("the messages do not lead to a healthy cluster");

@@ -135,8 +135,6 @@ export class Stack {
   harm(how: "lost" | "damaged" | "stalled", ...ordinals: number[]): void {
     const { world } = this;
     for (const pod of world.pods.filter(({ ordinal }) => ordinals.includes(ordinal))) {
-      // Updates have no way out for a learner that breaks before its promotion.
-      if (world.member(pod)?.isLearner) continue;
       this.story.push(`${pod.name} is ${how}`);
       if (how === "lost") world.loseNode(pod);
       else world.volumes.harm(pod.ordinal, how);

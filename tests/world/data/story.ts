@@ -44,21 +44,11 @@ const ACCIDENTS = {
   },
 } satisfies Record<string, (stack: Stack, choice: number) => void>;
 
-/**
- * Without any data, the next update rightly begins a new cluster. In the middle of a change of members, the marks on the
- * volumes contradict each other, and updates have no way out.
- */
+/** Without any data, the next update rightly begins a new cluster. */
 function canBeRecreated({ world }: Stack): boolean {
-  const { raft, volumes, workload, replicas } = world;
+  const { raft, volumes, replicas } = world;
   if (replicas === 0 && raft.committed === 0) return true;
-  const marks = raft.members.flatMap(
-    ({ name }) => volumes.object(`data-${name}`)?.metadata.annotations?.["pulumi-etcd/members"] ?? [],
-  );
-  return (
-    marks.length > 0 &&
-    [...marks.map(Number), raft.members.length].every((size) => size === (replicas || raft.voters.length)) &&
-    !workload?.isReplacing
-  );
+  return raft.voters.some(({ name }) => volumes.isOfMember(`data-${name}`));
 }
 
 function restoring({ config, world }: Stack, choice: number): Config {
@@ -150,8 +140,6 @@ async function liveEpisode(stack: Stack, { accident, edit, kill, cron }: Episode
   const faults: Fault[] = kill === undefined ? [] : [{ kind: "kill-before", change: kill, call: 0 }];
   const { error } = await stack.up(undefined, faults);
   if (error !== undefined) stack.wait();
-  // If only one half of an update knows the last config, their previews disagree about a new value.
-  if (!stack.scenario.state.spec) stack.loseState();
 }
 
 async function endMigration(stack: Stack): Promise<void> {

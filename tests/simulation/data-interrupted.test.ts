@@ -1,0 +1,64 @@
+import "../world/quick";
+import { Stack } from "../world/data";
+import { followAdvice } from "../world/data/advice";
+
+const CHANGES = {
+  "growing from one member": [1, { replicas: 3 }],
+  "shrinking to two members": [3, { replicas: 2 }],
+  "replacing a member": [3, { replace: "db-1" }],
+};
+
+const ACCIDENTS = {
+  "the workload is deleted": (stack) => stack.deleteWorkload(),
+  "the learner loses its volume": (stack) => stack.harm("lost", ...learnersOf(stack)),
+  "the learner's volume is damaged": (stack) => stack.harm("damaged", ...learnersOf(stack)),
+};
+
+function learnersOf({ world }) {
+  return world.raft.members.filter(({ isLearner }) => isLearner).map(({ ordinal }) => ordinal);
+}
+
+describe.each(Object.keys(CHANGES))("an update is killed at any step of %s", (name) => {
+  const accidents = Object.keys(ACCIDENTS).filter(
+    (each) => !(name.startsWith("shrinking") && each.includes("learner")),
+  );
+  test.each(accidents)(
+    "then %s: the messages lead out, without a restore",
+    async (accident) => {
+      const [replicas, changes] = CHANGES[name];
+      let change = 0;
+      for (; ; change++) {
+        const stack = await Stack.running({ replicas });
+        const { era } = stack.world.data;
+        const { error } = await stack.up(changes, [{ kind: "kill-before", change, call: 0 }]);
+        if (error === undefined) break;
+        stack.wait();
+        ACCIDENTS[accident](stack);
+        await followAdvice(stack);
+        await stack.verifyHealthy();
+        expect(stack.world.data.era).toBe(era);
+      }
+      expect(change).toBeGreaterThan(5);
+    },
+    120_000,
+  );
+});
+
+test.each([
+  [1, 2],
+  [0, 4],
+])(
+  "of five members, db-%d and db-%d lose their volumes, and are replaced as the message says",
+  async (first, second) => {
+    const stack = await Stack.running({ replicas: 5 });
+    const { era } = stack.world.data;
+    stack.harm("lost", first, second);
+    const { error } = await stack.up({ replace: `db-${first}` });
+    const [, id] = /run etcdctl member remove (\w+), and then replace/.exec(error);
+    expect(stack.world.raft.members.find((member) => member.id === id).ordinal).toBe(second);
+    stack.world.raft.remove(id);
+    await followAdvice(stack);
+    await stack.verifyHealthy();
+    expect(stack.world.data.era).toBe(era);
+  },
+);

@@ -43,8 +43,11 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (needsVerification(olds, news)) return { drift: [] };
     if (news.dryRun) await reportHorizon(ports, news.spec);
     const cluster = new Cluster(ports, news.spec);
+    const reasons = await findDrift(cluster);
+    // Pulumi cuts long values off.
+    for (const reason of reasons) ports.report.warn(reason);
     return {
-      drift: [...(await findDrift(cluster)), ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
+      drift: [...reasons, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
     };
   },
 

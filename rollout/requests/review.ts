@@ -55,7 +55,7 @@ export function usedWarning(entry: Entry, ledger: Ledger, isCalledFor = false): 
 function usedReason({ declined }: Entry): string {
   return declined === undefined
     ? "this value was used before, and each value counts once"
-    : `an earlier update has declined this value (${declined})`;
+    : `an earlier update has declined this value (at that time: ${declined})`;
 }
 
 /** Says why a request is not carried out, and what to write. */

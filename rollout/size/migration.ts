@@ -243,8 +243,7 @@ function forgotten(statefulSet: string, old: OldMember[]): ConfigProblem {
   const names = old.map(({ name }) => name).reverse();
   return {
     path: "etcd:migrate",
-    value: "absent",
-    rule: `the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
-    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again, and etcd:migrate.removeOld to true. After that update, leave etcd:migrate out`,
+    rule: `is absent, but the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
+    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To give the migration up, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
   };
 }

@@ -1,4 +1,11 @@
-import { type ConfigProblem, promotionFloor, promotionRisk, volumeProbeName, withoutToken } from "../../config";
+import {
+  type ConfigProblem,
+  promotionFloor,
+  promotionRisk,
+  type RuleAndFix,
+  volumeProbeName,
+  withoutToken,
+} from "../../config";
 import { isProbe } from "../../manifests";
 import {
   lastingProblem,
@@ -74,21 +81,31 @@ export async function unhealthyProblem(
   const name = withoutToken(replacement.token);
   const shut = await lastingProblem(cluster.ports.clock, () => shutWithout(cluster, name, members));
   if (shut === undefined) return undefined;
-  const rule = `${name} is replaced only while all other members are healthy: ${shut}`;
-  const fix = `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`;
-  return problem(observation, replacement, rule, otherMemberFix(observation, name) ?? fix);
+  const { rule, fix } = othersDown(observation, name) ?? {
+    rule: shut,
+    fix: `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`,
+  };
+  return problem(
+    observation,
+    replacement,
+    `${name} is replaced only while all other members are healthy: ${rule}`,
+    fix,
+  );
 }
 
 /** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
-function otherMemberFix({ pods, members = [] }: Observation, named: string): string | undefined {
-  const isDown = (name: string) => pods.some((pod) => pod.name === name && !pod.ready);
+function othersDown({ pods, members = [] }: Observation, named: string): RuleAndFix | undefined {
+  const isDown = (name: string): boolean => pods.some((pod) => pod.name === name && !pod.ready);
   const others = members.filter(({ name }) => name !== named && isDown(name));
   if (others.length === 0) return undefined;
   const names = others.map(({ name }) => name).join(" and ");
-  if (!isDown(named))
-    return `${named} is healthy. Fix ${names} first (kubectl describe pod, kubectl logs), or name that member instead`;
   const commands = others.map(({ id }) => `etcdctl member remove ${id}`).join("; ");
-  return `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`;
+  return {
+    rule: others.map(({ name }) => `${name}: is not ready`).join("; "),
+    fix: isDown(named)
+      ? `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`
+      : `${named} is healthy: if you mean the broken member, name ${others[0]!.name} instead`,
+  };
 }
 
 /** What speaks against the new volume even before its proof. */

@@ -34,7 +34,7 @@ import type { Actions, UpdateRequest } from "./actions";
 import { Execution, lookAt } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { planFirst } from "./first";
-import { refuseUnhealthy } from "./health";
+import { lostQuorumWarnings, refuseUnhealthy } from "./health";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
@@ -115,7 +115,9 @@ async function rehearse(
   await demandQuota(observation, spec, previous);
   await settle(act, await firstHalf(act), request.renewed);
   const { findings } = act;
-  const { steps, notes } = findings;
+  const { steps, notes, warnings = [] } = findings;
+  const lost = act.restores ? [] : lostQuorumWarnings(observation);
+  if (lost.length > 0) findings.warnings = [...lost, ...warnings];
   if (await hasUnusedSecrets(cluster, previous)) steps.push(DROP_STEP);
   if ((act.firstRestart || act.leaving || act.maintains || act.moves) && !act.heals && !act.replaces && !act.restores) {
     // The update adds CAs to the trust bundle first. Members may serve certificates of these already.

@@ -62,3 +62,13 @@ test.each([
     expect(stack.world.data.era).toBe(era);
   },
 );
+
+test.each([
+  [[1], {}, /^db-1: is not ready .*its data is gone/],
+  [[1], { replace: "db-2" }, /db-2 is healthy: if you mean the broken member, name db-1 instead/],
+  [[0, 1], {}, /^the cluster has no quorum.*name db-2 in etcd:rollout.recover/],
+])("with the volumes %j lost and %j, the preview's first warning says what to do", async (lost, changes, advice) => {
+  const stack = await Stack.running();
+  stack.harm("lost", ...lost);
+  expect((await stack.preview(changes)).warnings[0]).toMatch(advice);
+});

@@ -56,7 +56,11 @@ export interface IdentityArgs {
 /** The owner of a cluster: an ID in the stack's state. */
 export class Identity extends EtcdDynamicResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
-    super("identity", "Identity", name, { ...args, ownerId: undefined }, opts);
+    super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined }, opts);
+  }
+
+  get rollCall(): pulumi.Output<boolean | undefined> {
+    return this.output("rollCall");
   }
 
   /** The text for the workload's annotation. */

@@ -63,18 +63,23 @@ export class EtcdHosts extends pulumi.ComponentResource {
     const { ca, leaves } = this.declareTls(name, args, hosts);
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);
-    const { owner } = new Identity(name, { stack: stackName() }, { parent: this });
+    const identity = new Identity(name, { stack: stackName() }, { parent: this });
+    const { owner } = identity;
+    // `protect: false` would override the option of a protected component.
+    const protection = hosts.shape.access.protect && { protect: true };
     const rollout = new HostRollout(
       name,
       { spec, access, owner, awaits: hosts.awaits, leaves, ca },
-      { parent: this, additionalSecretOutputs: ["__leaves"] },
+      { parent: this, additionalSecretOutputs: ["__leaves"], ...protection },
     );
     this.endpoints = rollout.endpoints;
     this.members = rollout.members;
     this.caBundle = pulumi.output(ca);
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
-    this.installScripts = scripts(spec, ca, leaves, owner);
+    const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
+    const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
+    this.installScripts = scripts(spec, ca, leaves, owner, rollCall);
     this.cloudInits = this.installScripts.apply((all) => mapValues(all, cloudInit));
     this.registerOutputs({ endpoints: this.endpoints, members: this.members, conditions: this.conditions });
   }
@@ -117,16 +122,19 @@ function scripts(
   ca: Tls["ca"],
   leaves: Tls["leaves"],
   owner: pulumi.Output<string>,
+  rollCall: pulumi.Output<boolean>,
 ): pulumi.Output<Record<string, string>> {
-  const render = ([known, pem, material, by]: [EtcdSpec, string | undefined, HandedLeaves, string]) =>
+  const render = ([known, pem, material, by, calls]: [EtcdSpec, string | undefined, HandedLeaves, string, boolean]) =>
     Object.fromEntries(
       known.hosts!.members.map(({ name }, ordinal) => [
         name,
-        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by),
+        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by, calls),
       ]),
     );
   return pulumi.secret(
-    pulumi.all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner]).apply(render),
+    pulumi
+      .all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner, rollCall])
+      .apply(render),
   );
 }
 

@@ -29,8 +29,14 @@ export interface EtcdHostsKeys {
   configDir?: pulumi.Input<string> | undefined;
   /** Name of the systemd unit. Cannot be changed once the cluster runs. Default: `"etcd"`. */
   service?: pulumi.Input<string> | undefined;
-  /** Takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. Preview shows what changes. Has no effect once the members are taken over. Default: `false`. */
-  adopt?: boolean | undefined;
+  /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards. */
+  adopt?: boolean | string | undefined;
+  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: `false`. */
+  protect?: boolean | undefined;
+  /** Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which counts once. */
+  discardData?: pulumi.Input<string> | undefined;
+  /** Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, but `false` in a stack that a release without this key has created. */
+  rollCall?: pulumi.Input<boolean> | undefined;
   /** System user that etcd runs as; created if missing. Changing it restarts the members one at a time. Default: `"etcd"`. */
   user?: pulumi.Input<string> | undefined;
   /** TLS for client and peer connections, with the cluster's own CA or with certificates that the program provides. Without it, both are plaintext. */
@@ -208,6 +214,8 @@ export interface HostHostArgs {
   listenAddress?: pulumi.Input<string> | undefined;
   /** SSH settings of this host that differ from the common `ssh`. */
   ssh?: HostHostSshArgs | undefined;
+  /** Gives the machine up, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host. */
+  gone?: pulumi.Input<boolean> | undefined;
 }
 
 export interface HostHostSshArgs {

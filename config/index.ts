@@ -1,4 +1,4 @@
-export { changeLines, classify, diffSpecs, isRestore } from "./change";
+export { changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
 export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
 export { hostsSchema, isDeciding, jsonSchema } from "./input";

@@ -28,8 +28,11 @@ export interface HostsAccess {
   hosts: HostAccess[];
   /** An etcd binary on this machine that is copied to the hosts. Absent: the hosts have a binary already. */
   upload?: { file: string; sha256: string };
-  /** Whether to take over members that somebody else has set up. Nothing depends on it once they are taken over. */
-  adopt?: boolean;
+  /** Whether to take over members that somebody else has set up, or the owner from which to take them. */
+  adopt?: boolean | string;
+  protect?: boolean;
+  /** Gives up the data that all hosts have lost. */
+  discardData?: string;
 }
 
 export interface HostAccess extends SshAccess {
@@ -37,6 +40,8 @@ export interface HostAccess extends SshAccess {
   name: string;
   /** SSH server through which the host is reached. Absent: directly. */
   jumpHost?: SshAccess;
+  /** Whether the machine is given up. */
+  gone?: boolean;
 }
 
 /** How to log in to an SSH server. */

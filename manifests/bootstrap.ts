@@ -58,6 +58,12 @@ export function settlesMember(spec: MemberSpec, bootstrap: Partial<Bootstrap> | 
   return entries.includes(`${memberName(spec, ordinal)}=${closedUrl(ordinal)}`);
 }
 
+/** The names in closed settings; undefined if they are not closed. */
+export function closedMembers(bootstrap: Bootstrap | undefined): string[] | undefined {
+  const entries = bootstrap?.ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.split("="));
+  return entries?.every(([, url], ordinal) => url === closedUrl(ordinal)) ? entries.map(([name]) => name!) : undefined;
+}
+
 /** Nothing listens there. */
 function closedUrl(ordinal: number): string {
   return `http://127.0.0.1:${ordinal + 1}`;

@@ -34,6 +34,7 @@ export {
   BOOTSTRAP_KEYS,
   type Bootstrap,
   closedBootstrap,
+  closedMembers,
   joiningBootstrap,
   openBootstrap,
   settlesMember,

@@ -35,6 +35,7 @@ export {
   guardBootstrap,
   markVolumes,
 } from "./data";
+export { destroyHosts, type HandedLeaf } from "./hosts";
 export * from "./ports";
 export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./size";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
@@ -45,9 +46,9 @@ export {
   carryOutHosts,
   costLine,
   costOf,
+  demandSamePlace,
   type EarlierHosts,
   type Findings,
-  type HandedLeaf,
   type HostsRequest,
   inspectMembership,
   lossWarnings,
@@ -67,7 +68,6 @@ export {
   type TrustPreview,
   type TrustRequest,
   unforeseenCost,
-  uninstallHosts,
   verifyMembership,
   widenTrust,
 } from "./update";

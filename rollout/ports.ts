@@ -1,8 +1,11 @@
-import type { ConfigProblem, EtcdSpec } from "../config";
+import type { EtcdSpec } from "../config";
 import type { KubeObject } from "../manifests";
 import type { EtcdPort } from "./ports-etcd";
 
+import type { HostsPort } from "./ports-hosts";
+
 export type * from "./ports-etcd";
+export type * from "./ports-hosts";
 
 /** The workload object, as the API server returns it. */
 export interface LiveWorkload {
@@ -186,41 +189,6 @@ export interface Ports {
   events?: EventPort;
 }
 
-/** What a takeover of running members keeps and changes. */
-export interface Takeover {
-  /** Why members cannot be taken over as they are. */
-  problems: ConfigProblem[];
-  /** Lines for the preview: what stays, and the flags that change. */
-  notes: string[];
-}
-
-/** A folder in which files of a member are missing. */
-export interface LostFolder {
-  host: string;
-  path: string;
-  /** A host that has the files, or `binary.file` if they are copied from this machine; absent if none has them. */
-  source?: string;
-}
-
-/** Work on hosts that Kubernetes does by itself. */
-export interface HostsPort {
-  /**
-   * Starts the members whose hosts have a template but no service yet, as a StatefulSet's controller would. Returns
-   * their names.
-   */
-  startMissing(): Promise<string[]>;
-  /** Services and files of others that an installation would replace, or mix with its own. */
-  occupied(): Promise<ConfigProblem[]>;
-  /** The takeover of members that somebody else has set up; undefined if there are none, or if it was not asked for. */
-  takeover(spec: EtcdSpec): Promise<Takeover | undefined>;
-  /** Certificates, CAs and the copied etcd, if somebody has deleted them on a host whose member needs them. */
-  lostFolders(): Promise<LostFolder[]>;
-  /** Copies these folders from where they still are. */
-  restoreFolders(lost: LostFolder[]): Promise<void>;
-  /** Stops and disables the members, and removes the installed files. Their data stays. */
-  uninstall(): Promise<void>;
-}
-
 /** The ports if the members run on hosts. `kube` then stands for the hosts, too. */
 export interface HostsPorts extends Ports {
   hosts: HostsPort;
@@ -245,5 +213,5 @@ export const PLAIN_READS = {
     "vitals",
     "servedCertificate",
   ],
-  hosts: ["occupied", "takeover", "lostFolders"],
+  hosts: ["survey", "occupied", "takeover", "lostFolders"],
 } as const satisfies { kube: (keyof KubePort)[]; etcd: (keyof EtcdPort)[]; hosts: (keyof HostsPort)[] };

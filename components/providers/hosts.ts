@@ -1,17 +1,19 @@
-import type { HostsAccess } from "../../config";
+import { type HostsAccess, problem } from "../../config";
 import {
   Cluster,
   type Cost,
   carryOutHosts,
   costOf,
+  demandSamePlace,
+  destroyHosts,
   type EarlierHosts,
   type HandedLeaf,
   type HostsPorts,
   type HostsRequest,
   previewHosts,
   previewHostsEarly,
+  Refusal,
   unforeseenCost,
-  uninstallHosts,
   verifyMembership,
 } from "../../rollout";
 import { openHosts } from "../../rollout/adapters";
@@ -34,6 +36,9 @@ interface HostsInputs extends AwaitingInputs {
   operation?: string;
   plan?: string[];
   cost?: Cost;
+  drift?: string[];
+  /** The last value of `discardData` that was used. */
+  discarded?: string;
 }
 
 type Ports = HostsPorts & { report: EngineReport };
@@ -43,6 +48,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
   async check(ports, olds, news) {
+    demandSamePlace(news.spec, earlierOf(olds));
+    if (goneHosts(news).length > 0) return checkGivenUp(ports, olds, news);
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
@@ -50,40 +57,77 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     }
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves]);
-    const { operation, plan, ...found } = unknown
-      ? await previewHostsEarly(ports, news.spec)
+    const { operation, plan, drift, discards, ...found } = unknown
+      ? await previewHostsEarly(ports, requestOf(olds, news), earlierOf(olds))
       : await previewHosts(ports, requestOf(olds, news), earlierOf(olds));
-    const cost = unknown ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
+    const cost = unknown && !discards ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
     const page = { ...found, cost };
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
-    return { operation, plan, wholePlan: plan, cost: page.cost };
+    return {
+      operation,
+      plan,
+      wholePlan: plan,
+      cost,
+      ...(drift.length > 0 && { drift }),
+      ...(discards && { discarded: news.access.discardData }),
+    };
   },
 
-  unforeseen: (olds, news) => ({ cost: unforeseenCost(mayRun(olds, news)) }),
+  unforeseen: (olds, news) => ({ cost: unforeseenCost(mayRun(olds, news)), discarded: olds.discarded }),
 
-  diff(olds, news) {
-    const wanted = ({ spec, ca, leaves }: HostsInputs) => [spec, ca, leaves];
-    return !same(wanted(olds), wanted(news)) || (news.plan ?? []).length > 0;
-  },
+  diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
 
   async apply(ports, olds, news) {
+    // New settings must reach the state even if members are down: a destroy has no others.
+    if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
+      return { ...olds, ...news };
     const outcome = await carryOutHosts(ports, { ...requestOf(olds, news), holder }, earlierOf(olds));
     const { endpoints, members } = await verifyMembership(new Cluster(ports, news.spec));
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
     return { ...last, endpoints, members };
   },
 
-  delete: (ports, { spec }) => uninstallHosts(ports, spec, holder),
+  delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
 });
+
+function changesHosts(olds: Partial<HostsInputs>, news: HostsInputs): boolean {
+  const wanted = ({ spec, ca, leaves, discarded }: Partial<HostsInputs>) => [spec, ca, leaves, discarded];
+  return !same(wanted(olds), wanted(news)) || (news.plan ?? []).length > 0;
+}
+
+function goneHosts({ access }: HostsInputs): string[] {
+  return access.hosts.flatMap(({ name, gone }) => (gone ? [name] : []));
+}
+
+/** With a host that is given up, an update only prepares the destroy. */
+function checkGivenUp({ report }: Ports, olds: Partial<HostsInputs>, news: HostsInputs): object {
+  const gone = goneHosts(news);
+  if (!same([olds.spec, olds.ca], [news.spec, news.ca])) {
+    const rule = "is only for pulumi destroy: no cluster is created or changed without one of its hosts";
+    throw new Refusal([problem(`hosts[${gone[0]}].gone`, true, rule, "Leave it out, or revert the other changes")]);
+  }
+  report.warn(
+    `${gone.join(", ")}: given up for pulumi destroy. As long as \`gone\` is set, no host is checked or changed, and none gets renewed certificates`,
+  );
+  return { operation: "none", plan: [], wholePlan: [], cost: costOf([]) };
+}
 
 /** Whether there may be members that the update restarts. */
 function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "access">): boolean {
-  return olds.spec !== undefined || access?.adopt === true;
+  return olds.spec !== undefined || access?.adopt !== undefined;
 }
 
-function requestOf(olds: Partial<HostsInputs>, { spec, owner, ca, leaves = {} }: HostsInputs): HostsRequest {
-  return { spec, ...claimOf(olds, { owner }), leaves, ca };
+function requestOf(olds: Partial<HostsInputs>, { spec, access, owner, ca, leaves = {} }: HostsInputs): HostsRequest {
+  const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
+  return {
+    spec,
+    ...claimOf(olds, { owner, adopt }),
+    leaves,
+    ca,
+    discardData: access.discardData,
+    discarded: olds.discarded,
+  };
 }
 
 function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined {

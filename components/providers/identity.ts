@@ -16,6 +16,8 @@ interface IdentityInputs extends CommonInputs {
   adopts?: boolean;
   /** The owner's ID, which exists only in this stack's state. */
   ownerId?: string;
+  /** On hosts: the default of `rollCall`. Absent in the state of earlier releases, whose user data must not change. */
+  rollCall?: true;
 }
 
 /**
@@ -30,7 +32,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
-    if (!ports || !place) return kept;
+    if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall };
+    if (!ports) return kept;
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
     const step = await claimCluster(ports, place, { owner, adopt });

@@ -50,7 +50,8 @@ function summary(tls: TlsSpec | undefined): string {
 
 function source({ ca, secrets, issuerRef }: TlsSpec): string {
   if (ca) return `own CA ${ca.commonName}`;
-  return secrets ? `Secrets ${Object.values(secrets).join(", ")}` : `${issuerRef?.kind} ${issuerRef?.name}`;
+  if (secrets) return `Secrets ${Object.values(secrets).join(", ")}`;
+  return issuerRef ? `${issuerRef.kind} ${issuerRef.name}` : "files on the hosts";
 }
 
 function change(old: unknown, next: unknown): string {

@@ -13,7 +13,6 @@ import { backupVolumeProblems, memberVolumeProblems } from "./volumes";
 const FIXED: [field: RegExp, why: string][] = [
   [/^(name|namespace|workload\.kind)$/, "changing it would replace the workload and stop every member"],
   [/^clusterDomain$/, "it is part of the members' registered addresses"],
-  [/^replicas$/, "pulumi-etcd does not add or remove hosts"],
   [/^hosts\.members(\[.*\](\.(name|address))?)?$/, "members are registered with their names and addresses"],
   [/^hosts\.dataDir$/, "the members' data is there"],
   [/^hosts\.configDir$/, "the state of earlier updates is there"],
@@ -24,7 +23,7 @@ const FIXED: [field: RegExp, why: string][] = [
 /** Changes that are impossible on a running cluster, or impossible in one update. */
 export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): Iterable<ConfigProblem> {
   const others = changesWithoutSize(old, next, changes);
-  for (const change of next.hosts ? changes : others) yield* fixedField(change);
+  yield* fixedProblems(next.hosts ? changes : others);
   yield* sizeProblems(old, next, others);
   if (old.createNamespace && !next.createNamespace && old.namespace === next.namespace) {
     const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
@@ -56,6 +55,11 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield* mixedAllowedNames(old, next);
   yield* keptKeys(old, next);
   yield* keptSecrets(old, next);
+}
+
+/** The changes of keys that are fixed once the cluster runs. */
+export function fixedProblems(changes: FieldChange[]): ConfigProblem[] {
+  return changes.flatMap((change) => [...fixedField(change)]);
 }
 
 function* fixedField({ path, old, new: next }: FieldChange): Iterable<ConfigProblem> {

@@ -87,6 +87,7 @@ function scalarType({ type, enum: values }: SchemaNode): string {
   if (values) return (values as string[]).map((each) => JSON.stringify(each)).join(" | ");
   const types = [type].flat();
   if (types.includes("integer")) return "number";
+  if (types.join() === "boolean,string") return "boolean | string";
   // Text in place of numbers and booleans is only for stack configs.
   if (types.length > 1) return "string | number";
   return types[0] === "boolean" ? "boolean" : "string";

@@ -122,6 +122,11 @@ const host = section({
   })
     .prefault({})
     .describe("SSH settings of this host that differ from the common `ssh`."),
+  gone: flag()
+    .optional()
+    .describe(
+      "Gives the machine up, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host.",
+    ),
 });
 
 const HOSTS: Check<unknown[]> = {
@@ -168,10 +173,27 @@ export const hostsConfig = z.strictObject({
     .prefault("/etc/etcd")
     .describe("Folder for the certificates on the hosts. Cannot be changed once the cluster runs."),
   service: text(UNIT).prefault("etcd").describe("Name of the systemd unit. Cannot be changed once the cluster runs."),
-  adopt: flag()
+  adopt: text()
+    .optional()
+    .meta({
+      description:
+        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards.",
+      type: ["boolean", "string"],
+    }),
+  protect: flag()
     .prefault(false)
     .describe(
-      "Takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. Preview shows what changes. Has no effect once the members are taken over.",
+      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`.",
+    ),
+  discardData: text()
+    .optional()
+    .describe(
+      "Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which counts once.",
+    ),
+  rollCall: flag()
+    .optional()
+    .describe(
+      "Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, but `false` in a stack that a release without this key has created.",
     ),
   user: text(SYSTEM_USER)
     .prefault("etcd")

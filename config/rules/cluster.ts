@@ -96,8 +96,13 @@ function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iter
 export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { replicas, version, image, tls } = spec;
   if (replicas % 2 === 0) {
-    const rule = `gives the same fault tolerance as etcd:replicas = ${replicas - 1}, because an even number of members needs a larger majority`;
-    yield problem("replicas", replicas, rule, `Choose ${replicas - 1} or ${replicas + 1}`);
+    const rule = `gives the same fault tolerance as ${spec.hosts ? "" : "etcd:replicas = "}${replicas - 1}, because an even number of members needs a larger majority`;
+    yield problem(
+      spec.hosts ? "hosts.length" : "replicas",
+      replicas,
+      rule,
+      `Choose ${replicas - 1} or ${replicas + 1}`,
+    );
   }
   const tagged = versionInTag(image);
   if (tagged !== undefined && tagged !== version) {

@@ -25,6 +25,8 @@ export interface ParsedHosts {
   access: HostsAccess;
   /** The TLS spec of the cluster's own CA; absent if the program provides the certificates. Not part of the spec. */
   own?: TlsSpec;
+  /** Absent: it depends on the release that has created the stack. */
+  rollCall?: boolean | undefined;
   warnings: ConfigProblem[];
 }
 
@@ -55,7 +57,7 @@ export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCerti
   const own = ownTls(config);
   const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => alias) : provided);
   refuse(hostsProblems(config, spec, own, provided));
-  return { spec, access: plainJson(accessOf(config)), own, warnings: [...warnings(spec)] };
+  return { spec, access: plainJson(accessOf(config)), own, rollCall: config.rollCall, warnings: [...warnings(spec)] };
 }
 
 /** With the cluster's own CA: the certificates to create, with the names of every host. */
@@ -136,19 +138,32 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
   };
 }
 
-function accessOf({ hosts, ssh, adopt, binary: { file, sha256 } }: HostsConfig): HostsAccess {
+function accessOf({
+  hosts,
+  ssh,
+  adopt = "false",
+  protect,
+  discardData,
+  binary: { file, sha256 },
+}: HostsConfig): HostsAccess {
   return {
     hosts: hosts.map((host) => hostAccess(host, ssh)),
     upload: file !== undefined && sha256 !== undefined ? { file, sha256 } : undefined,
-    adopt: adopt || undefined,
+    adopt: adopt === "false" ? undefined : adopt === "true" || adopt,
+    protect: protect || undefined,
+    discardData,
   };
 }
 
-function hostAccess({ name, address, ssh }: HostsConfig["hosts"][number], common: HostsConfig["ssh"]): HostAccess {
+function hostAccess(
+  { name, address, ssh, gone }: HostsConfig["hosts"][number],
+  common: HostsConfig["ssh"],
+): HostAccess {
   const { jumpHost, ...login } = { ...common, ...ssh };
   const { port: _, hostKey: __, ...shared } = login;
   return {
     name,
+    gone: gone || undefined,
     ...sshAccess({ ...login, host: ssh.host ?? address }),
     jumpHost: jumpHost && sshAccess({ ...shared, ...jumpHost }),
   };

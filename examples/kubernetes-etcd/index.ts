@@ -6,6 +6,7 @@ const config = new pulumi.Config();
 const etcd = new EtcdHosts("kubernetes", {
   // With three machines: three hosts.
   hosts: [{ name: "controller", address: "10.240.0.10" }],
+  protect: true,
   ssh: { user: "debian" },
   // Copied to the hosts, after its digest was checked.
   binary: { file: "./etcd", sha256: config.require("sha256") },

@@ -2,6 +2,7 @@ import { type EtcdSpec, type HostsSpec, memberName } from "../../config";
 import { openBootstrap } from "../bootstrap";
 import { finalStage } from "../stages";
 import { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "../trust-bundle";
+import { foundingFiles, foundingService } from "./founding";
 import { type HostSet, renderHostSet } from "./host-set";
 import { bootstrapFile, foldersOf, type HostFile, layoutOf, leafFiles, leafFolder, trustFiles } from "./layout";
 import { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
@@ -53,9 +54,17 @@ function materialFiles(spec: EtcdSpec, { ca, leaves }: HostMaterial): HostFile[]
  * several members it refuses to change the settings of an installed member, because members must be restarted one at a
  * time.
  *
- * With TLS the script contains private keys.
+ * With TLS the script contains private keys. Its text is the user data of machines, which a change may replace.
+ *
+ * @param rollCall whether the member starts without data only if all other hosts confirm that they have none
  */
-export function installScript(spec: EtcdSpec, ordinal: number, material?: HostMaterial, owner?: string): string {
+export function installScript(
+  spec: EtcdSpec,
+  ordinal: number,
+  material?: HostMaterial,
+  owner?: string,
+  rollCall = true,
+): string {
   const hosts = spec.hosts!;
   const files = filesOf(spec, ordinal, material, owner);
   const service = `${hosts.service}.service`;
@@ -71,13 +80,33 @@ export function installScript(spec: EtcdSpec, ordinal: number, material?: HostMa
     ...makeUser(hosts),
     ...foldersOf(hosts).flatMap(makeFolder),
     ...folders.flatMap((name) => makeFolder(leafFolder(hosts, name))),
-    ...files.flatMap(putFile),
-    ...putBootstrap(spec),
+    ...files.flatMap((file) => putFile(file)),
+    ...(rollCall && spec.replicas > 1
+      ? startAfterRollCall(spec, ordinal, material)
+      : [...putBootstrap(spec), ...start(service, spec.replicas === 1 ? "restart" : "start")]),
+  ]);
+}
+
+/** The first member starts only when a quorum runs, so the script must not wait for it. */
+function start(service: string, verb = "start"): string[] {
+  return [
     "systemctl daemon-reload",
     `systemctl enable ${quote(service)}`,
-    // The first member starts only when a quorum runs, so the script must not wait for it.
-    `systemctl ${spec.replicas === 1 ? "restart" : "start"} --no-block ${quote(service)}`,
-  ]);
+    `systemctl ${verb} --no-block ${quote(service)}`,
+  ];
+}
+
+function startAfterRollCall(spec: EtcdSpec, ordinal: number, material: HostMaterial | undefined): string[] {
+  const hosts = spec.hosts!;
+  return [
+    `if [ -e ${quote(layoutOf(hosts).bootstrap)} ]; then`,
+    ...start(`${hosts.service}.service`),
+    "else",
+    ...foundingFiles(spec, ordinal, material && trustRevision(material.ca)).flatMap((file) => putFile(file)),
+    ...start(foundingService(hosts)),
+    `echo ${quote(`the member starts when all hosts have run their scripts, unless one has data: journalctl -u ${foundingService(hosts)}`)}`,
+    "fi",
+  ];
 }
 
 /** Never overwrites the file: in an existing cluster the first update has closed the bootstrap. */

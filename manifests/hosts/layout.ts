@@ -21,9 +21,13 @@ export interface HostLayout {
   unit: string;
   /** The service file that somebody else had written, before a takeover. */
   replaced: string;
+  /** Folder with etcd's write-ahead log. */
+  log: string;
+  /** The mark of data that `pulumi destroy` has kept. */
+  kept: string;
 }
 
-export function layoutOf({ configDir, service }: HostsSpec): HostLayout {
+export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout {
   const tls = `${configDir}/tls`;
   const state = `${configDir}/pulumi-etcd`;
   return {
@@ -35,6 +39,8 @@ export function layoutOf({ configDir, service }: HostsSpec): HostLayout {
     bootstrap: `${state}/bootstrap.env`,
     unit: `/etc/systemd/system/${service}.service`,
     replaced: `/etc/systemd/system/${service}.service.replaced`,
+    log: `${dataDir}/member/wal`,
+    kept: `${dataDir}/pulumi-etcd.json`,
   };
 }
 
@@ -100,7 +106,7 @@ export function bootstrapFile(hosts: HostsSpec, data: Bootstrap): HostFile {
 
 /** The bootstrap variables in the file's content; undefined if one is missing. */
 export function bootstrapIn(content: string): Bootstrap | undefined {
-  const values = BOOTSTRAP_KEYS.map((key) => new RegExp(`^${key}="?(.*?)"?$`, "m").exec(content)?.[1]);
+  const values = BOOTSTRAP_KEYS.map((key) => new RegExp(`^\\s*${key}=["']?(.*?)["']?\\s*$`, "m").exec(content)?.[1]);
   if (values.includes(undefined)) return undefined;
   return Object.fromEntries(BOOTSTRAP_KEYS.map((key, i) => [key, values[i]])) as Bootstrap;
 }

@@ -25,10 +25,10 @@ export const PUT = [
   "}",
 ];
 
-export function putFile({ path, mode, owner, content }: HostFile): string[] {
+export function putFile({ path, mode, owner, content }: HostFile, end = END): string[] {
   const text = content.endsWith("\n") ? content : `${content}\n`;
-  if (text.split("\n").includes(END)) throw new Error(`${path}: must not contain a line ${END}`);
-  return [`put ${quote(path)} ${mode} ${quote(owner)} <<'${END}'`, text + END];
+  if (text.split("\n").includes(end)) throw new Error(`${path}: must not contain a line ${end}`);
+  return [`put ${quote(path)} ${mode} ${quote(owner)} <<'${end}'`, text + end];
 }
 
 export function makeFolder({ path, mode, owner }: HostFolder): string[] {

@@ -2,7 +2,16 @@ export { demandAuthentication } from "./authentication";
 export { backupNote, checkRestoreSource, lastBackup } from "./backup";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
-export { type Claim, checkOwnership, claimCluster, demandOwnNamespace, ownerText, refuseForeign } from "./ownership";
+export {
+  type Claim,
+  checkOwnership,
+  claimCluster,
+  demandOwnNamespace,
+  isHandedOver,
+  isOurs,
+  ownerText,
+  refuseForeign,
+} from "./ownership";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
 export { demandRights, demandSecretRights, demandVolumeRights, missingRightsProblem } from "./rights";

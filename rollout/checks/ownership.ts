@@ -25,14 +25,14 @@ export function ownerText(stack: string, id: string): string {
   return `${stack} ${id}`;
 }
 
-function isOurs(live: string, { owner, formerOwner }: Claim): boolean {
+export function isOurs(live: string, { owner, formerOwner }: Claim): boolean {
   const id = idOf(live);
   if (id !== undefined) return id === idOf(owner) || live === formerOwner;
   // A release without ids has written the annotation.
   return live === formerOwner || live === stackOf(owner);
 }
 
-function isHandedOver(live: string, { adopt }: Claim): boolean {
+export function isHandedOver(live: string, { adopt }: Claim): boolean {
   return adopt !== undefined && (adopt === live || adopt === idOf(live));
 }
 
@@ -75,21 +75,21 @@ export async function demandOwnNamespace(ports: Ports, { namespace, name }: Work
  * members.
  */
 export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload, previous?: EtcdSpec): ConfigProblem[] {
+  // Each host names its owner, and all were asked before.
+  if (spec.hosts) return [];
   const owner = live.annotations[OWNER];
   const problems: ConfigProblem[] = [];
-  if (owner === undefined && previous && !spec.hosts) problems.push(recreatedByOthers(spec, live));
+  if (owner === undefined && previous) problems.push(recreatedByOthers(spec, live));
   else if (owner === undefined || !(isOurs(owner, claim) || isHandedOver(owner, claim)))
     problems.push(foreign(spec, claim, live, owner));
   // The first update of a cluster whose data comes from elsewhere may have been interrupted.
   const isGrowing = mayBeRestoring(spec, live) || !isMigrated(live, spec);
-  if (live.replicas !== spec.replicas && !isGrowing && (spec.hosts || !previous)) {
+  if (live.replicas !== spec.replicas && !isGrowing && !previous) {
     problems.push({
       path: "etcd:replicas",
       value: spec.replicas,
       rule: `the running cluster has ${live.replicas} members`,
-      fix: spec.hosts
-        ? `Keep ${live.replicas}. For another size, create a new cluster and move the data`
-        : `Set it to ${live.replicas} to take the cluster over, and change it in the next update`,
+      fix: `Set it to ${live.replicas} to take the cluster over, and change it in the next update`,
     });
   }
   return problems;
@@ -97,18 +97,13 @@ export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload,
 
 /** A restore begins without members, and adds one after the other. */
 function mayBeRestoring(spec: EtcdSpec, { replicas }: LiveWorkload): boolean {
-  return !spec.hosts && (replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas));
+  return replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas);
 }
 
-function foreign(
-  spec: WorkloadPlace & { hosts?: unknown },
-  claim: Claim,
-  { kind }: LiveWorkload,
-  owner: string | undefined,
-): ConfigProblem {
+function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owner: string | undefined): ConfigProblem {
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
-  const adopt = owner && !spec.hosts ? `. To take the cluster over, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
+  const adopt = owner ? `. To take the cluster over, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
   return {
     path: "etcd:name",
     value: spec.name,

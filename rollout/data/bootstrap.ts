@@ -1,4 +1,4 @@
-import { backupJobName, bootstrapName, restoreJobName } from "../../config";
+import { backupJobName, bootstrapName, type ConfigProblem, problem, restoreJobName } from "../../config";
 import {
   type Bootstrap,
   closedBootstrap,
@@ -16,6 +16,7 @@ import { holdsCluster } from "./volumes";
  * The settings with which a member without data starts are in a ConfigMap, which every member reads when it starts. The
  * ConfigMap is open until the cluster exists, and closed afterwards. If it is closed, a member without data exits and
  * says why. It can neither form a new cluster nor take its old place with an empty log. See docs/adr/0012.
+ * Each host has settings of its own: see rollout/hosts.
  */
 
 async function read({ ports, spec }: Cluster): Promise<Partial<Bootstrap> | undefined> {
@@ -33,12 +34,25 @@ function same(live: Partial<Bootstrap> | undefined, wanted: Bootstrap): boolean 
   );
 }
 
-/** Runs before the workload is created. The ConfigMap is open, unless the volumes contain a cluster already. */
-export async function beginBootstrap(cluster: Cluster): Promise<void> {
+/**
+ * Runs before the workload is created. The ConfigMap is open, unless the cluster exists already. `isKnown`: whether the
+ * stack's state has it.
+ */
+export async function beginBootstrap(cluster: Cluster, isKnown = false): Promise<void> {
   const { spec } = cluster;
   // The settings of a deleted workload tell which member was still joining.
   if (await holdsCluster(cluster)) await keepClosed(cluster);
-  else await write(cluster, openBootstrap(spec, finalStage(spec).peer));
+  else if (!isKnown || !isForNewMember(await read(cluster)))
+    await write(cluster, openBootstrap(spec, finalStage(spec).peer));
+}
+
+/** The problem that a cluster of the stack's state has lost its workload and all data, and would begin empty. */
+export async function lostClusterProblems(cluster: Cluster): Promise<ConfigProblem[]> {
+  const { spec } = cluster;
+  if (!isForNewMember(await read(cluster)) || (await holdsCluster(cluster))) return [];
+  const rule = `this cluster has run, but its ${spec.workload.kind} and the volumes with its data are gone`;
+  const fix = `Bring the PersistentVolumeClaims back, or restore a snapshot (etcd:backup.restore). To start an empty cluster: kubectl -n ${spec.namespace} delete configmap ${bootstrapName(spec)}`;
+  return [problem("name", spec.name, rule, fix)];
 }
 
 /**
@@ -48,25 +62,34 @@ export async function beginBootstrap(cluster: Cluster): Promise<void> {
  */
 export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promise<void> {
   const { spec } = cluster;
+  if (spec.hosts) return;
   const live = await read(cluster);
   const closed = closedBootstrap(spec);
   if (same(live, closed)) return;
   const started = await haveAllStarted(cluster);
   if (!started && isForNewMember(live)) return;
-  const exists = started || (await holdsCluster(cluster));
+  const exists = started || (await holdsCluster(cluster)) || (!live && (await mayHaveData(cluster)));
   const wanted = exists ? closed : openBootstrap(spec, peer);
   if (!same(live, wanted)) await write(cluster, wanted);
 }
 
+/** Members that do not answer may still have data. One whose process runs has some. */
+async function mayHaveData(cluster: Cluster): Promise<boolean> {
+  const pods = (await cluster.pods()).filter(({ terminating }) => !terminating);
+  const answers = await Promise.allSettled(pods.map((pod) => cluster.identity(pod)));
+  return pods.some(({ ready }) => ready) || answers.some(({ status }) => status === "fulfilled");
+}
+
 /**
  * Whether every member has published its client URLs. A member does so when it has joined the cluster for the first
- * time.
+ * time. Undefined if none answers.
  */
-async function haveAllStarted(cluster: Cluster): Promise<boolean> {
-  const members = await cluster.members(await cluster.pods()).catch(() => []);
+async function haveAllStarted(cluster: Cluster): Promise<boolean | undefined> {
+  const members = await cluster.members(await cluster.pods()).catch(() => undefined);
+  if (!members) return undefined;
   const isLast = (member: Member) => ordinalOf(cluster.spec, member) === cluster.spec.replicas - 1;
   // Closed settings would turn a member that is joining into a learner for good.
-  if (!cluster.spec.hosts && members.some((member) => member.isLearner && isLast(member))) return false;
+  if (members.some((member) => member.isLearner && isLast(member))) return false;
   const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
   return started.length >= cluster.spec.replicas && started.length === members.length;
 }
@@ -77,7 +100,7 @@ function isForNewMember(live: Partial<Bootstrap> | undefined): boolean {
 
 /** As `guardBootstrap`, if the cluster is known to exist. */
 export async function keepClosed(cluster: Cluster): Promise<void> {
-  if (!isForNewMember(await read(cluster))) await write(cluster, closedBootstrap(cluster.spec));
+  if (!cluster.spec.hosts && !isForNewMember(await read(cluster))) await write(cluster, closedBootstrap(cluster.spec));
 }
 
 /**
@@ -102,7 +125,7 @@ export async function bootstrapDrift(cluster: Cluster): Promise<string[]> {
   const { spec } = cluster;
   const live = await read(cluster);
   if (same(live, closedBootstrap(spec))) return [];
-  const name = spec.hosts ? "bootstrap.env" : `ConfigMap ${spec.namespace}/${bootstrapName(spec)}`;
+  const name = `ConfigMap ${spec.namespace}/${bootstrapName(spec)}`;
   return [
     live === undefined
       ? `${name} is missing: no member can start without it`

@@ -6,12 +6,13 @@ export {
   forgetCluster,
   guardBootstrap,
   keepClosed,
+  lostClusterProblems,
 } from "./bootstrap";
 export { claimName, claimNames, readClaim } from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
-export { fixedByRestart, hasLostData, isUnknownMember, lostMember, REPLACE_MEMBER, withAdvice } from "./lost-data";
+export { fixedByRestart, hasLostData, isUnknownMember, lostMember, replaceAdvice, withAdvice } from "./lost-data";
 export { roomProblem } from "./room";
 export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {

@@ -1,4 +1,4 @@
-import { peerUrl } from "../../config";
+import { type EtcdSpec, peerUrl } from "../../config";
 import type { Cluster } from "../cluster";
 import type { LivePod } from "../ports";
 
@@ -7,8 +7,12 @@ const LOST =
   /has already been bootstrapped|tocommit\(\d+\) is out of range|cannot fetch cluster info from peer urls|couldn't find local name/;
 
 /** How to replace a member whose data is gone. Updates do not do it on hosts. */
-export const REPLACE_MEMBER =
-  "its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again, or, on hosts, replace it by hand (etcdctl member remove, etcdctl member add, what that prints into bootstrap.env, an empty data directory, a restart of its service). docs/recovery.md says more, also if most members have lost theirs";
+export function replaceAdvice({ hosts }: EtcdSpec): string {
+  const how = hosts
+    ? "follow docs/hosts-recovery.md (A member has lost its data)"
+    : "name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (docs/recovery.md)";
+  return `its data is gone, and it can join only as a new member: ${how}`;
+}
 
 /** Errors with which etcd exits if it cannot use the data of another release, and what to do. */
 const OTHER_RELEASE: [trouble: RegExp, advice: string][] = [
@@ -45,8 +49,8 @@ export function lostMember(pods: LivePod[], replicas: number): string | undefine
 }
 
 /** Why a member does not start, and what to do if it cannot recover by itself. */
-export function withAdvice(trouble: string): string {
-  if (hasLostData(trouble)) return `${trouble}; ${REPLACE_MEMBER}`;
+export function withAdvice(spec: EtcdSpec, trouble: string): string {
+  if (hasLostData(trouble)) return `${trouble}; ${replaceAdvice(spec)}`;
   const [, advice] = OTHER_RELEASE.find(([pattern]) => pattern.test(trouble)) ?? [];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }

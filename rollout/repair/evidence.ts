@@ -74,7 +74,8 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
  * run the release next to it, and may start on the spec's.
  */
 function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefined, prepared: boolean): string[] {
-  if (pod.trouble && hasLostData(pod.trouble)) return [`${pod.name}: ${withAdvice(pod.trouble)}`];
+  if (pod.trouble && hasLostData(pod.trouble))
+    return [`${pod.name}: ${withAdvice(observation.cluster.spec, pod.trouble)}`];
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;
   return [

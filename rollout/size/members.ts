@@ -80,11 +80,11 @@ export async function lagOf(
   if (!learner || !leader) return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no pod`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
   if (cluster.spec.auth)
-    return learner.trouble && hasLostData(learner.trouble) ? withAdvice(learner.trouble) : undefined;
+    return learner.trouble && hasLostData(learner.trouble) ? withAdvice(cluster.spec, learner.trouble) : undefined;
   const { raftIndex } = await cluster.status(leader);
   // Its pod is not Ready before its promotion.
   const answer = await cluster.status(learner).catch((error: Error) => error.message);
-  if (typeof answer === "string") return withAdvice(learner.trouble ?? answer);
+  if (typeof answer === "string") return withAdvice(cluster.spec, learner.trouble ?? answer);
   const { appliedIndex } = answer;
   return appliedIndex < raftIndex ? `it has applied ${appliedIndex} of the leader's ${raftIndex} entries` : undefined;
 }

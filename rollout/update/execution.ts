@@ -201,7 +201,7 @@ export class Execution implements Actions {
   }
 
   async prepareFirst(settled: Trust | undefined): Promise<void> {
-    await beginBootstrap(this.cluster);
+    await beginBootstrap(this.cluster, this.previous !== undefined);
     if (this.cluster.spec.tls && settled?.pem) await writeBundle(this.cluster, settled.pem);
     this.state = undefined;
     const { spec } = this.request;

@@ -7,7 +7,7 @@ import {
   wrongContextProblem,
 } from "../checks";
 import { type Observation, refuse } from "../cluster";
-import { checkVolumes } from "../data";
+import { checkVolumes, lostClusterProblems } from "../data";
 import { EVERY_REQUEST, type Ledger } from "../requests";
 import { oldSettingsNotes, planMigration, planSize, sizePlanStep } from "../size";
 import { callOffStep, firstRestore, planRestore } from "../snapshots";
@@ -26,6 +26,7 @@ export async function planFirst(observation: Observation, previous: EtcdSpec | u
   const review = await reviewRequests(observation, { spec, previous }, EVERY_REQUEST);
   const restoring = await firstRestore(cluster, review.ledger);
   if (!restoring) refuse(await checkVolumes(cluster));
+  if (!restoring && previous && !spec.migrate) refuse(await lostClusterProblems(cluster));
   await demandAuthentication(cluster, []);
   const asked = restoring?.phase === undefined ? restoring?.token : dueSource(review);
   const plan = spec.migrate

@@ -3,12 +3,11 @@ export { type Cost, costLine, costOf, lossWarnings, unforeseenCost } from "./cos
 export { type Findings, notesWithoutLeader } from "./findings";
 export {
   carryOutHosts,
+  demandSamePlace,
   type EarlierHosts,
-  type HandedLeaf,
   type HostsRequest,
   previewHosts,
   previewHostsEarly,
-  uninstallHosts,
 } from "./hosts";
 export { type ChangingObjects, type OutlineStage, outlineUpdate } from "./outline";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";

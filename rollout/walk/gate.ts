@@ -75,7 +75,8 @@ function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefine
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
     if (!pod) reasons.push(`${name}: has no pod`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);
-    else if (!pod.ready) reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(pod.trouble)})` : ""}`);
+    else if (!pod.ready)
+      reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster.spec, pod.trouble)})` : ""}`);
   }
   return reasons;
 }

@@ -9,14 +9,7 @@ import {
   type RestartRecord,
   restoreFromCopy,
 } from "../cluster";
-import {
-  fixedByRestart,
-  guardBootstrap,
-  isUnknownMember,
-  REPLACE_MEMBER,
-  waitsForConfigMap,
-  withAdvice,
-} from "../data";
+import { fixedByRestart, guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { ConditionType, LivePod, LiveWorkload, Member } from "../ports";
 import { evaluateGate, type Verdict } from "./gate";
 import { type MemberState, memberStates } from "./member-states";
@@ -290,12 +283,12 @@ export class PassWalker {
         await guardBootstrap(this.cluster, this.pass.to.peer);
         await restoreFromCopy(this.cluster);
       }
-      if (!pod.ready) return withAdvice(pod.trouble ?? "its pod is not ready");
+      if (!pod.ready) return withAdvice(this.cluster.spec, pod.trouble ?? "its pod is not ready");
       return { done: undefined };
     });
     return ready.catch(async (error: Error) => {
       if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
-      throw new DeadlineError(`${error.message}; it has started a new cluster: ${REPLACE_MEMBER}`);
+      throw new DeadlineError(`${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`);
     });
   }
 }

@@ -46,7 +46,9 @@ describe("a quota that is too small for the data is refused", () => {
     const spec = { ...scenario.world.spec, ...quota("32Mi") };
     const request = (scenario as unknown as { request(goal: object): HostsRequest }).request({});
     await expect(scenario.faults.run((ports) => previewHosts(ports, { ...request, spec }))).rejects.toThrow(/"32Mi"/);
-    await expect(scenario.faults.run((ports) => previewHostsEarly(ports, spec))).rejects.toThrow(/"32Mi"/);
+    await expect(
+      scenario.faults.run((ports) => previewHostsEarly(ports, { spec, owner: "organization/etcd/test" })),
+    ).rejects.toThrow(/"32Mi"/);
   });
 });
 

@@ -11,9 +11,11 @@ import {
   type HostLayout,
   layoutOf,
   metricsAddress,
+  placeIn,
   quote,
   TEMPLATE_HASH,
   TRUST_BUNDLE_KEY,
+  type UnitPlace,
 } from "../../../manifests";
 import type { LivePod } from "../../ports";
 import { tryGet } from "../etcd";
@@ -63,6 +65,14 @@ export interface HostState {
   service: Record<string, string>;
   /** The end of the member's log, if its service has failed and does not run again yet. */
   log: string;
+  /** The first bytes of a file of etcd's write-ahead log; absent if there is none. */
+  logHead?: Buffer;
+  /** The content of bootstrap.env. */
+  bootstrap: string;
+  /** The mark of data that was kept; empty if there is none. */
+  kept: string;
+  hasLease: boolean;
+  place: UnitPlace;
 }
 
 /** Stands for the template hash of a member that does not run and is not about to start. */
@@ -86,6 +96,16 @@ function foreignUnit(unit: string, written: string, { LoadState, FragmentPath }:
 /** Whether systemd has stopped a service for good: it is not restarting, and systemd will not try again. */
 function isIdle({ ActiveState = "", Job = "" }: Record<string, string>): boolean {
   return !/[1-9]/.test(Job) && ["inactive", "failed"].includes(ActiveState);
+}
+
+function dataIn({
+  head,
+  bootstrap = "",
+  kept = "",
+  lease,
+}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease"> {
+  const logHead = head ? Buffer.from(head.replace(/\s/g, ""), "hex") : undefined;
+  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease) };
 }
 
 function linesOf(text: string): string[] {
@@ -137,6 +157,8 @@ export class Host {
       leaf,
       service: properties,
       log,
+      ...dataIn(sections),
+      place: placeIn(TEMPLATE_HASH in installed ? unit : next),
     };
   }
 

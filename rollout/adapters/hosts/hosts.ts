@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
 import { bootstrapName, type EtcdSpec, type HostsAccess, type HostsSpec, trustBundleName } from "../../../config";
 import {
-  type Bootstrap,
-  bootstrapFile,
   bootstrapIn,
   FOREIGN_TEMPLATE,
   type HostFile,
@@ -19,8 +17,7 @@ import {
 } from "../../../manifests";
 import type { KubePort, LivePod, LiveWorkload, Right, SecretMaterial } from "../../ports";
 import type { ForeignMember } from "./adoption";
-import { Host, type HostState } from "./host";
-import { HostError } from "./host-error";
+import { Host } from "./host";
 import { Installation } from "./installation";
 import { LeaseFile } from "./lease-file";
 import { lacksScript, pruneScript, readFolderScript, removeScript, sectionsOf } from "./scripts";
@@ -53,10 +50,10 @@ export class HostsAdapter implements KubePort {
     this.#cluster = { name: spec.name, namespace: spec.namespace };
     this.#upload = access.upload;
     const adopts = access.adopt === true;
-    this.#hosts = this.#spec.members.map((place, ordinal) => {
+    this.#hosts = this.#spec.members.flatMap((place, ordinal) => {
       const ssh = access.hosts.find(({ name }) => name === place.name);
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
-      return new Host(new Ssh(ssh), place, ordinal, this.#spec, adopts);
+      return ssh.gone ? [] : [new Host(new Ssh(ssh), place, ordinal, this.#spec, adopts)];
     });
     this.installation = new Installation(this.#hosts, this.#spec, access);
     this.#lease = new LeaseFile(this.#hosts[0]!);
@@ -113,12 +110,14 @@ export class HostsAdapter implements KubePort {
       if (foreign) return this.#set(FOREIGN_TEMPLATE, await foreign.template(spec));
       // The first update writes the service file to every host before it installs any.
       if (states.every(({ installed }) => installed === undefined)) return undefined;
-      throw this.#lost(states);
     }
+    // A host without data may have run an old install script.
+    const best = [...written.filter(({ logHead }) => logHead), ...written];
+    const template = best[0]?.next ?? states.find(({ installed }) => installed)?.installed;
     const hashes = new Set(states.map(({ next }) => next?.[TEMPLATE_HASH]));
-    const { [TEMPLATE_HASH]: hash = "none", ...others } = states[0]?.next ?? {};
+    const { [TEMPLATE_HASH]: hash = "none", ...others } = template ?? {};
     return this.#set(hashes.size === 1 ? hash : `mixed-${[...hashes].join("-")}`, {
-      annotations: states.find(({ record }) => record !== undefined)?.record ?? {},
+      annotations: best.find(({ record }) => record !== undefined)?.record ?? {},
       // If the hosts have different templates, leave the hash out: the walk then writes the template again.
       templateAnnotations: hashes.size === 1 ? { ...others, [TEMPLATE_HASH]: hash } : others,
     });
@@ -143,22 +142,14 @@ export class HostsAdapter implements KubePort {
     return (await this.#each((host) => host.foreignMember())).filter((member) => member !== undefined);
   }
 
-  #lost(states: HostState[]): HostError {
-    const host = this.#hosts[states.findIndex(({ next }) => next === undefined)]!;
-    return new HostError(
-      "Command",
-      host.name,
-      `no member is installed here, but other hosts run members. If the data of this member is lost, replace the member: run etcdctl member remove and etcdctl member add, copy ${host.layout().state} and the service file from another host, and write the variables that member add prints into bootstrap.env`,
-    );
-  }
-
   async pods(): Promise<LivePod[]> {
     return (await this.#each((host) => host.pod())).filter((pod) => pod !== undefined);
   }
 
   async apply(object: KubeObject): Promise<KubeObject> {
     if (object.kind === "HostSet") await this.#writeTemplate(object as HostSet);
-    else if (object.kind === "ConfigMap") await this.#writeMap(object);
+    else if (object.kind === "ConfigMap" && object.metadata.name !== bootstrapName(this.#cluster))
+      await this.#writeBundle(object.data as Record<string, string>);
     else if (object.kind === "Secret") await this.#writeLeaf(object);
     else throw unsupported(object.kind);
     return object;
@@ -187,12 +178,6 @@ export class HostsAdapter implements KubePort {
     const pem = (await this.configMapData(this.#cluster.namespace, trustBundleName(this.#cluster)))?.[key];
     if (pem === undefined) throw new Error(`no host has revision ${revision} of the trust bundle`);
     return { [key]: pem };
-  }
-
-  async #writeMap({ metadata, data }: KubeObject): Promise<void> {
-    if (metadata.name !== bootstrapName(this.#cluster)) return this.#writeBundle(data as Record<string, string>);
-    const file = bootstrapFile(this.#spec, data as Bootstrap);
-    await this.#each((host) => host.write([file]));
   }
 
   async #writeBundle(data: Record<string, string>): Promise<void> {

@@ -1,10 +1,11 @@
 import { basename, dirname } from "node:path/posix";
 import type { ConfigProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
-import { leafFiles, trustFiles } from "../../../manifests";
-import type { HostsPort, LostFolder, Takeover } from "../../ports";
+import { type Bootstrap, bootstrapFile, type HostFile, leafFiles, OWNER, trustFiles } from "../../../manifests";
+import type { HostFacts, HostsPort, KeptData, LostFolder, Takeover } from "../../ports";
 import { takeoverOf } from "./adoption";
+import { readFacts } from "./facts";
 import type { Host } from "./host";
-import { readFolderScript, sectionsOf, uninstallScript } from "./scripts";
+import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
 import { strangersOn } from "./strangers";
 
 /** What is installed on the hosts: finds what others have there, and starts, restores and removes members. */
@@ -15,21 +16,47 @@ export class Installation implements HostsPort {
   readonly #adopts: boolean;
   readonly #upload: HostsAccess["upload"];
 
-  constructor(hosts: Host[], spec: HostsSpec, { adopt = false, upload }: HostsAccess) {
+  constructor(hosts: Host[], spec: HostsSpec, { adopt, upload }: HostsAccess) {
     this.#hosts = hosts;
     this.#spec = spec;
-    this.#adopts = adopt;
+    this.#adopts = adopt === true;
     this.#upload = upload;
   }
 
-  async startMissing(): Promise<string[]> {
-    const states = await this.#each((host) => host.state());
-    const missing = this.#hosts.filter((_, i) => {
-      const { next, installed, foreign } = states[i]!;
-      return next !== undefined && installed === undefined && foreign === undefined;
+  async survey(): Promise<HostFacts[]> {
+    const found = await Promise.allSettled(this.#hosts.map(readFacts));
+    const errors = found.flatMap((each) => (each.status === "rejected" ? [(each.reason as Error).message] : []));
+    if (errors.length > 0) throw new Error(errors.join("\n"));
+    return found.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  }
+
+  start(names: string[]): Promise<void> {
+    return this.#on(names, (host) => host.activate("absent"));
+  }
+
+  retire(names: string[]): Promise<void> {
+    return this.#on(names, ({ ssh }) => ssh.run(retireScript(this.#spec)));
+  }
+
+  writeBootstrap(names: string[], data: Bootstrap): Promise<void> {
+    return this.#on(names, (host) => host.write([bootstrapFile(this.#spec, data)]));
+  }
+
+  writeOwner(names: string[], owner: string): Promise<void> {
+    return this.#on(names, async (host) => {
+      const { record } = await host.state();
+      await host.write([jsonFile(host.layout().record, { ...record, [OWNER]: owner })]);
     });
-    await Promise.all(missing.map((host) => host.activate("absent")));
-    return missing.map(({ name }) => name);
+  }
+
+  async keep(marks: KeptData[]): Promise<void> {
+    await Promise.all(
+      marks.map((mark) => this.#on([mark.member], (host) => host.write([jsonFile(host.layout().kept, mark)]))),
+    );
+  }
+
+  forgetKept(names: string[]): Promise<void> {
+    return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().kept])));
   }
 
   async occupied(): Promise<ConfigProblem[]> {
@@ -79,11 +106,19 @@ export class Installation implements HostsPort {
     );
   }
 
-  async uninstall(): Promise<void> {
-    await this.#each(({ ssh }) => ssh.run(uninstallScript(this.#spec)));
+  uninstall(names: string[]): Promise<void> {
+    return this.#on(names, ({ ssh }) => ssh.run(uninstallScript(this.#spec)));
+  }
+
+  async #on(names: string[], body: (host: Host) => Promise<unknown>): Promise<void> {
+    await Promise.all(this.#hosts.filter(({ name }) => names.includes(name)).map(body));
   }
 
   #each<T>(body: (host: Host) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#hosts.map(body));
   }
+}
+
+function jsonFile(path: string, value: object): HostFile {
+  return { path, mode: "0644", owner: "root:root", content: JSON.stringify(value) };
 }

@@ -1,6 +1,7 @@
 import type { HostsSpec } from "../../../config";
 import {
   foldersOf,
+  foundingService,
   type HostFile,
   type HostFolder,
   layoutOf,
@@ -36,7 +37,7 @@ const PROGRAM = [
 
 /** Prints the state of a host, read at one moment. */
 export function inspectScript(hosts: HostsSpec): string {
-  const { nextUnit, record, state, tls, unit } = layoutOf(hosts);
+  const { bootstrap, kept, log, nextUnit, record, state, tls, unit } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const show = (name: string, path: string) => [`section ${name}`, `cat ${quote(path)} 2>/dev/null || true`];
   const lastLines = `journalctl --quiet --lines=60 --output=cat _SYSTEMD_UNIT=${service} 2>/dev/null || true`;
@@ -56,6 +57,19 @@ export function inspectScript(hosts: HostsSpec): string {
     ...show("next", nextUnit),
     ...show("record", record),
     ...show("leaf", `${tls}/server/tls.crt`),
+    // People write these two, perhaps without a last line break.
+    "section bootstrap",
+    `grep -s "" ${quote(bootstrap)} || true`,
+    "section kept",
+    `grep -s "" ${quote(kept)} || true`,
+    "section lease",
+    `ls ${quote(`${state}/lease.json`)} 2>/dev/null || true`,
+    "section head",
+    // A folder that cannot be read may have data.
+    `if logs=$(LC_ALL=C ls ${quote(log)} 2>&1); then`,
+    '  last=$(echo "$logs" | grep "[.]wal$" | tail -n 1)',
+    `  if [ "$last" != "" ]; then echo; od -An -v -tx1 -N 96 ${quote(log)}/"$last" 2>/dev/null || true; fi`,
+    'else case $logs in *"No such file"*) ;; *) echo ;; esac; fi',
     "section files",
     `find ${quote(tls)} -type f 2>/dev/null || true`,
     "section data",
@@ -107,7 +121,7 @@ export function writeScript(hosts: HostsSpec, leaves: string[], files: HostFile[
     ...makeUser(hosts),
     ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder)),
     ...leaves.flatMap((name) => makeFolder(leafFolder(hosts, name))),
-    ...files.flatMap(putFile),
+    ...files.flatMap((file) => putFile(file)),
   ]);
 }
 
@@ -206,23 +220,39 @@ export function removeScript(paths: string[]): string {
   return shellScript([`rm -rf ${paths.map(quote).join(" ")}`]);
 }
 
-/**
- * Stops the member permanently and removes its files, but not its data. A service that somebody else has set up, and that
- * was not taken over yet, runs on.
- */
-export function uninstallScript(hosts: HostsSpec): string {
-  const { state, tls, unit } = layoutOf(hosts);
-  const service = quote(`${hosts.service}.service`);
-  return shellScript([
+/** A service that somebody else has set up, and that was not taken over yet, runs on. */
+function removeServices(hosts: HostsSpec): string[] {
+  const remove = (name: string): string[] => [
+    `  systemctl disable ${quote(name)} >/dev/null 2>&1 || true`,
+    `  systemctl stop ${quote(name)} >/dev/null 2>&1 || true`,
+    `  rm -f ${quote(`/etc/systemd/system/${name}`)}`,
+  ];
+  const service = `${hosts.service}.service`;
+  return [
     ...RUNNING,
-    isOwn(unit),
-    `if own || running ${service} | grep -q "^PULUMI_ETCD_"; then`,
-    `  systemctl disable ${service} >/dev/null 2>&1 || true`,
-    `  systemctl stop ${service} >/dev/null 2>&1 || true`,
-    `  rm -f ${quote(unit)}`,
+    isOwn(layoutOf(hosts).unit),
+    `if own || running ${quote(service)} | grep -q "^PULUMI_ETCD_"; then`,
+    ...remove(foundingService(hosts)),
+    ...remove(service),
     "fi",
-    `rm -rf ${quote(state)} ${quote(tls)}`,
     "systemctl daemon-reload",
+  ];
+}
+
+/** Stops the member permanently and removes its files, but not its data. */
+export function uninstallScript(hosts: HostsSpec): string {
+  const { state, tls } = layoutOf(hosts);
+  return shellScript([...removeServices(hosts), `rm -rf ${quote(state)} ${quote(tls)}`]);
+}
+
+/** Removes the member's service. A database without a log is set aside: etcd would mix it into a new cluster. */
+export function retireScript(hosts: HostsSpec): string {
+  const member = quote(`${hosts.dataDir}/member`);
+  return shellScript([
+    ...removeServices(hosts),
+    `if [ -d ${member} ] && ! ls ${quote(layoutOf(hosts).log)}/*.wal >/dev/null 2>&1; then`,
+    `  mv ${member} "$(mktemp -d ${member}.without-log.XXXXXX)"`,
+    "fi",
   ]);
 }
 

@@ -7,7 +7,7 @@ import type { HostState } from "./host";
  */
 export function strangersOn(
   name: string,
-  { foreign, data, installed, next, strangers }: HostState,
+  { foreign, data, installed, next, kept, strangers }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
 ): ConfigProblem[] {
@@ -21,12 +21,12 @@ export function strangersOn(
     });
   }
   // An interrupted installation has written the next service file, and the data may be the member's own.
-  if (data.length > 0 && !installed && !next && !(foreign !== undefined && adopts)) {
+  if (data.length > 0 && !installed && !next && kept === "" && !(foreign !== undefined && adopts)) {
     problems.push({
       path: "etcd:dataDir",
       value: dataDir,
       rule: `${name} has files in this folder: ${data.join(", ")}. They belong to another member, or to another program`,
-      fix: "Set another folder, or move the files away. Existing data is never used or overwritten",
+      fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). Otherwise set another folder, or move the files away",
     });
   }
   if (strangers.length > 0 && !installed) {

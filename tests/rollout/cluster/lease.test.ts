@@ -1,8 +1,8 @@
 import type { EtcdSpec } from "../../../config";
 import type { KubeObject } from "../../../manifests";
 import { withLease } from "../../../rollout/cluster/lease";
+import { destroyHosts } from "../../../rollout/hosts";
 import type { HostsPorts, Ports } from "../../../rollout/ports";
-import { uninstallHosts } from "../../../rollout/update/hosts";
 
 const target = { name: "db", namespace: "data", rollout: { stepTimeoutSeconds: 60 } };
 
@@ -222,13 +222,13 @@ test.each(["create", "replace", "annotatePod", "workload", "somethingNew"])(
 
 test("an update that has lost the Lease cannot change etcd or hosts", async () => {
   const server = new Server();
-  const hosts = { occupied: async () => [], startMissing: async () => [] };
+  const hosts = { occupied: async () => [], start: async () => [] };
   const ports = { ...server.ports(), hosts } as unknown as HostsPorts;
   await withLease(ports, target, "me", async (guarded) => {
     server.heldBy("other-host/17", false);
     server.now += 6000;
     await expect(guarded.etcd.setDowngrade({} as never, "3.6", 1000)).rejects.toThrow("has taken over");
-    await expect(guarded.hosts.startMissing()).rejects.toThrow("has taken over");
+    await expect(guarded.hosts.start([])).rejects.toThrow("has taken over");
     await expect(guarded.hosts.occupied()).resolves.toEqual([]);
   });
 });
@@ -257,12 +257,16 @@ test("without a holder there is no Lease", async () => {
 test("hosts are not removed while another update changes them", async () => {
   const server = new Server();
   let removals = 0;
-  const hosts = { uninstall: async () => void removals++ };
+  const survey = async () => [{ name: "a", owner: "me", hasTemplate: true, isForeign: true }];
+  const hosts = { survey, keep: async () => {}, uninstall: async () => void removals++ };
   const ports = { ...server.ports(), hosts } as unknown as HostsPorts;
+  ports.kube.delete = async () => {};
   const spec = target as unknown as EtcdSpec;
-  await uninstallHosts(ports, spec, "me");
+  await destroyHosts(ports, spec, { owner: "me" }, "me");
   expect(removals).toBe(1);
   server.heldBy("another", true);
-  await expect(uninstallHosts(ports, spec, "me")).rejects.toThrow("another holds the Lease data/db-rollout");
+  await expect(destroyHosts(ports, spec, { owner: "me" }, "me")).rejects.toThrow(
+    "another holds the Lease data/db-rollout",
+  );
   expect(removals).toBe(1);
 });

@@ -10,7 +10,7 @@ test.each([
   "panic: tocommit(7823) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
   "error setting up initial cluster: cannot fetch cluster info from peer urls: could not retrieve cluster information",
 ])("the error of a member whose data is gone says what to do: %s", (trouble) => {
-  expect(withAdvice(trouble)).toMatch(
+  expect(withAdvice(plainSpec(), trouble)).toMatch(
     /; its data is gone.*name it in etcd:rollout\.replace.*on hosts.*etcdctl member remove, etcdctl member add/,
   );
 });
@@ -34,11 +34,11 @@ test.each([
   ],
   ["discovery failed: incompatible with current running cluster", /run `etcdctl downgrade cancel`, then update/],
 ])("the error of a member with data of another release says what to do: %s", (trouble, advice) => {
-  expect(withAdvice(trouble)).toMatch(advice);
+  expect(withAdvice(plainSpec(), trouble)).toMatch(advice);
 });
 
 test("other errors get no advice", () => {
-  expect(withAdvice("ImagePullBackOff: no such image")).toBe("ImagePullBackOff: no such image");
+  expect(withAdvice(plainSpec(), "ImagePullBackOff: no such image")).toBe("ImagePullBackOff: no such image");
 });
 
 describe("the member whose restart may make the cluster healthy is", () => {

@@ -100,6 +100,9 @@ export class Machine {
       unit: this.read(layout.unit),
       next: this.read(layout.nextUnit),
       record: this.read(layout.record),
+      bootstrap: this.read(layout.bootstrap),
+      lease: this.read(`${layout.state}/lease.json`),
+      head: this.world.raft.members[this.ordinal]?.begun ? "00" : "",
       files: [...this.files.keys()].join("\n"),
     };
   }

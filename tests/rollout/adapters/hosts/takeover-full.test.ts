@@ -1,4 +1,4 @@
-import { Cluster, type HostsPorts, uninstallHosts, verifyMembership } from "../../../../rollout";
+import { Cluster, destroyHosts, type HostsPorts, verifyMembership } from "../../../../rollout";
 import { TestAuthority } from "../etcd/tls-material";
 import { HostsCluster } from "./cluster";
 import { handMadeUnit, setUpByHand } from "./hand-made";
@@ -93,7 +93,7 @@ describeWithHosts("three hosts with an etcd that was set up by hand; a small sup
     expect(cluster.hosts.map(stateOf)).toEqual(found);
     await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(/set adopt/);
     const { spec } = wanted();
-    await uninstallHosts(careful.ports(spec), spec, "test/removal");
+    await destroyHosts(careful.ports(spec), spec, wanted(), "test/removal");
     expect(cluster.hosts.map(stateOf)).toEqual(found);
     expect(cluster.hosts[0]!.inside("ls /etc/etcd")).toBe("ca.pem\nkubernetes-key.pem\nkubernetes.pem\n");
   });

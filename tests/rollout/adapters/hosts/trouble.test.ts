@@ -45,5 +45,5 @@ test("a member whose data is gone is recognized by its log, and the error says w
   const trouble = await troubleAfter(
     '{"level":"fatal","msg":"discovery failed","error":"couldn\'t find local name"}\n',
   );
-  expect(withAdvice(trouble!)).toMatch(/its data is gone.*on hosts, .*bootstrap.env/);
+  expect(withAdvice({ hosts }, trouble!)).toMatch(/its data is gone.*hosts-recovery.md/);
 });

@@ -1,0 +1,102 @@
+import type { EtcdSpec, HostsSpec } from "../../config";
+import { closedBootstrap, openBootstrap } from "../bootstrap";
+import { finalStage } from "../stages";
+import { bootstrapFile, type HostFile, layoutOf } from "./layout";
+import { PUT, putFile, quote, shellScript } from "./script";
+import { hostFlags } from "./unit";
+
+/** The service with which an install script waits until it is known that the cluster does not exist yet. */
+export function foundingService({ service }: HostsSpec): string {
+  return `${service}-founding.service`;
+}
+
+export function foundingFiles(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): HostFile[] {
+  const hosts = spec.hosts!;
+  const script = `${layoutOf(hosts).state}/founding.sh`;
+  const own = { mode: "0644", owner: "root:root" };
+  const unit = [
+    "[Unit]",
+    `Description=first start of ${hosts.service}.service`,
+    "Wants=network-online.target",
+    "After=network-online.target",
+    `RequiresMountsFor=${hosts.dataDir}`,
+    "[Service]",
+    `ExecStart=/bin/sh ${script}`,
+    "Restart=on-failure",
+    "RestartSec=5",
+    "[Install]",
+    "WantedBy=multi-user.target",
+  ];
+  return [
+    { path: script, ...own, content: foundingScript(spec, ordinal, trustRevision) },
+    { path: `/etc/systemd/system/${foundingService(hosts)}`, ...own, content: unit.join("\n") },
+  ];
+}
+
+/**
+ * The roll call is an etcd cluster of its own, which only hosts without data join. It lists so many members that do not
+ * exist that a leader needs the vote of every host. It needs no other program, port or certificate than the member.
+ */
+function rollCall(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): string {
+  const { binary, user } = spec.hosts!;
+  const stage = finalStage(spec);
+  const shared = Object.entries(hostFlags(spec, ordinal, { stage, trustRevision })).filter(([name]) =>
+    /^(name|(listen|initial-advertise)-peer-urls|peer-.*|heartbeat-interval|election-timeout)$/.test(name),
+  );
+  const absent = Array.from({ length: spec.replicas - 1 }, (_, i) => `absent_${i}=http://127.0.0.1:${i + 1}`);
+  const flags = Object.entries({
+    ...Object.fromEntries(shared),
+    "initial-cluster": [openBootstrap(spec, stage.peer).ETCD_INITIAL_CLUSTER, ...absent].join(","),
+    "initial-cluster-token": `roll-call/${spec.name}`,
+    "listen-client-urls": "http://127.0.0.1:0",
+    "advertise-client-urls": "http://127.0.0.1:0",
+  }).map(([name, value]) => `--${name}=${value}`);
+  // Unlike su and runuser, chroot leaves no process between the script and etcd.
+  return ["chroot", `--userspec=${user}:${user}`, "/", binary, ...flags].map(quote).join(" ");
+}
+
+/** The wait also ends if an update or a person writes bootstrap.env. */
+function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string | undefined): string {
+  const hosts = spec.hosts!;
+  const { bootstrap, log } = layoutOf(hosts);
+  const service = quote(`${hosts.service}.service`);
+  const closed = bootstrapFile(hosts, closedBootstrap(spec));
+  // This script is a here-document itself.
+  const write = (file: HostFile): string[] => putFile(file, "BOOTSTRAP_END");
+  return shellScript([
+    ...PUT,
+    `has_data() { ls ${quote(log)}/*.wal >/dev/null 2>&1; }`,
+    `is_new() { [ ! -e ${quote(bootstrap)} ] && ! has_data; }`,
+    "close() {",
+    `if grep -qsF ${quote(closed.content.split("\n")[0]!)} ${quote(bootstrap)}; then return 0; fi`,
+    ...write({ ...closed, content: `# No update has seen this member yet.\n${closed.content}` }),
+    "}",
+    "if is_new; then",
+    'echo "waiting until all hosts have run their scripts and have no data. If the cluster exists, replace this member"',
+    "room=$(mktemp -d /var/tmp/etcd-roll-call.XXXXXX)",
+    'chmod 0711 "$room"; mkfifo "$room/log"; mkdir "$room/data"',
+    `chown ${quote(hosts.user)} "$room/data"`,
+    'grep --line-buffered -E "elected leader|fatal" <"$room/log" >"$room/said" &',
+    `${rollCall(spec, ordinal, trustRevision)} --data-dir="$room/data" >"$room/log" 2>&1 &`,
+    "call=$!",
+    'end_call() { kill -9 "$call" 2>/dev/null || true; wait; rm -rf "$room"; }',
+    "trap end_call EXIT; trap exit TERM",
+    'while is_new && ! grep -qs "elected leader" "$room/said"; do',
+    '  kill -0 "$call" 2>/dev/null || { cat "$room/said" >&2; exit 1; }',
+    "  sleep 1",
+    "done",
+    // The others must hear of the leader, too.
+    "if is_new; then sleep 3; fi",
+    "end_call; trap - EXIT TERM",
+    "fi",
+    "if is_new; then",
+    ...write(bootstrapFile(hosts, openBootstrap(spec, finalStage(spec).peer))),
+    "fi",
+    "if has_data; then close; fi",
+    `systemctl enable ${service}`,
+    `systemctl start --no-block ${service}`,
+    "until has_data; do sleep 1; done",
+    "close",
+    `systemctl disable ${quote(foundingService(hosts))}`,
+  ]);
+}

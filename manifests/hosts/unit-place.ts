@@ -1,0 +1,26 @@
+import type { Scheme } from "../../config";
+
+/** What a service file says of the keys that cannot change. A part is absent if the file lacks it. */
+export interface UnitPlace {
+  name?: string | undefined;
+  member?: string | undefined;
+  address?: string | undefined;
+  dataDir?: string | undefined;
+  configDir?: string | undefined;
+  service?: string | undefined;
+  /** What the member serves to its peers. */
+  scheme?: Scheme | undefined;
+}
+
+export function placeIn(unit: string): UnitPlace {
+  const find = (pattern: RegExp): string | undefined => pattern.exec(unit)?.[1];
+  return {
+    name: find(/^Description=etcd member \S+ of (\S+)$/m),
+    member: find(/^ *--name=(\S+)/m),
+    address: find(/--initial-advertise-peer-urls=https?:\/\/\[?([^\s\]]+)\]?:\d+/),
+    dataDir: find(/^ *--data-dir=(\S+)/m),
+    configDir: find(/^EnvironmentFile=(\S+)\/pulumi-etcd\/bootstrap.env$/m),
+    service: find(/^SyslogIdentifier=(\S+)$/m),
+    scheme: find(/--initial-advertise-peer-urls=(https?):/) as Scheme | undefined,
+  };
+}

@@ -1,0 +1,35 @@
+import type { EtcdSpec } from "../../config";
+import type { Claim } from "../checks";
+import { FatalError, leaseName, withLease } from "../cluster";
+import type { HostFacts, HostsPorts } from "../ports";
+import { GUIDE } from "./health";
+import { keptOn } from "./kept";
+import { otherOwner } from "./owner";
+
+/**
+ * Stops the members and removes their files, but not their data. Changes nothing unless every host of `ports` answers.
+ * Waits for another update of the cluster to end.
+ */
+export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Claim, holder: string): Promise<void> {
+  if ((await ownHosts(ports, claim)).length === 0) return;
+  await withLease(ports, spec, holder, async (guarded) => {
+    const own = await ownHosts(guarded, claim);
+    if (own.length === 0) return;
+    await guarded.hosts.keep(own.filter(({ isForeign }) => !isForeign).map((host) => keptOn(spec, host)));
+    await guarded.hosts.uninstall(own.map(({ name }) => name));
+    // The host with the Lease may have had nothing else.
+    await ports.kube.delete("coordination.k8s.io/v1", "Lease", spec.namespace, leaseName(spec));
+  });
+}
+
+async function ownHosts({ hosts, report }: HostsPorts, claim: Claim): Promise<HostFacts[]> {
+  const facts = await hosts.survey().catch(({ message }: Error) => {
+    throw new FatalError(
+      `${message}\nNo host was changed. If the ssh settings have changed, correct them and run pulumi up first. If a host is gone for good, give it \`gone: true\` in hosts and run pulumi up first (${GUIDE})`,
+    );
+  });
+  const owner = otherOwner(claim, facts);
+  if (owner === undefined) return facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
+  report.warn?.(`the members keep running, because ${owner} has taken the cluster over`);
+  return [];
+}

@@ -1,0 +1,70 @@
+import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { type Cluster, FatalError, lastingProblem } from "../cluster";
+import { replaceAdvice } from "../data";
+import type { HostFacts } from "../ports";
+import { isForming, isJoining } from "./bootstrap";
+
+export const GUIDE = "docs/hosts-recovery.md";
+
+interface Seen {
+  facts: HostFacts[];
+  isKnown: boolean;
+}
+
+export function namesOf(hosts: { name: string }[]): string {
+  return hosts.map(({ name }) => name).join(", ");
+}
+
+function lostHosts(spec: EtcdSpec, { facts, isKnown }: Seen): HostFacts[] {
+  if (isForming(spec, facts, isKnown)) return [];
+  return facts.filter((host) => !host.hasData && !host.isForeign && !isJoining(spec, host));
+}
+
+export function hasLostMajority(spec: EtcdSpec, seen: Seen): boolean {
+  return 2 * lostHosts(spec, seen).length >= spec.replicas;
+}
+
+function lossLines(spec: EtcdSpec, seen: Seen): string[] {
+  const lost = lostHosts(spec, seen);
+  if (!hasLostMajority(spec, seen)) return lost.map(({ name }) => `${name}: ${replaceAdvice(spec)}`);
+  const left = namesOf(seen.facts.filter(({ hasData }) => hasData));
+  return [
+    `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${left}: keep it, and follow ${GUIDE} (Most members have lost their data)`,
+  ];
+}
+
+/** Waiting brings no data back. */
+export function demandData(spec: EtcdSpec, seen: Seen): void {
+  const lines = lossLines(spec, seen);
+  if (lines.length > 0) throw new FatalError(lines.join("\n"));
+}
+
+/** A line for each member that has no data, or is down for more than some seconds. */
+export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<string[]> {
+  const { spec, ports } = cluster;
+  // The members that are left are not to blame.
+  if (hasLostMajority(spec, seen)) return lossLines(spec, seen);
+  const lost = lostHosts(spec, seen).map(({ name }) => name);
+  const down = await lastingProblem(ports.clock, async () => {
+    const pods = (await cluster.pods()).filter(({ name, ready }) => !ready && !lost.includes(name));
+    return pods.length > 0 ? pods : undefined;
+  });
+  const lines = (down ?? []).map(
+    ({ name, trouble = "it runs, but does not serve" }) => `${name}: is down (${trouble})`,
+  );
+  return [...lossLines(spec, seen), ...lines];
+}
+
+/** Which of two clusters has the right data is for a person to say: the larger one may be the empty one. */
+export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promise<ConfigProblem[]> {
+  const known = facts.filter(({ clusterId }) => clusterId !== undefined);
+  if (new Set(known.map(({ clusterId }) => clusterId)).size < 2) return [];
+  const pods = await cluster.pods();
+  const parts = known.map(async ({ name, clusterId }) => {
+    const pod = pods.find((each) => each.name === name);
+    const { revision = "unknown" } = (pod && (await cluster.vitals(pod).catch(() => undefined))) ?? {};
+    return `${name} has the cluster ID ${clusterId} (revision ${revision})`;
+  });
+  const rule = `the members belong to different clusters: ${(await Promise.all(parts)).join(", ")}`;
+  return [problem("hosts", undefined, rule, `Stop the clients, and follow ${GUIDE} (Two clusters)`)];
+}

@@ -1,0 +1,32 @@
+import { type ConfigProblem, problem } from "../../config";
+import { NO_OWNER } from "../../manifests";
+import { type Claim, isHandedOver, isOurs } from "../checks";
+import type { PlanStep } from "../cluster";
+import type { HostFacts, HostsPort } from "../ports";
+
+/** The other stack that the hosts name. Hosts with data count first: a new machine may have run an old install script. */
+export function otherOwner(claim: Claim, facts: HostFacts[]): string | undefined {
+  const owned = facts.filter(({ hasTemplate, owner }) => hasTemplate || owner !== undefined);
+  const withData = owned.filter(({ hasData }) => hasData);
+  const owners = (withData.length > 0 ? withData : owned).map(({ owner = NO_OWNER }) => owner);
+  return owners.find((owner) => !isOurs(owner, claim));
+}
+
+export function ownerProblems(claim: Claim, facts: HostFacts[]): ConfigProblem[] {
+  const owner = otherOwner(claim, facts);
+  if (owner === undefined || isHandedOver(owner, claim)) return [];
+  const [stack, id = owner] = owner.split(" ");
+  const rule = `the cluster on these hosts exists already and belongs to ${stack}, with another state or resource name`;
+  const fix = `If you have renamed the resource, give it Pulumi's option aliases. If that state is lost, or to take the cluster from it, set adopt to "${id}"`;
+  return [problem("adopt", claim.adopt, rule, fix)];
+}
+
+export function adoptionSteps(claim: Claim, facts: HostFacts[]): PlanStep[] {
+  const owner = otherOwner(claim, facts);
+  return owner === undefined ? [] : [{ kind: "adopt", effect: "none", text: `take the cluster over from ${owner}` }];
+}
+
+export function claimHosts(hosts: HostsPort, { owner }: Claim, facts: HostFacts[]): Promise<void> {
+  const others = facts.filter((host) => host.hasTemplate && host.owner !== owner).map(({ name }) => name);
+  return hosts.writeOwner(others, owner);
+}

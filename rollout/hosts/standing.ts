@@ -1,0 +1,98 @@
+import { createHash } from "node:crypto";
+import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import type { Claim } from "../checks";
+import { Cluster, refuse } from "../cluster";
+import type { HostFacts, HostsPorts } from "../ports";
+import { isClosed, isForming } from "./bootstrap";
+import { GUIDE, namesOf, splitProblems } from "./health";
+import { keptProblems } from "./kept";
+import { ownerProblems } from "./owner";
+import { placeProblems } from "./place";
+
+export interface HostsClaim extends Claim {
+  spec: EtcdSpec;
+  /** The value of the config that gives up lost data. */
+  discardData?: string | undefined;
+  /** The last such value that was used. */
+  discarded?: string | undefined;
+}
+
+/** Whether the cluster exists, and how its members get to run. */
+export interface Standing {
+  facts: HostFacts[];
+  /** `found`: all begin without data. `revive`: all start on data that was kept. `continue`: the cluster is installed. */
+  start: "found" | "revive" | "continue";
+  /** Whether the stack's state has this cluster, and the config does not give it up. */
+  isKnown: boolean;
+  discards: boolean;
+}
+
+/**
+ * The one place that decides whether a cluster is founded. Throws if a host does not answer, and `Refusal` if the hosts are
+ * not what state and config say. `hasState`: whether an update of this stack has seen the cluster run.
+ */
+export async function readStanding(ports: HostsPorts, claim: HostsClaim, hasState: boolean): Promise<Standing> {
+  const { spec } = claim;
+  const cluster = new Cluster(ports, spec);
+  const facts = await ports.hosts.survey();
+  refuse(ownerProblems(claim, facts));
+  // A takeover has checks of its own.
+  if (facts.some(({ isForeign }) => isForeign)) return { facts, start: "continue", isKnown: hasState, discards: false };
+  const discards = hasState && claim.discardData === discardValue(claim);
+  const isKnown = hasState && !discards;
+  const found = { facts, isKnown, discards };
+  if (!hasState) refuse(placeProblems(spec, facts));
+  if (isKnown) refuse(lossProblems(claim, facts));
+  if (!facts.some(({ hasData }) => hasData)) return { ...found, start: "found" };
+  if (discards) refuse(discardProblems(claim, facts));
+  refuse(await splitProblems(cluster, facts));
+  if (await mustRevive(cluster, facts, hasState)) {
+    refuse(keptProblems(spec, facts));
+    return { ...found, start: "revive" };
+  }
+  if (isForming(spec, facts, isKnown)) refuse(unscriptedProblems(facts));
+  return { ...found, start: "continue" };
+}
+
+/** Until members serve the kept data, an update begins again: its config may have been the reason. */
+async function mustRevive(cluster: Cluster, facts: HostFacts[], hasState: boolean): Promise<boolean> {
+  if (!facts.some(({ kept }) => kept)) return false;
+  if (hasState) return !facts.some(({ isInstalled }) => isInstalled);
+  return !(await cluster.pods()).some(({ ready }) => ready);
+}
+
+/** Names one life of one cluster: a value that stays in the config, or comes back with a revert, gives up no later one. */
+function discardValue({ owner, discarded = "" }: HostsClaim): string {
+  const id = owner.split(" ").at(-1);
+  return `lost-${createHash("sha256").update(`${id} ${discarded}`).digest("hex").slice(0, 8)}`;
+}
+
+function lossProblems(claim: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
+  const { spec, discardData } = claim;
+  const { dataDir } = spec.hosts!;
+  const isUnseen = (host: HostFacts): boolean => host.bootstrap !== "" && !isClosed(spec, host) && !host.hasLease;
+  const isEmpty = !facts.some(({ hasData }) => hasData);
+  if (!isEmpty && !facts.every(isUnseen)) return [];
+  const rule = isEmpty
+    ? `the stack's state has a running cluster, but no host has data in ${dataDir}`
+    : "the stack's state has a running cluster, but install scripts have set up all hosts anew: unless their data disks were kept, this is another cluster";
+  const going = isEmpty ? "start an empty cluster" : "go on with the data that the hosts have now";
+  const fix = `Check that these are the right machines, with their disks mounted (${GUIDE}). To ${going}, set discardData to "${discardValue(claim)}"`;
+  return [problem("discardData", discardData, rule, fix)];
+}
+
+/** Data of members that no update has seen yet is that of the new cluster. */
+function discardProblems({ spec, discardData }: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
+  const former = facts.filter((host) => host.hasData && (isClosed(spec, host) || host.kept));
+  if (former.length === 0) return [];
+  const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(former)}`;
+  return [problem("discardData", discardData, rule, "Leave it out")];
+}
+
+/** An update writes to all hosts before it starts a member, so scripts have started these. */
+function unscriptedProblems(facts: HostFacts[]): ConfigProblem[] {
+  const bare = facts.filter(({ hasTemplate }) => !hasTemplate);
+  if (bare.length === 0) return [];
+  const rule = `other hosts have data of a cluster that no update has seen, but nothing is installed on ${namesOf(bare)}`;
+  return [problem("hosts", undefined, rule, "Run the install scripts there, and then the update")];
+}

@@ -1,0 +1,161 @@
+import { type ConfigProblem, type EtcdSpec, trustBundleName } from "../../config";
+import { trustRevision } from "../../manifests";
+import { awaitServing, checkMaterial, purposesIn } from "../certificates";
+import { type Cluster, type Journal, observe, type PlanStep, writeBundle } from "../cluster";
+import type { HostsPort, LostFolder, Ports } from "../ports";
+import { union, unservableKey } from "../x509";
+
+/** A certificate with its intermediates, and its key; PEM. */
+export interface HandedLeaf {
+  certificate: string;
+  key: string;
+}
+
+/** The certificates that the program passes. */
+export interface HandedTls {
+  spec: EtcdSpec;
+  /** CA certificates that members accept after the update, PEM. Absent: no TLS. */
+  ca?: string;
+  /**
+   * Certificates by their folder on the hosts: `server`, and also `peer` and `client` if these have their own
+   * certificates.
+   */
+  leaves: Record<string, HandedLeaf>;
+}
+
+const FOLDERS = ["server", "peer", "client"] as const;
+
+/** A member without its certificate cannot connect to the others, and no other member may restart meanwhile. */
+export async function restoreFiles(hosts: HostsPort, journal: Journal): Promise<void> {
+  const lost = await hosts.lostFolders();
+  if (lost.length === 0) return;
+  await hosts.restoreFolders(lost);
+  for (const step of lost.flatMap(restoreStep)) journal.note(step, "", "CertificateSynced");
+}
+
+/** For members that do not run yet. Returns the revision of the trust bundle. */
+export async function writeFirstTls(cluster: Cluster, { ca, leaves }: HandedTls): Promise<string | undefined> {
+  const { ports, spec } = cluster;
+  if (!spec.tls || ca === undefined) return undefined;
+  await writeBundle(cluster, union(ca));
+  for (const folder of foldersOf(spec)) await writeLeaf(ports, folder, leaves[folder]!);
+  return trustRevision(union(ca));
+}
+
+/** Writes changed certificates to the hosts. Members read them at every handshake, so they serve them immediately. */
+export async function installLeaves(cluster: Cluster, request: HandedTls, journal: Journal): Promise<string[]> {
+  const changed = await leavesToInstall(cluster, request);
+  if (changed.length === 0) return changed;
+  for (const folder of changed) {
+    await writeLeaf(cluster.ports, folder, request.leaves[folder]!);
+    journal.note(leafStep(folder), "", "CertificateSynced");
+  }
+  await awaitServing((await observe(cluster)).cluster);
+  return changed;
+}
+
+/**
+ * Folders whose certificate on some host differs from the one that the program passes. `lost`: folders that are restored
+ * before.
+ */
+export async function leavesToInstall(
+  cluster: Cluster,
+  { leaves }: HandedTls,
+  lost: LostFolder[] = [],
+): Promise<string[]> {
+  const changed: string[] = [];
+  for (const folder of foldersOf(cluster.spec)) {
+    const isRestored = lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
+    const live = await (isRestored ? cluster.secret(folder) : leafOnAll(cluster, folder));
+    const { certificate, key } = leaves[folder]!;
+    if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
+  }
+  return changed;
+}
+
+/** Undefined unless all hosts have the same. */
+async function leafOnAll(cluster: Cluster, folder: string): Promise<HandedLeaf | undefined> {
+  const secret = await cluster.get("v1", "Secret", folder);
+  const data = secret?.data as Record<string, string> | undefined;
+  const text = (key: string) => Buffer.from(data?.[key] ?? "", "base64").toString();
+  return data && { certificate: text("tls.crt"), key: text("tls.key") };
+}
+
+async function writeLeaf(ports: Ports, folder: string, { certificate, key }: HandedLeaf): Promise<void> {
+  const data = { "tls.crt": encoded(certificate), "tls.key": encoded(key) };
+  await ports.kube.apply({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: folder },
+    type: "kubernetes.io/tls",
+    data,
+  });
+}
+
+function encoded(text: string): string {
+  return Buffer.from(withLineBreak(text)).toString("base64");
+}
+
+/** A file's content always ends with a line break. */
+function withLineBreak(text: string): string {
+  return text.endsWith("\n") ? text : `${text}\n`;
+}
+
+/** Deletes certificates and trust bundle that no member uses after the walk. */
+export async function removeUnused({ ports, spec }: Cluster): Promise<void> {
+  const used = foldersOf(spec);
+  for (const folder of FOLDERS) {
+    if (!used.includes(folder)) await ports.kube.delete("v1", "Secret", spec.namespace, folder);
+  }
+  if (!spec.tls) await ports.kube.delete("v1", "ConfigMap", spec.namespace, trustBundleName(spec));
+}
+
+/** Problems of the certificates that the program passes. The messages never quote them. */
+export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: HandedTls): Promise<ConfigProblem[]> {
+  if (!spec.tls) return [];
+  if (!ca?.includes("BEGIN CERTIFICATE")) {
+    return [{ path: "ca", rule: "is required with etcd:tls, in PEM", fix: "Pass the CA that signed the certificates" }];
+  }
+  return spec.tls.certificates
+    .filter(({ alias, secretName }) => alias === secretName)
+    .flatMap((asked) => {
+      const path = `certificates.${asked.alias}`;
+      const leaf = leaves[asked.alias];
+      if (!leaf) return [{ path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
+      const wrong = wrongWith(leaf, asked, ca, clock.now(), purposesIn(spec, asked));
+      const rule = wrong ?? unservableKey(spec, asked, leaf.certificate);
+      const fix = "Reissue it for the names of every host (hostSans), signed by the CA in `ca`";
+      return rule === undefined ? [] : [{ path, rule, fix }];
+    });
+}
+
+type JudgedBy = Parameters<typeof checkMaterial> extends [unknown, ...infer Rest] ? Rest : never;
+
+function wrongWith(leaf: HandedLeaf, ...terms: JudgedBy) {
+  try {
+    return checkMaterial(leaf, ...terms);
+  } catch {
+    // The error could quote the certificate or key.
+    return "must have a readable certificate and private key, in PEM";
+  }
+}
+
+/** Puts the CAs into the spec, where the engine reads them. */
+export function withCas({ spec, ca }: Omit<HandedTls, "leaves">): { spec: EtcdSpec } {
+  if (!spec.tls || ca === undefined) return { spec };
+  return { spec: { ...spec, tls: { ...spec.tls, trustedCAs: [{ pem: union(ca) }] } } };
+}
+
+function foldersOf({ tls }: EtcdSpec): string[] {
+  return [...new Set(tls?.certificates.map(({ secretName }) => secretName))];
+}
+
+export function restoreStep({ host, path, source }: LostFolder): PlanStep[] {
+  return source === undefined
+    ? []
+    : [{ kind: "restore-files", effect: "none", text: `restore the files in ${path} on ${host}` }];
+}
+
+export function leafStep(folder: string): PlanStep {
+  return { kind: "install-certificate", effect: "none", text: `install the certificate ${folder} on every host` };
+}

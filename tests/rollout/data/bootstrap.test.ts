@@ -11,7 +11,9 @@ import {
 import { beginBootstrap, keepClosed } from "../../../rollout/data/bootstrap";
 import { PEER_SCHEME } from "../../../rollout/data/volumes";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
+import { Stack } from "../../world/data";
 import { frozen } from "../../world/frozen";
+import { override } from "../../world/override";
 
 const spec = plainSpec(3, { rollout: { stepTimeout: "30s" } });
 const closed = closedBootstrap(spec);
@@ -105,6 +107,28 @@ test("members that wait for a deleted ConfigMap start when an update verifies th
   await scenario.until(spec);
   expect(live(scenario)).toEqual(closed);
   scenario.verify();
+});
+
+test("a deleted ConfigMap is not opened because running members do not answer", async () => {
+  const scenario = await settled();
+  scenario.world.configMaps.delete(NAME);
+  const silent = () => Promise.reject(new Error("no answer"));
+  await scenario.faults.run((ports) => {
+    const etcd = override(ports.etcd, { memberList: silent, identity: silent });
+    // Volumes get their marks only when an update has verified the members.
+    const kube = override(ports.kube, { get: async () => undefined });
+    return guardBootstrap(new Cluster({ ...ports, etcd, kube }, spec), "plain");
+  });
+  expect(live(scenario)).toEqual(closed);
+});
+
+test("a cluster that has lost its workload and all volumes begins empty only when it is given up", async () => {
+  const stack = await Stack.running();
+  stack.harm("lost", 0, 1, 2);
+  stack.deleteWorkload();
+  await expect(stack.preview({})).rejects.toThrow(`empty cluster: kubectl -n data delete configmap ${NAME}`);
+  stack.world.configMaps.delete(NAME);
+  expect((await stack.preview({})).planned).toEqual([]);
 });
 
 test("a repair closes it even if no member answers, but keeps settings for a new member", async () => {

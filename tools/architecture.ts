@@ -59,8 +59,8 @@ function roomOf(file: string): string | undefined {
 
 /** A Mermaid graph. Imports that follow from others are left out: they would hide the order. */
 function picture(rooms: Room[]): string[] {
-  // `rollout` itself holds its door and the two files of ports, which every room of the engine uses.
-  const shown = rooms.filter(({ name, files }) => name !== "rollout" || files > 3);
+  // `rollout` itself holds its door and the files of ports, which every room of the engine uses.
+  const shown = rooms.filter(({ name }) => name !== "rollout");
   const uses = new Map(shown.map((room) => [room.name, expanded(room, shown)]));
   const reaches = (from: string, to: string): boolean =>
     [...(uses.get(from) ?? [])].some((next) => next === to || reaches(next, to));

@@ -6,9 +6,9 @@ const etcd = new EtcdHosts("etcd", {
     { name: "etcd-1", address: "10.240.0.11" },
     { name: "etcd-2", address: "10.240.0.12" },
   ],
-  protect: true,
   ssh: { user: "debian" },
   tls: { ca: {} },
+  protect: true,
 });
 
 export const { endpoints } = etcd;

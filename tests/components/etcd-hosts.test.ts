@@ -158,7 +158,7 @@ describe("the provider", () => {
     ["if a certificate changed", { leaves: { server: { ...server, certificate: CA_A } } }, true],
     ["if the CA changed", { ca: "B" }, true],
     ["if the certificates are not known yet", { leaves: UNKNOWN }, true],
-    ["not if only the SSH settings changed", { access: { hosts: [] } }, false],
+    ["if only the SSH settings changed", { access: { hosts: [] } }, true],
   ])("has changes %s", async (_, news, expected) => expect(await changed(news)).toBe(expected));
 
   test("reports an unreachable host by its name", async () => {

@@ -65,6 +65,17 @@ test.each(Object.entries(PLAIN))("a cluster %s has the same resources as before"
   expect(JSON.parse(JSON.stringify(await declare(args), recorded))).toMatchSnapshot();
 });
 
+test.each([
+  [undefined, []],
+  [true, ["pulumi-nodejs:dynamic/etcd:HostRollout"]],
+])("protect: %s protects %j", async (protect, expected) => {
+  const types = [];
+  const note = ({ type, opts }) => void (opts.protect && types.push(type));
+  new EtcdHosts("etcd", { hosts, protect }, { transformations: [note] });
+  await waitForRPCs();
+  expect(types).toEqual(expected);
+});
+
 /** The same arguments with an Output in place of every value that may be one. */
 function late<T>(value: T, path = ""): T {
   if (Array.isArray(value)) return value.map((item, index) => late(item, `${path}[${index}]`)) as T;

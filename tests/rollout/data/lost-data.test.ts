@@ -11,7 +11,7 @@ test.each([
   "error setting up initial cluster: cannot fetch cluster info from peer urls: could not retrieve cluster information",
 ])("the error of a member whose data is gone says what to do: %s", (trouble) => {
   expect(withAdvice(plainSpec(), trouble)).toMatch(
-    /; its data is gone.*name it in etcd:rollout\.replace.*on hosts.*etcdctl member remove, etcdctl member add/,
+    /; its data is gone.*name it in etcd:rollout\.replace.*most members.*etcd:rollout\.recover/,
   );
 });
 

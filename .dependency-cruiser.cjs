@@ -1,4 +1,4 @@
-/** Who may import whom: each room, and the rooms that it may use. docs/architecture.md shows what came of it. */
+/** Who may import whom: each room, and the rooms that it may use. docs/internals/architecture.md shows what came of it. */
 const MAY_USE = {
   config: [],
   manifests: ["config"],

@@ -42,7 +42,7 @@ test-fetch: build ## Fetch the sources of all tools with empty caches, without b
 test-quick: build ## Lint, type check and unit tests: everything that needs no cluster.
 	@node tools/test.ts lint typecheck unit simulation
 
-test-cold: ## `make demo` and `make test-quick` in a fresh clone with empty caches; writes docs/cold-start.md.
+test-cold: ## `make demo` and `make test-quick` in a fresh clone with empty caches; writes docs/reports/cold-start.md.
 	@node tools/cold.ts
 
 test-hosts: build ## Tests of etcd on hosts, which this machine simulates with SSH servers.
@@ -51,8 +51,8 @@ test-hosts: build ## Tests of etcd on hosts, which this machine simulates with S
 test-systemd: build ## Tests of etcd on machines whose process 1 is systemd, in containers, with one fault of each kind.
 	@node tools/test.ts systemd host-faults
 
-test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts; updates docs/hosts-faults.md.
-	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/hosts-faults.md node tools/test.ts host-faults $(FILE)
+test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts; updates docs/reports/hosts-faults.md.
+	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts host-faults $(FILE)
 
 test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/kubernetes-etcd.md.
 	@node tools/test.ts apiserver
@@ -60,7 +60,7 @@ test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA c
 test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.
 	@node tools/test.ts monitoring
 
-simulate: build ## Run the simulation with coverage, and write docs/simulation.md.
+simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md.
 	@node tools/simulate.ts
 
 test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.
@@ -78,7 +78,7 @@ env: ## Print the environment variables for the local cluster, for eval.
 build: node_modules/.installed ## Compile the package.
 	@npm run --silent build
 
-architecture: node_modules/.installed ## Draw the rooms of the code and the path of one update into docs/architecture.md.
+architecture: node_modules/.installed ## Draw the rooms of the code and the path of one update into docs/internals/architecture.md.
 	@node tools/architecture.ts
 
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.
@@ -86,13 +86,13 @@ schema: build ## Generate the JSON schema of the stack config, the types of the 
 	@UPDATE_DOCS=1 npm run --silent test -- tests/docs/effects.test.ts
 
 docs: build ## Run the end-to-end tests of `make test`, and update the previews and the report in docs/.
-	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/operations.md node tools/test.ts e2e
+	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts e2e
 
 test-full: build ## All end-to-end tests of operations, including long ones; updates the previews and the report in docs/.
-	@PULUMI_ETCD_E2E_FULL=1 UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/operations.md node tools/test.ts hosts e2e
+	@PULUMI_ETCD_E2E_FULL=1 UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts hosts e2e
 
-test-faults: build ## All faults during updates: killed processes, lost pods and volumes, a stopped API server; updates docs/faults.md.
-	@PULUMI_ETCD_E2E_FAULTS=1 PULUMI_ETCD_E2E_FAULTS_REPORT=docs/faults.md node tools/test.ts faults
+test-faults: build ## All faults during updates: killed processes, lost pods and volumes, a stopped API server; updates docs/reports/faults.md.
+	@PULUMI_ETCD_E2E_FAULTS=1 PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts faults
 
 # The states of a release are never overwritten: use another folder for the next release.
 STATES ?= tests/components/states
@@ -104,7 +104,7 @@ test-network: build ## Tests with NetworkPolicies, on a cluster that enforces th
 	@node tools/test.ts network
 
 test-petsets: build ## End-to-end tests of members that a PetSet runs; needs KubeDB's definition of PetSet; one file with FILE=tests/e2e/NAME.test.ts.
-	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/operations.md node tools/test.ts petsets $(FILE)
+	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts petsets $(FILE)
 
 mixin: node_modules/.installed ## Take over the alerts and the dashboard of etcd's monitoring mixin.
 	@node tools/mixin.ts

@@ -6,7 +6,7 @@ import { repository } from "./cluster/clone.ts";
 import { report } from "./progress.ts";
 
 /**
- * Draws the rooms of the code and the path of one update, from the code itself, into docs/architecture.md. With a folder as
+ * Draws the rooms of the code and the path of one update, from the code itself, into docs/internals/architecture.md. With a folder as
  * argument, such as a checkout of an earlier commit, the picture of its rooms is printed instead.
  */
 
@@ -24,7 +24,7 @@ interface Room {
 }
 
 const FOLDERS = ["config", "manifests", "rollout", "components", "command", "synth", "timeline"];
-const DOCUMENT = join(repository, "docs/architecture.md");
+const DOCUMENT = join(repository, "docs/internals/architecture.md");
 
 function roomsOf(folder: string): Room[] {
   const args = [...FOLDERS, "--no-config", "--ts-config", "tsconfig.json", "--ts-pre-compilation-deps"];
@@ -149,5 +149,5 @@ if (folder) process.stdout.write(`${picture(roomsOf(resolve(folder))).join("\n")
 else {
   const text = readFileSync(DOCUMENT, "utf8");
   writeFileSync(DOCUMENT, fill(fill(text, "rooms", picture(roomsOf(repository))), "update", pathOfUpdate()));
-  report("docs/architecture.md has the rooms and the path of one update as they are in the code");
+  report("docs/internals/architecture.md has the rooms and the path of one update as they are in the code");
 }

@@ -41,8 +41,8 @@ async function measure(): Promise<void> {
   } finally {
     spawnSync("make", ["demo-down"], { cwd: clone, env, stdio: "inherit" });
   }
-  writeFileSync(join(repository, "docs/cold-start.md"), document(stages));
-  report(`${duration(total(stages))} in all: see docs/cold-start.md`);
+  writeFileSync(join(repository, "docs/reports/cold-start.md"), document(stages));
+  report(`${duration(total(stages))} in all: see docs/reports/cold-start.md`);
 }
 
 function run(command: string, env: NodeJS.ProcessEnv): Stage {

@@ -28,9 +28,11 @@ report(`simulation: ${passed ? "passed" : "FAILED"} (${elapsed(started)})`);
 if (passed) {
   const coverage = readCoverage();
   const counts = readCounts();
-  writeFileSync(join(repository, "docs/simulation.md"), document(counts, coverage));
+  writeFileSync(join(repository, "docs/reports/simulation.md"), document(counts, coverage));
   const { pct } = coverage.total;
-  report(`${counts.schedules} schedules, ${counts.checks} checks, ${pct} % of the branches; see docs/simulation.md`);
+  report(
+    `${counts.schedules} schedules, ${counts.checks} checks, ${pct} % of the branches; see docs/reports/simulation.md`,
+  );
   if (pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
   process.exitCode = pct < LEAST_BRANCHES ? 1 : 0;
 } else process.exitCode = 1;
@@ -144,7 +146,7 @@ from volumes, snapshots and messages, not from the ledger:
 - A destructive value never runs twice, and never after an update has passed over it.
 - Revisions never go back.
 - The plan is the record, apart from who leads and who restores a Certificate.
-- Following the messages and [recovery.md](recovery.md) ends in a healthy cluster without leftovers.
+- Following the messages and [recovery.md](../recovery.md) ends in a healthy cluster without leftovers.
 
 Not drawn: more than four members, retention by age, and accidents during a migration.
 \`data-checks-can-fail.test.ts\` breaks the first three promises on purpose.

@@ -4,14 +4,14 @@ import { describe } from "./args-types";
 const HEADER = `# All config keys
 
 This table is made from [config/schema.json](../config/schema.json) by \`make schema\`.
-[Configuration](configuration.md) explains how the keys fit together; [What each config key changes](effects.md) has the
+[Configuration](../configuration.md) explains how the keys fit together; [What each config key changes](effects.md) has the
 fields of the Kubernetes objects.
 
 | key | meaning |
 |---|---|
 `;
 
-/** Content of `docs/keys.md`. */
+/** Content of `docs/reference/keys.md`. */
 export function keysTable(): string {
   const rows = rowsOf(schemaOf(clusterConfig), "");
   return `${HEADER}${rows.map(([key, meaning]) => `| \`${key}\` | ${escaped(meaning)} |\n`).join("")}`;

@@ -9,7 +9,7 @@ function main(repository: string | undefined): void {
   if (!repository) throw new Error("usage: write REPOSITORY");
   const write = (file: string, text: string) => writeFileSync(join(repository, file), text);
   write("config/schema.json", `${JSON.stringify(jsonSchema(), undefined, 2)}\n`);
-  write("docs/keys.md", keysTable());
+  write("docs/reference/keys.md", keysTable());
   write("components/args.ts", clusterArgsTypes());
   write("components/hosts-args.ts", hostArgsTypes());
 }

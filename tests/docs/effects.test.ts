@@ -5,7 +5,7 @@ import { SAMPLES, STEERING } from "./effects/samples";
 import { effectOf, effectsTable, valueKeys } from "./effects/table";
 
 const ROOT = join(__dirname, "../..");
-const PAGE = join(ROOT, "docs/effects.md");
+const PAGE = join(ROOT, "docs/reference/effects.md");
 
 const effects = new Map<string, string>();
 
@@ -27,7 +27,7 @@ test.each(Object.entries(STEERING))("%s is used in its test", (key, [, file]) =>
   expect(readFileSync(join(ROOT, file), "utf8")).toContain(name);
 });
 
-test("docs/effects.md has these effects (`make schema` writes it)", () => {
+test("docs/reference/effects.md has these effects (`make schema` writes it)", () => {
   const table = effectsTable(effects);
   if (process.env.UPDATE_DOCS) writeFileSync(PAGE, table);
   expect(readFileSync(PAGE, "utf8")).toBe(table);

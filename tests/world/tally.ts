@@ -20,7 +20,7 @@ interface Drawn {
   learner?: number | undefined;
 }
 
-/** What a search has lived through, for docs/simulation.md. */
+/** What a search has lived through, for docs/reports/simulation.md. */
 export interface Counts {
   schedules: number;
   /** Updates that were run, and calls that they made. */

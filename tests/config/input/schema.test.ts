@@ -8,7 +8,7 @@ import { clusterConfig, type SchemaNode, schemaOf } from "../../../config/input"
 test.each([
   ["components/args.ts", clusterArgsTypes],
   ["components/hosts-args.ts", hostArgsTypes],
-  ["docs/keys.md", keysTable],
+  ["docs/reference/keys.md", keysTable],
 ])("%s matches the schema (`make schema` writes it)", (file, text) => {
   expect(readFileSync(join(__dirname, "../../..", file), "utf8")).toBe(text());
 });

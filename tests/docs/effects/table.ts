@@ -33,7 +33,7 @@ export async function effectOf(key: string): Promise<string> {
   return differences(await objectsFor(configs.without), await objectsFor(configs.with)).join("; ");
 }
 
-/** Content of `docs/effects.md`. */
+/** Content of `docs/reference/effects.md`. */
 export function effectsTable(effects: Map<string, string>): string {
   const rows = [...effects].map(([key, effect]) => `| \`${key}\` | \`${example(key)}\` | ${effect} |\n`);
   const others = Object.entries(STEERING).map(([key, [does, test]]) => {

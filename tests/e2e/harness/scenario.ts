@@ -15,7 +15,7 @@ import { isUp, type PodState } from "./evidence/timeline";
 import { PulumiStack } from "./program/pulumi";
 
 export interface ScenarioOptions {
-  /** Part of the names of the stack and the namespace, and the case's name in docs/operations.md. */
+  /** Part of the names of the stack and the namespace, and the case's name in docs/reports/operations.md. */
   name: string;
   replicas: number;
   /** Kind of the issuer that is created before the cluster. */

@@ -3,7 +3,7 @@ import { type FaultRow, faultTable, mergeFaults } from "../../e2e/harness/report
 
 const INTRODUCTION = `# Faults on hosts
 
-Outcome of updates of three members on [hosts](hosts.md) during which something goes wrong. Made by
+Outcome of updates of three members on [hosts](../hosts.md) during which something goes wrong. Made by
 \`make test-host-faults\` on Debian machines with systemd, an SSH server and etcd. A client writes 20 times a second.
 
 - *restarts*: how often a member began to serve, and the expected number, or its range if timing decides. "two at the same

@@ -6,7 +6,7 @@ import { notTried, type Step } from "./suite";
 
 const FAULT_TIMEOUT_MS = 20 * 60_000;
 
-/** Causes a fault, and tests everything that must hold during and after it. `group`: its table in docs/faults.md. */
+/** Causes a fault, and tests everything that must hold during and after it. `group`: its table in docs/reports/faults.md. */
 export function describeFault(group: string, step: Step, scenario: () => Scenario, fault: Fault): void {
   describe(`${fault.during}: ${fault.fault}`, () => {
     let seen: FaultEvidence | undefined;

@@ -28,7 +28,7 @@ export const OPERATIONS = {
 export type Operation = keyof typeof OPERATIONS;
 
 interface Interruption {
-  /** As printed in the table of docs/faults.md. */
+  /** As printed in the table of docs/reports/faults.md. */
   words: string;
   interrupt: (run: FaultRun, update: Update) => Promise<void>;
   /**

@@ -12,7 +12,7 @@ export type Count = number | [least: number, most: number];
 
 /** Something that goes wrong during an update while clients write, and its expected outcome. */
 export interface Fault {
-  /** What goes wrong and when, as printed in the table of docs/faults.md. */
+  /** What goes wrong and when, as printed in the table of docs/reports/faults.md. */
   fault: string;
   /** Purpose of the update, such as `adding TLS`. */
   during: string;

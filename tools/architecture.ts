@@ -17,8 +17,6 @@ interface Module {
 
 interface Room {
   name: string;
-  files: number;
-  lines: number;
   /** Rooms that it imports from. */
   uses: Set<string>;
 }
@@ -38,10 +36,8 @@ function roomsOf(folder: string): Room[] {
   for (const { source, dependencies } of modules) {
     const name = roomOf(source);
     if (!name) continue;
-    const room = rooms.get(name) ?? { name, files: 0, lines: 0, uses: new Set() };
+    const room = rooms.get(name) ?? { name, uses: new Set() };
     rooms.set(name, room);
-    room.files += 1;
-    room.lines += readFileSync(join(folder, source), "utf8").split("\n").length - 1;
     for (const { resolved } of dependencies) {
       const used = roomOf(resolved);
       if (used && used !== name) room.uses.add(used);
@@ -68,7 +64,7 @@ function picture(rooms: Room[]): string[] {
   return [
     "```mermaid",
     "flowchart TD",
-    ...shown.map(({ name, files, lines }) => `  ${id(name)}["${name}<br/>${files} files, ${lines} lines"]`),
+    ...shown.map(({ name }) => `  ${id(name)}["${name}"]`),
     ...shown.flatMap(({ name }) => {
       const used = [...uses.get(name)!];
       const direct = used.filter((to) => !used.some((other) => other !== to && reaches(other, to)));
@@ -85,24 +81,12 @@ function expanded({ name: from, uses }: Room, shown: Room[]): Set<string> {
   return new Set([...uses].flatMap((name) => (isShown(name) ? name : door)).filter(isShown));
 }
 
-/** The actions of `rollout/update/order.ts` in their order, with what `actions.ts` says of each. */
+/** The actions of `rollout/update/order.ts` in their order. */
 function pathOfUpdate(): string[] {
   const parse = (file: string) => {
     const path = join(repository, "rollout/update", file);
     return ts.createSourceFile(path, readFileSync(path, "utf8"), ts.ScriptTarget.Latest, true);
   };
-  const meaning = new Map<string, string>();
-  visit(parse("actions.ts"), (node) => {
-    if (!ts.isMethodSignature(node)) return;
-    const text = ts.getJSDocCommentsAndTags(node).map(({ comment }) => ts.getTextOfJSDocComment(comment) ?? "");
-    meaning.set(
-      node.name.getText(),
-      text
-        .join(" ")
-        .replace(/\s+/g, " ")
-        .split(/(?<=\.) /)[0] ?? "",
-    );
-  });
   const order = parse("order.ts");
   const bodies = new Map<string, ts.Node>();
   visit(order, (node) => {
@@ -119,7 +103,7 @@ function pathOfUpdate(): string[] {
     });
     return found.filter((each) => each !== "look" && each !== "isServing");
   };
-  const half = (name: string) => calls(name).map((each, index) => `${index + 1}. \`${each}\`: ${meaning.get(each)}`);
+  const half = (name: string): string[] => [`\`${calls(name).join("`, `")}\``];
   return [
     "`widen`, by the resource TrustBundle:",
     "",

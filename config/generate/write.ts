@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jsonSchema } from "../input";
 import { clusterArgsTypes, hostArgsTypes } from "./args";
-import { keysTable } from "./keys";
+import { hostsKeysTable, keysTable } from "./keys";
 
 /** Writes what is made from the config schema: `make schema`. */
 function main(repository: string | undefined): void {
@@ -10,6 +10,7 @@ function main(repository: string | undefined): void {
   const write = (file: string, text: string) => writeFileSync(join(repository, file), text);
   write("config/schema.json", `${JSON.stringify(jsonSchema(), undefined, 2)}\n`);
   write("docs/reference/keys.md", keysTable());
+  write("docs/reference/hosts-keys.md", hostsKeysTable());
   write("components/args.ts", clusterArgsTypes());
   write("components/hosts-args.ts", hostArgsTypes());
 }

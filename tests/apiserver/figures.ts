@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { seconds as inSeconds, tableHead, tableLine } from "../e2e/harness/reports/rows";
 import type { Tally } from "./config-maps";
 
-const PAGE = join(__dirname, "../../docs/kubernetes-etcd.md");
+const PAGE = join(__dirname, "../../docs/reports/apiserver.md");
 const [BEGIN, END] = ["<!-- figures: written by make test-apiserver -->", "<!-- end of figures -->"];
 
 export interface Row {
@@ -27,7 +27,7 @@ const HEAD = [
   "longest write with retries",
 ];
 
-/** Writes lines into the table of the recipe's page, instead of those for the same numbers of hosts. */
+/** Writes lines into the table of the report, instead of those for the same numbers of hosts. */
 export function writeFigures(lines: string[]): void {
   const text = readFileSync(PAGE, "utf8");
   const [from, to] = [text.indexOf(BEGIN) + BEGIN.length, text.indexOf(END)];

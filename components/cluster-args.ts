@@ -57,14 +57,22 @@ function decidingMonitoring({ podMonitor, rules }: Args): Args {
   return { ...(podMonitor !== undefined && { podMonitor: {} }), ...(rules !== undefined && { rules: {} }) };
 }
 
-function decidingBackup({ volume }: Args): Args {
+function decidingBackup({ volume, s3 }: Args): Args {
   const { claim } = (volume ?? {}) as Args;
-  return { schedule: "@daily", ...(claim !== undefined && { volume: { claim } }) };
+  return {
+    schedule: "@daily",
+    ...(claim !== undefined && { volume: { claim } }),
+    ...(s3 != null && { s3: { bucket: "bucket" } }),
+  };
+}
+
+function decidingAuth({ enabled, users }: Args): Args {
+  return { secretName: "secret", enabled, ...(users != null && { users: [] }) };
 }
 
 function decidingOnly(args: Args): Args {
   const { name, replicas, workload, createNamespace, protect, adopt, namespace } = args;
-  const { service, networkPolicy, monitoring, backup } = args;
+  const { service, networkPolicy, monitoring, backup, auth } = args;
   const kind = typeof workload === "object" && workload !== null ? (workload as Args).kind : workload;
   const plain = isDeferred(namespace) ? "namespace" : namespace;
   return {
@@ -74,6 +82,7 @@ function decidingOnly(args: Args): Args {
     ...(networkPolicy != null && { networkPolicy: {} }),
     ...(monitoring != null && { monitoring: decidingMonitoring(monitoring as Args) }),
     ...(backup != null && { backup: decidingBackup(backup as Args) }),
+    ...(auth != null && { auth: decidingAuth(auth as Args) }),
     ...decidingTls(args),
   };
 }

@@ -78,7 +78,9 @@ export function decidingTls({ tls }: Args): Args {
       ...(ca !== undefined && { ca }),
       ...(rotate !== undefined && { rotate }),
       ...(secrets !== undefined && {
-        secrets: Object.fromEntries(Object.keys(secrets as Args).map((alias) => [alias, "secret"])),
+        secrets: Object.fromEntries(
+          Object.entries(secrets as Args).map(([alias, name]) => [alias, name == null ? name : "secret"]),
+        ),
       }),
       ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }),
       ...(certificates !== undefined && {

@@ -1,0 +1,52 @@
+import { configsFor, SAMPLES } from "../../docs/effects/samples";
+import { CA_B } from "../../manifests/pem";
+
+const s3 = { bucket: "etcd", prefix: "old", endpoint: "https://s3.example.org", region: "eu-west-1" };
+const restoring = (from) => ({
+  backup: { schedule: "@daily", before: true, restore: { snapshot: "a.db", discard: true, from } },
+});
+const timeouts = { stepTimeout: "5m", issueTimeout: "5m", lockTimeout: "5m" };
+const maintenance = { defragment: "1", keepRevisions: 100 };
+const permissions = [{ prefix: "/app/", access: "read" }, { key: "/lock" }];
+
+/** Arguments of `EtcdCluster` that have every key between them. */
+export const CLUSTERS = [
+  ...Object.keys(SAMPLES).map((key) => configsFor(key).with),
+  { tls: { secrets: { server: "a", peer: "b", client: "c", "metrics-exporter": "d" } } },
+  {
+    tls: {
+      ca: {},
+      rotate: "1",
+      trustedCAs: [{ configMap: { name: "a", key: "b" } }, { secret: { name: "a", key: "b" } }],
+    },
+  },
+  { auth: { secretName: "root", enabled: true } },
+  { auth: { secretName: "root", users: [{ name: "app", secretName: "app", permissions }] } },
+  restoring({ claim: "old", image: "localhost/shell:1" }),
+  restoring({ s3: { ...s3, secretName: "s3" } }),
+  restoring({ s3: { ...s3, serviceAccountName: "s3" } }),
+  { protect: false, adopt: "id", maintenance, storage: { labels: { a: "b" }, annotations: { a: "b" } } },
+  { migrate: { statefulSet: "old", removeOld: true } },
+  { rollout: { ...timeouts, replace: "etcd-1" } },
+  { rollout: { recover: "etcd-1" } },
+];
+
+const hostKey = `SHA256:${"A".repeat(43)}`;
+const login = { user: "debian", port: 2222, privateKeyFile: "~/key", knownHosts: "~/hosts" };
+const ssh = { ...login, jumpHost: { ...login, host: "jump.example.org", hostKey } };
+const host = { name: "a", address: "10.240.0.10" };
+
+/** The same for `EtcdHosts`. Those that are only valid on Kubernetes are among them. */
+export const HOSTS = [
+  ...CLUSTERS.map(({ tls, ...others }) => ({
+    ...others,
+    ...(tls && { tls: { ca: {}, ...tls, issuerRef: undefined } }),
+  })),
+  { hosts: [{ ...host, listenAddress: "0.0.0.0", gone: false, ssh: { ...ssh, host: "a.example.org", hostKey } }] },
+  { ssh, binary: { path: "/opt/etcd" }, dataDir: "/data", configDir: "/config", service: "store", user: "store" },
+  { binary: { file: "./etcd", sha256: "a".repeat(64) }, adopt: true, protect: true, discardData: "x", rollCall: true },
+  {
+    tls: { ca: {}, certificates: [{ alias: "server", emailAddresses: [], privateKey: { rotationPolicy: "Always" } }] },
+  },
+  { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", trustedCAs: [{ pem: CA_B }] } },
+].map((args) => JSON.parse(JSON.stringify({ hosts: [host], ...args })));

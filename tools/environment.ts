@@ -5,7 +5,8 @@ import { paths } from "./cluster/clone.ts";
 import { readSettings, type Settings } from "./cluster/settings.ts";
 import { applicationImage, etcdVersion, isBuilt, olderEtcds, rcloneImage, shellImage } from "./images.ts";
 import { isRunning } from "./process-identity.ts";
-import { commandsFolder } from "./tools.ts";
+import { registerPlugins } from "./pulumi-plugins.ts";
+import { commandsFolder, pulumiTools } from "./tools.ts";
 
 /** Kubeconfig of the cluster to use instead of a local one. */
 export function givenKubeconfig(): string | undefined {
@@ -18,12 +19,16 @@ export function givenKubeconfig(): string | undefined {
 export async function environment(): Promise<Record<string, string>> {
   const given = givenKubeconfig();
   const settings = given ? undefined : runningCluster();
-  return {
+  const variables = {
     PATH: [await commandsFolder(), dirname(process.execPath), process.env.PATH].join(delimiter),
     ...pulumi(settings !== undefined),
     ...(settings && cluster()),
     ...(given && { KUBECONFIG: given }),
   };
+  if (!pulumiTools.every(isBuilt)) return variables;
+  // The CLI warns in every run of a plugin that it finds on PATH.
+  await registerPlugins({ ...process.env, ...variables });
+  return { ...variables, PULUMI_IGNORE_AMBIENT_PLUGINS: "true" };
 }
 
 export function runningCluster(): Settings | undefined {

@@ -65,6 +65,9 @@ const DAY_MS = 86_400_000;
 /** The note becomes a warning at most this long before the event. */
 const WARN_MS = 14 * DAY_MS;
 
+/** Advice for a later time would be printed for years, and nobody would read it. */
+const FAR_MS = 180 * DAY_MS;
+
 /** Nobody can be expected to run an update within a shorter time. */
 const TOO_SHORT_MS = DAY_MS;
 
@@ -78,9 +81,11 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
   if (!horizon || !leaf) return undefined;
   const warnMs = Math.min(WARN_MS, leaf.renewal ? leaf.renewal.everyMs / 3 : WARN_MS);
   const { at, from } = horizon;
+  const holds = `trust of the running members holds ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
+  if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
   const tooShort = horizon.cause === "rekeyed" && from !== undefined && from > now && at - from < TOO_SHORT_MS;
   return {
-    text: `trust of the running members holds ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
+    text: `${holds}: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
     urgent: at - now < warnMs || tooShort,
   };
 }

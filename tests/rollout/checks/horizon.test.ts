@@ -158,6 +158,11 @@ describe("the note in a preview", () => {
     );
   });
 
+  test("is one short line if nothing is to be done for half a year", () => {
+    const text = "trust of the running members holds until 2032-07-28T00:00Z without an update";
+    expect(horizonNote(rekeyed(2400), NOW)).toEqual({ text, urgent: false });
+  });
+
   test("is absent if nothing expires", () => expect(horizonNote([leaf(ca())], NOW)).toBeUndefined());
 });
 

@@ -101,7 +101,7 @@ describeWithHosts(
     });
 
     test("names a missing prerequisite", async () => {
-      const lacking = cluster.request({ binary: { path: "/opt/etcd" } });
+      const lacking = cluster.request({ name: "kubernetes", binary: { path: "/opt/etcd" } });
       await expect(cluster.plan(lacking)).rejects.toThrow(
         "etcd-0: etcd is not at /opt/etcd: install it, or set binary.file",
       );

@@ -25,7 +25,7 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
 async function ownHosts({ hosts, report }: HostsPorts, claim: Claim): Promise<HostFacts[]> {
   const facts = await hosts.survey().catch(({ message }: Error) => {
     throw new FatalError(
-      `${message}\nNo host was changed. If the ssh settings have changed, correct them and run pulumi up first. If a host is gone for good, give it \`gone: true\` in hosts and run pulumi up first (${GUIDE})`,
+      `${message}\nNo host was changed: destroy again when all answer. If the ssh settings have changed, correct them and run pulumi up first. If a host is gone for good, give it \`gone: true\` in hosts and run pulumi up first (${GUIDE})`,
     );
   });
   const owner = otherOwner(claim, facts);

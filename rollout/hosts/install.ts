@@ -23,17 +23,25 @@ export interface Equipment {
   writeTls(): Promise<string | undefined>;
 }
 
+const DISCARD_STEP: PlanStep = { kind: "discard", effect: "replace-data", text: "start an empty cluster" };
+
 function toInstall({ start, facts }: Standing): HostFacts[] {
   return start === "continue" ? facts.filter(({ isInstalled, isForeign }) => !isInstalled && !isForeign) : facts;
 }
 
+/** Whether a new cluster takes the place of one whose disks could come back. */
+function isSuccessor({ start, discards, facts }: Standing): boolean {
+  return start === "found" && (discards || facts.some(({ kept }) => kept));
+}
+
 export function installPlan(standing: Standing): PlanStep[] {
-  return toInstall(standing).map(({ name, hasData }) => ({
-    kind: "install",
-    member: name,
-    effect: standing.discards && !hasData ? "replace-data" : "none",
-    text: `install the member ${name}${hasData ? ", with the data that it has kept" : ""}`,
-  }));
+  const { start, discards } = standing;
+  const mayRestart = (start !== "found" || isSuccessor(standing)) && { mayRestart: true as const };
+  const installs = toInstall(standing).map(({ name, hasData }): PlanStep => {
+    const text = `install the member ${name}${hasData ? ", with the data that it has kept" : ""}`;
+    return { kind: "install", member: name, effect: "none", text, ...mayRestart };
+  });
+  return start === "found" && discards ? [DISCARD_STEP, ...installs] : installs;
 }
 
 /** Starts the members of `installPlan`, and does not wait for them. */
@@ -60,13 +68,19 @@ async function spreadTemplate(cluster: Cluster, { owner, running: spec }: Equipm
 async function installAll(
   { ports, spec }: Cluster,
   hosts: HostsPort,
-  { start, facts }: Standing,
+  standing: Standing,
   { owner, writeTls }: Equipment,
 ): Promise<void> {
+  const { start, facts } = standing;
   const names = (some: HostFacts[]): string[] => some.map(({ name }) => name);
   const final = finalStage(spec);
   await hosts.retire(names(facts.filter(({ isInstalled, kept }) => isInstalled || kept)));
-  const rendering = { spec, owner, tls: spec.tls, trustRevision: await writeTls() };
+  // etcd derives its IDs from the token, which has the namespace. With the same IDs, a member on a former disk could tell
+  // a new one that it was removed. The update restarts the members with the usual token, which they ignore by then.
+  const first = isSuccessor(standing)
+    ? { ...spec, namespace: `${spec.namespace}-${Math.round(ports.clock.now())}` }
+    : spec;
+  const rendering = { spec: first, owner, tls: spec.tls, trustRevision: await writeTls() };
   await hosts.writeBootstrap(names(facts), start === "found" ? openBootstrap(spec, final.peer) : closedBootstrap(spec));
   const startOn = async (stage: Stage, some: HostFacts[]): Promise<void> => {
     if (some.length === 0) return;

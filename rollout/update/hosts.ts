@@ -115,9 +115,8 @@ async function preview(
 /** The plan if the members cannot be asked yet. */
 function planWithoutMembers(spec: EtcdSpec, standing: Standing): Planned | undefined {
   const steps = installPlan(standing);
-  if (standing.start === "found") return { operation: "create", steps, notes: [] };
-  if (steps.length > 0)
-    return { operation: "create", steps: steps.map((step) => ({ ...step, mayRestart: true })), notes: [UNFINISHED] };
+  const notes = steps.some(({ mayRestart }) => mayRestart) ? [UNFINISHED] : [];
+  if (steps.length > 0) return { operation: "create", steps, notes };
   return hasLostMajority(spec, standing) ? { operation: "none", steps, notes: [] } : undefined;
 }
 

@@ -8,6 +8,9 @@ const ATTEMPTS_MS = 16_000;
 const discardValue = (refusal) => /set discardData to "(.*?)"/.exec(refusal)?.[1];
 
 describeStack("machines lose their data", (stack) => {
+  const clusterId = (ordinal) =>
+    BigInt(/"cluster_id":(\d+)/.exec(stack.etcdctl(ordinal, "endpoint", "status", "-w", "json"))[1]).toString(16);
+
   test("after TLS was added and a member replaced by hand, two empty members form no cluster", async () => {
     await stack.create();
     await stack.up({ tls: {} });
@@ -63,11 +66,13 @@ describeStack("machines lose their data", (stack) => {
 
   test("if all data is gone, each loss must be given up by itself", async () => {
     await stack.create();
+    const former = clusterId(0);
     stack.reimage(0, 1, 2);
     const first = discardValue(await stack.refusal());
     expect(first).toMatch(/^lost-/);
     await stack.up({ discardData: first });
     await stack.expectWhole("");
+    expect(clusterId(0)).not.toBe(former);
 
     stack.loseData(0, 1, 2);
     const second = discardValue(await stack.refusal());
@@ -90,9 +95,7 @@ describeStack("machines lose their data", (stack) => {
     host.inside(`echo ETCD_INITIAL_CLUSTER=etcd-0=http://${host.address}:2380 >${BOOTSTRAP}`);
     stack.loseData(0);
     await stack.serving(0);
-    const [own, others] = [0, 1].map((ordinal) =>
-      BigInt(/"cluster_id":(\d+)/.exec(stack.etcdctl(ordinal, "endpoint", "status", "-w", "json"))[1]).toString(16),
-    );
+    const [own, others] = [0, 1].map(clusterId);
     expect(await stack.refusal()).toContain(
       `etcd-0 has the cluster ID ${own} (revision 1), etcd-1 has the cluster ID ${others} (revision 2)`,
     );

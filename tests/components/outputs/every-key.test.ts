@@ -62,7 +62,7 @@ function isForHosts(args) {
 }
 
 /** Hosts share these keys with Kubernetes, and refuse every value. */
-const NOT_ON_HOSTS = /^tls\.certificates\[\]\.issuerRef\./;
+const NOT_ON_HOSTS = /^tls\.certificates\[\]\.(issuerRef\.|privateKey\.rotationPolicy)/;
 
 describe.each([
   [

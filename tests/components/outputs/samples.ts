@@ -46,7 +46,7 @@ export const HOSTS = [
   { ssh, binary: { path: "/opt/etcd" }, dataDir: "/data", configDir: "/config", service: "store", user: "store" },
   { binary: { file: "./etcd", sha256: "a".repeat(64) }, adopt: true, protect: true, discardData: "x", rollCall: true },
   {
-    tls: { ca: {}, certificates: [{ alias: "server", emailAddresses: [], privateKey: { rotationPolicy: "Always" } }] },
+    tls: { ca: {}, certificates: [{ alias: "server", emailAddresses: [] }] },
   },
   { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", trustedCAs: [{ pem: CA_B }] } },
 ].map((args) => JSON.parse(JSON.stringify({ hosts: [host], ...args })));

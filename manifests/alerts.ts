@@ -1,15 +1,7 @@
 import { type BackupSpec, certificateName, type EtcdSpec, ownCertificates } from "../config";
+import { type Alert, alertOf } from "./alert";
 import { oldestBackupSeconds } from "./backup";
 import { jobOf } from "./pod-monitor";
-
-/** An alert of a PrometheusRule. */
-interface Alert {
-  alert: string;
-  expr: string;
-  for: string;
-  labels: Record<string, string>;
-  annotations: { summary: string; description: string };
-}
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;
@@ -28,7 +20,7 @@ export function clusterAlerts(spec: EtcdSpec, trustHoldsUntil: string | undefine
   ];
 }
 
-/** Unlike the mixin's alerts, these also count members without a pod: Prometheus has no metric of them. */
+/** These also fire if no member has a pod, and Prometheus has no metric of the cluster. */
 function missingMembers(spec: EtcdSpec): Alert[] {
   const { replicas } = spec;
   const missing = `${replicas} - (sum(up{job="${jobOf(spec)}"}) or vector(0))`;
@@ -96,27 +88,4 @@ function dueUpdate(spec: EtcdSpec, trustHoldsUntil: string): Alert[] {
         "The trust ends in {{ $value | humanizeDuration }}. Run `pulumi up --refresh` before that; its preview says why.",
     });
   return [alert("warning", 14), alert("critical", 3)];
-}
-
-interface Condition {
-  expr: string;
-  for: string;
-  summary: string;
-  description: string;
-}
-
-function alertOf(
-  spec: EtcdSpec,
-  alert: string,
-  severity: string,
-  { expr, for: duration, summary, description }: Condition,
-): Alert {
-  const job = jobOf(spec);
-  return {
-    alert,
-    expr,
-    for: duration,
-    labels: { severity, namespace: spec.namespace, job },
-    annotations: { summary, description: `etcd cluster "${job}": ${description}` },
-  };
 }

@@ -3,15 +3,11 @@ import type { Construct } from "constructs";
 import type { EtcdSpec, RulesSpec } from "../config";
 import { clusterAlerts } from "./alerts";
 import { labels } from "./labels";
-import { MIXIN_ALERTS } from "./mixin-alerts";
-import { jobOf } from "./pod-monitor";
+import { memberAlerts } from "./member-alerts";
 
 export const PROMETHEUS_RULE = { apiVersion: "monitoring.coreos.com/v1", kind: "PrometheusRule" } as const;
 
-/**
- * Makes the Prometheus Operator evaluate alerts about the cluster: those of etcd's own mixin, and those that only
- * pulumi-etcd can know. `trustHoldsUntil`: see `clusterAlerts`.
- */
+/** Makes the Prometheus Operator evaluate alerts about the cluster. `trustHoldsUntil`: see `clusterAlerts`. */
 export class MemberRules extends ApiObject {
   constructor(
     scope: Construct,
@@ -23,12 +19,12 @@ export class MemberRules extends ApiObject {
     super(scope, id, {
       ...PROMETHEUS_RULE,
       metadata: { name: spec.name, namespace: spec.namespace, labels: { ...added, ...labels(spec, "member") } },
-      spec: { groups: [...mixinAlerts(spec), { name: "pulumi-etcd", rules: clusterAlerts(spec, trustHoldsUntil) }] },
+      spec: {
+        groups: [
+          { name: "etcd", rules: memberAlerts(spec) },
+          { name: "pulumi-etcd", rules: clusterAlerts(spec, trustHoldsUntil) },
+        ],
+      },
     });
   }
-}
-
-/** The alerts of etcd's mixin have a placeholder for the job. */
-function mixinAlerts(spec: EtcdSpec): unknown[] {
-  return JSON.parse(JSON.stringify(MIXIN_ALERTS).replaceAll("CLUSTER", jobOf(spec)));
 }

@@ -63,6 +63,13 @@ const firewallPackages = [
   "libxtables12",
 ];
 
+/** Prometheus and promtool. Only the web pages, which no test opens, need further packages. */
+const prometheusPackages = ["prometheus"];
+
+export function prometheusFolder(): string {
+  return cachedFolder("prometheus", debianKey(prometheusPackages));
+}
+
 export function firewallFolder(): string {
   return cachedFolder("firewall", debianKey(firewallPackages));
 }
@@ -115,6 +122,12 @@ export async function fetchFirewall(): Promise<void> {
       symlinkSync("xtables-nft-multi", join(folder, "usr/sbin", name));
     }
   });
+}
+
+export async function fetchPrometheus(): Promise<void> {
+  await cached("prometheus", debianKey(prometheusPackages), (folder) =>
+    unpack(folder, prometheusPackages, "the test of alerts"),
+  );
 }
 
 function debianKey(names: string[]): string {

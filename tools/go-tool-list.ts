@@ -32,12 +32,6 @@ const kubernetesCommands = [
 
 const kubernetesPlugin = "github.com/pulumi/pulumi-kubernetes/provider/v4";
 
-/** The release of etcd whose alerts and dashboard `make mixin` takes over. */
-export const mixinVersion = "3.7.3";
-
-const prometheus = "github.com/prometheus/prometheus";
-const testData = "promql/promqltest/testdata";
-
 /** The programs of a release of etcd. `suffix` tells their binaries from those of other releases. */
 function etcdPackages(suffix: string): Record<string, string> {
   return {
@@ -147,33 +141,5 @@ export const goTools: GoTool[] = [
     name: "kube-router",
     packages: { "github.com/cloudnativelabs/kube-router/v2/cmd/kube-router": "kube-router" },
     seconds: 240,
-  },
-  // Only for `make mixin`.
-  {
-    name: "jsonnet",
-    packages: { "github.com/google/go-jsonnet/cmd/jsonnet": "jsonnet" },
-    copies: [{ module: `go.etcd.io/etcd/v3@v${mixinVersion}`, into: "tool", files: { "contrib/mixin": "mixin" } }],
-    seconds: 30,
-  },
-  // Only for `make test-monitoring`.
-  {
-    name: "prometheus",
-    packages: { [`${prometheus}/cmd/prometheus`]: "prometheus", [`${prometheus}/cmd/promtool`]: "promtool" },
-    // promtool embeds a folder of test data, which the build leaves out. One file is enough.
-    copies: [
-      {
-        module: prometheus,
-        into: "source",
-        files: { [`${testData}/literals.test`]: `changed/${prometheus}/${testData}/literals.test` },
-      },
-    ],
-    // The discovery of targets in clouds needs the SDK of each.
-    edits: ["cmd/prometheus/main.go", "cmd/promtool/main.go", "cmd/promtool/query.go"].map((file) => ({
-      module: prometheus,
-      file,
-      from: `_ "${prometheus}/plugins"`,
-      to: `_ "${prometheus}/discovery/file"`,
-    })),
-    seconds: 300,
   },
 ];

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { onPath } from "./command.ts";
-import { testProgramsFolder } from "./debian.ts";
+import { prometheusFolder, testProgramsFolder } from "./debian.ts";
 import { binary } from "./go-tools.ts";
 
 /** Environment variables for tests, with the paths of the programs that they use and that exist. */
@@ -14,7 +14,7 @@ export function testEnvironment(variables: NodeJS.ProcessEnv = process.env): Nod
     ...pathOf("ETCD_BINARY_3_5", binary("etcd-3.5")),
     ...pathOf("PULUMI_ETCD_WRITER", binary("etcd-writer")),
     ...pathOf("PULUMI_ETCD_APPLICATION", binary("example-application")),
-    ...pathOf("PULUMI_ETCD_PROMETHEUS", binary("prometheus")),
+    ...pathOf("PULUMI_ETCD_PROMETHEUS", join(prometheusFolder(), "usr/bin/prometheus")),
     ...pathOf("PULUMI_ETCD_TEST_PROGRAMS", programs),
     // The machine's OpenSSL has priority.
     ...(onPath("openssl") ? {} : { PATH: [variables.PATH, join(programs, "bin")].join(delimiter) }),

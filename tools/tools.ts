@@ -6,8 +6,10 @@ import {
   debianFolder,
   fetchDebianPackages,
   fetchFirewall,
+  fetchPrometheus,
   fetchTestPrograms,
   firewallFolder,
+  prometheusFolder,
   testProgramsFolder,
 } from "./debian.ts";
 import { UserError } from "./errors.ts";
@@ -53,6 +55,14 @@ const firewall: Tool = {
   seconds: 6,
 };
 
+const prometheus: Tool = {
+  name: "prometheus",
+  action: "fetching Prometheus",
+  folder: prometheusFolder,
+  make: fetchPrometheus,
+  seconds: 6,
+};
+
 const machineImage: Tool = {
   name: "machine-image",
   action: "building the image of machines with systemd",
@@ -62,7 +72,7 @@ const machineImage: Tool = {
 };
 
 function allTools(): Tool[] {
-  return [debian, testPrograms, firewall, machineImage, ...goTools.map(asTool)];
+  return [debian, testPrograms, firewall, prometheus, machineImage, ...goTools.map(asTool)];
 }
 
 function asTool(tool: GoTool): Tool {

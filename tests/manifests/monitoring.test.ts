@@ -57,11 +57,47 @@ describe("alerts", () => {
   const own = (raw: Record<string, unknown>, end?: string): Json[] => groups(raw, end)[1].rules;
   const names = (rules: Json[]) => [...new Set(rules.map(({ alert }) => alert))];
 
-  test("of etcd's mixin are about this cluster only", () => {
-    const [mixin] = groups(secure);
-    expect(mixin.rules.length).toBeGreaterThan(10);
-    for (const { expr } of mixin.rules) expect(expr).toContain('job="orders/db"');
-    expect(JSON.stringify(mixin)).not.toContain("CLUSTER");
+  const all = groups({ ...secure, backup: { schedule: "0 3 * * *" } }, "1893456000").flatMap(({ rules }) => rules);
+  const page = (name: string) => readFileSync(join(__dirname, "../../docs", name), "utf8");
+
+  test("keep the released names and severities, by which users route", () => {
+    const severities = (name: string) => all.filter(({ alert }) => alert === name).map(({ labels }) => labels.severity);
+    expect(Object.fromEntries(names(all).map((name) => [name, severities(name)]))).toEqual({
+      etcdBackupOverdue: ["warning"],
+      etcdCertificateNotRenewed: ["critical"],
+      etcdDatabaseHighFragmentationRatio: ["warning"],
+      etcdDatabaseQuotaLowSpace: ["critical"],
+      etcdExcessiveDatabaseGrowth: ["warning"],
+      etcdGRPCRequestsSlow: ["critical"],
+      etcdHighCommitDurations: ["warning"],
+      etcdHighFsyncDurations: ["warning", "critical"],
+      etcdHighNumberOfFailedGRPCRequests: ["warning", "critical"],
+      etcdHighNumberOfFailedProposals: ["warning"],
+      etcdHighNumberOfLeaderChanges: ["warning"],
+      etcdInsufficientMembers: ["critical"],
+      etcdMemberCommunicationSlow: ["warning"],
+      etcdMembersDown: ["warning"],
+      etcdMembersMissing: ["warning", "critical"],
+      etcdNoLeader: ["critical"],
+      etcdUpdateDue: ["warning", "critical"],
+      etcdUpdateUnfinished: ["warning"],
+    });
+  });
+
+  test("on etcd's metrics are about this cluster only", () => {
+    for (const { expr } of groups(secure)[0].rules) {
+      for (const selector of expr.match(/\b(up|etcd_\w+|grpc_server_\w+)\b(\{.*?\})?/g))
+        expect(selector).toContain('{job="orders/db"');
+    }
+  });
+
+  test("each name their section of docs/recovery.md", () => {
+    const headings = page("recovery.md").match(/(?<=^### )etcd\w+$/gm)!;
+    expect([...headings].sort()).toEqual(names(all).sort());
+    for (const { alert, annotations } of all) {
+      expect(annotations.runbook).toBe(`docs/recovery.md#${alert.toLowerCase()}`);
+      expect(annotations.description).toContain(annotations.runbook);
+    }
   });
 
   test("of pulumi-etcd", () => {
@@ -76,10 +112,12 @@ describe("alerts", () => {
     expect(names(own(secure))).not.toContain("etcdUpdateDue");
   });
 
-  test("are all in docs/monitoring.md", () => {
-    const documented = readFileSync(join(__dirname, "../../docs/monitoring.md"), "utf8");
-    const all = names(groups(secure, "1893456000").flatMap(({ rules }) => rules));
-    expect(all.filter((name) => !documented.includes(`\`${name}\``))).toEqual([]);
+  test("are all in docs/monitoring.md, with severity and delay", () => {
+    const rows = page("monitoring.md").split("\n");
+    for (const { alert, labels, for: delay } of all) {
+      const row = rows.find((line) => line.startsWith(`| [\`${alert}\`](recovery.md#${alert.toLowerCase()})`));
+      expect(row).toMatch(new RegExp(`${labels.severity}(, critical)? after ${delay.replace(/\D/, " $&")}`));
+    }
   });
 
   test("have the labels by which Prometheus selects them", () => {

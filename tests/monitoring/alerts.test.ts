@@ -7,6 +7,7 @@ const DAY = 86_400;
 describeWithPrometheus("alerts about metrics of", () => {
   const { spec } = parseSpec({
     ...{ name: "db", namespace: "orders", replicas: 3, tls: { issuerRef: { name: "ca" } } },
+    backup: { schedule: "0 * * * *" },
     monitoring: { podMonitor: {}, rules: {} },
   });
   const [, rule] = renderMonitoring(spec, String(20 * DAY));
@@ -45,6 +46,14 @@ describeWithPrometheus("alerts about metrics of", () => {
       [`kube_statefulset_status_replicas_updated${labels}`]: "3x100 1x100 3x100",
     };
     expectAlerts("etcdUpdateUnfinished", series, "1m", { "90m": [], "130m": [], "180m": ["warning"], "250m": [] });
+  });
+
+  test("kube-state-metrics: snapshots that stop, or never succeed", () => {
+    const labels = '{namespace="orders",cronjob="db"}';
+    const created = { [`kube_cronjob_created${labels}`]: "0x300" };
+    const succeeded = { ...created, [`kube_cronjob_status_last_successful_time${labels}`]: "_x60 3600x59 7200x180" };
+    expectAlerts("etcdBackupOverdue", created, "1m", { "110m": [], "140m": ["warning"] });
+    expectAlerts("etcdBackupOverdue", succeeded, "1m", { "140m": [], "260m": ["warning"] });
   });
 
   test.each(["exported_namespace", "namespace"])("cert-manager, with the label %s", (label) => {

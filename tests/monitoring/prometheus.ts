@@ -69,6 +69,10 @@ export class Prometheus {
     return (await this.#get("/api/v1/rules")).groups.flatMap(({ rules }: Json) => rules);
   }
 
+  async firing(): Promise<{ labels: Record<string, string>; annotations: Record<string, string> }[]> {
+    return (await this.#get("/api/v1/alerts")).alerts.filter(({ state }: Json) => state === "firing");
+  }
+
   async remove(): Promise<void> {
     await kill(this.#process);
     rmSync(this.#folder, { recursive: true, force: true });

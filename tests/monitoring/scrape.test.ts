@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { METRICS_PORT, METRICS_TLS_PORT, parseSpec } from "../../config";
 import { renderMonitoring, TLS } from "../../manifests";
 import { eventually } from "../rollout/adapters/etcd/etcd-process";
@@ -8,7 +6,6 @@ import { describeWithPrometheus, Prometheus } from "./prometheus";
 
 jest.setTimeout(120_000);
 
-const DASHBOARD = join(__dirname, "../../docs/grafana-dashboard.json");
 const ADDRESSES = ["127.0.0.41", "127.0.0.42", "127.0.0.43"];
 
 describeWithPrometheus("Prometheus and three members with TLS", () => {
@@ -58,29 +55,9 @@ describeWithPrometheus("Prometheus and three members with TLS", () => {
     }, 60_000);
   });
 
-  test("every panel of the dashboard finds data", async () => {
-    const queries = dashboardQueries("orders/db");
-    expect(queries.length).toBeGreaterThan(15);
-    await eventually(async () => {
-      const found = await Promise.all(queries.map(async (query) => ({ query, series: await prometheus.query(query) })));
-      expect(found.filter(({ series }) => series.length === 0).map(({ query }) => query)).toEqual([]);
-    }, 60_000);
-  });
-
   test("an alert fires if a member stops", async () => {
     await members.stop(2);
     const expected = ["etcdMembersDown warning", "etcdMembersMissing warning"];
     await eventually(async () => expect(await firing()).toEqual(expected), 60_000);
   });
 });
-
-interface Panel {
-  targets?: { expr: string }[];
-}
-
-/** The queries of docs/grafana-dashboard.json, with the values that Grafana sets for its variables. */
-function dashboardQueries(cluster: string): string[] {
-  const { panels } = JSON.parse(readFileSync(DASHBOARD, "utf8")) as { panels: Panel[] };
-  const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
-  return queries.map((query) => query.replaceAll("$cluster", cluster).replaceAll("$__rate_interval", "1m"));
-}

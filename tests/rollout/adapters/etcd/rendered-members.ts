@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type EtcdSpec, memberHost, memberName } from "../../../../config";
 import { peerScheme, type Stage } from "../../../../manifests";
 import { flags } from "../../../../manifests/flags";
-import { findEtcd, kill } from "./etcd-process";
+import { type EtcdBinary, findEtcd, kill } from "./etcd-process";
 import { type Leaf, TestAuthority } from "./tls-material";
 
 /** Members as processes with the flags that their pods would have, each on a loopback address of its own. */
@@ -19,6 +19,7 @@ export class RenderedMembers {
   constructor(
     readonly spec: EtcdSpec,
     readonly addresses: string[],
+    readonly binary: EtcdBinary = "etcd",
   ) {
     // Members dial each other from 127.0.0.1.
     const ips = ["127.0.0.1", ...addresses].map((ip) => `IP:${ip}`);
@@ -41,7 +42,10 @@ export class RenderedMembers {
         ...{ name, host: ip, listen: { client: [ip], peer: ip, metrics: ip } },
         ...{ dataDir: join(data, name), server: tls, peer: tls, trustFile: this.authority.caFile },
       };
-      this.#processes.set(ordinal, spawn(findEtcd()!, flags(this.spec, stage, place), { env, stdio: "ignore" }));
+      this.#processes.set(
+        ordinal,
+        spawn(findEtcd(this.binary)!, flags(this.spec, stage, place), { env, stdio: "ignore" }),
+      );
     }
   }
 

@@ -1,7 +1,7 @@
 // Command cert-manager-controller runs cert-manager's own controllers.
 //
-// cert-manager's Go module does not include its commands. This is the part of
-// its cmd/controller that SelfSigned and CA issuers need.
+// cert-manager's Go module does not include its commands. This one imports and
+// starts the controllers that SelfSigned and CA issuers need.
 package main
 
 import (

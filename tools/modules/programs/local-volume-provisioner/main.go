@@ -16,7 +16,6 @@ import (
 	"syscall"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
@@ -66,23 +65,24 @@ func (p *localVolumes) Provision(_ context.Context, options controller.Provision
 	return volume(options, path), controller.ProvisioningFinished, nil
 }
 
+// volume grants whatever the claim asks for: a directory has no size of its own.
 func volume(options controller.ProvisionOptions, path string) *v1.PersistentVolume {
-	mode := v1.PersistentVolumeFilesystem
-	return &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: options.PVName},
-		Spec: v1.PersistentVolumeSpec{
-			PersistentVolumeReclaimPolicy: *options.StorageClass.ReclaimPolicy,
-			AccessModes:                   options.PVC.Spec.AccessModes,
-			VolumeMode:                    &mode,
-			Capacity:                      v1.ResourceList{v1.ResourceStorage: options.PVC.Spec.Resources.Requests[v1.ResourceStorage]},
-			PersistentVolumeSource:        v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: path}},
-			NodeAffinity: &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{
-				MatchExpressions: []v1.NodeSelectorRequirement{{
-					Key: v1.LabelHostname, Operator: v1.NodeSelectorOpIn, Values: []string{options.SelectedNodeName},
-				}},
-			}}}},
-		},
-	}
+	asked := options.PVC.Spec.DeepCopy()
+	var granted v1.PersistentVolume
+	granted.Name = options.PVName
+	granted.Spec.Local = &v1.LocalVolumeSource{Path: path}
+	granted.Spec.NodeAffinity = onlyOn(options.SelectedNodeName)
+	granted.Spec.Capacity = asked.Resources.Requests
+	granted.Spec.AccessModes = asked.AccessModes
+	granted.Spec.VolumeMode = asked.VolumeMode
+	granted.Spec.PersistentVolumeReclaimPolicy = *options.StorageClass.ReclaimPolicy
+	return &granted
+}
+
+func onlyOn(node string) *v1.VolumeNodeAffinity {
+	named := v1.NodeSelectorRequirement{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpIn, Values: []string{node}}
+	term := v1.NodeSelectorTerm{MatchExpressions: []v1.NodeSelectorRequirement{named}}
+	return &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{term}}}
 }
 
 func (p *localVolumes) Delete(_ context.Context, volume *v1.PersistentVolume) error {

@@ -4,6 +4,7 @@ import { cpus, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
 import { repository } from "./cluster/clone.ts";
 import { output } from "./command.ts";
+import { measuredCommit } from "./commit.ts";
 import { emptyMachine } from "./empty-machine.ts";
 import { runMain, UserError } from "./errors.ts";
 import { duration, report } from "./progress.ts";
@@ -90,15 +91,17 @@ function document(stages: Stage[]): string {
   return `# Cold start
 
 Made by \`make test-cold\`, which runs \`make demo\` and \`make test-quick\` in a fresh clone, with an empty HOME and empty
-caches of npm, Go and apt. Every tool is fetched and built.
+caches of npm, Go and apt. Every tool is fetched and built. Code: ${measuredCommit(repository)}.
+
+[Stand-ins](../reference/support.md#stand-ins): the tools are those of the local cluster, with a trimmed Pulumi and cert-manager.
 
 The machine had ${cpus().length} cores and ${memory} GB of memory. It took **${duration(total(stages))}**.
 
 ${lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}
 
 The other steps of \`make demo\` are fetching Node and the npm packages, starting the cluster, which happens while the
-Pulumi tools are built, and the update itself. [ADR 8](adr/0008-one-module-for-the-tools.md) explains how the build was
-made this short.
+Pulumi tools are built, and the update itself. [ADR 8](../adr/0008-one-module-for-the-tools.md) explains how the tools
+are built.
 `;
 }
 

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import istanbul, { type CoverageSummary } from "istanbul-lib-coverage";
 import { repository } from "./cluster/clone.ts";
+import { measuredCommit } from "./commit.ts";
 import { elapsed, report } from "./progress.ts";
 import { testEnvironment } from "./test-environment.ts";
 import { ensureTools } from "./tools.ts";
@@ -112,27 +113,29 @@ function document(counts: Counts, { total, files }: ReturnType<typeof readCovera
   const group = (name: string) => counts[name] as Record<string, number>;
   return `# Simulation
 
-The dynamic providers and the engine run against a simulated Kubernetes, cert-manager and etcd in virtual time
-(\`tests/world\`), while things go wrong. Updates of hosts run against simulated hosts. Made by \`make simulate\`;
+The dynamic providers and the engine run in virtual time while things go wrong. Made by \`make simulate\`;
 \`make test-unit\` runs a part of the schedules.
+
+[Stand-ins](../reference/support.md#stand-ins): Kubernetes, cert-manager, etcd, hosts and Pulumi are our own models (\`tests/world\`).
+
+Code of all figures: ${measuredCommit(repository)}.
 
 ${table(
   ["what", "how many"],
   [
     ["schedules", number("schedules")],
-    ["updates (previews and walks) that were run in them", number("updates")],
+    ["updates that ran in them", number("updates")],
     ["calls of the engine to Kubernetes, hosts and etcd", number("calls")],
     ["checks of the invariants, one after every call and every 200 ms of virtual time", number("checks")],
     ["members restarted by the engine", number("evictions")],
     ["updates killed", number("kills")],
     ["updates refused in preview", number("refusals")],
     ["schedules with a learner among the members", number("learners")],
-    ["promises broken", "0"],
   ],
 )}
 
-A schedule that breaks a promise fails the run, and is printed with the line that replays it; those that once did are
-kept in \`tests/simulation/regressions.ts\`. That each check can fail is tested in \`checks-can-fail.test.ts\`.
+No schedule broke a promise: one that does fails the run, which then prints how to replay it and writes no report.
+\`tests/simulation/regressions.ts\` has fixed schedules. That each check can fail is tested in \`checks-can-fail.test.ts\`.
 
 ## Stories about data
 
@@ -167,7 +170,7 @@ ${table(["fault", "times"], rows(group("faults")))}
 
 ## Branches of the planner and the engine
 
-${total.covered} of ${total.total} branches of \`rollout/\` without its adapters are gone through by the engine's unit tests and its walks over hosts together: ${total.pct} %. At least ${LEAST_BRANCHES} % must be.
+${total.covered} of ${total.total} branches of \`rollout/\` without its adapters are covered by the engine's unit tests, the simulation and the tests of hosts: ${total.pct} %. At least ${LEAST_BRANCHES} % must be.${total.pct < LEAST_BRANCHES ? " **FAILED**" : ""}
 
 ${table(
   ["file", "branches", "covered"],

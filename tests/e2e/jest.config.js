@@ -25,6 +25,7 @@ module.exports = {
   },
   globalSetup: "<rootDir>/tests/e2e/harness/cluster/global-setup.ts",
   globalTeardown: "<rootDir>/tests/e2e/harness/cluster/global-teardown.ts",
+  testEnvironment: "<rootDir>/tests/e2e/harness/reports/verdict-environment.ts",
   testSequencer: "<rootDir>/tests/e2e/harness/longest-first.js",
   // By default one file at a time, so that the measured times belong to one case.
   maxWorkers: 1,

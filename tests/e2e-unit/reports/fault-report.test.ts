@@ -20,7 +20,7 @@ const KILL = "| adding TLS | kill | 6 of 6 | 4000 | 0 | 0 | 1.2 s | by the next 
 test("a row has the outcome of a fault", () => {
   expect(mergeFaults("", [row("Kills", "kill")])).toContain(KILL);
   const worse = row("Kills", "kill", { restarts: 7, lost: 2, twoDown: true, reached: "not reached" });
-  expect(mergeFaults("", [worse])).toContain("| 7 of 6, two at the same time | 4000 | 2 | 0 | 1.2 s | not reached |");
+  expect(mergeFaults("", [worse])).toContain("| 7 of 6, two not ready | 4000 | 2 | 0 | 1.2 s | not reached |");
 });
 
 test("a row has the range of restarts if timing decides", () => {

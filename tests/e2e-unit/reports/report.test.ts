@@ -16,19 +16,27 @@ const row: ReportRow = {
 };
 
 const LINE =
-  "| three | add | 2 | 6 | 30.0 s | 6.5 s | 18.5 s | 1.20 | go 1200, node 1180 | go 0, node 1 | go 0.2 s, node 1.1 s |";
+  "| three members | add TLS | 2 | 6 | 30.0 s | 6.5 s | 18.5 s | 1.20 | go 1200, node 1180 | go 0, node 1 | go 0.2 s, node 1.1 s | abc1234 |";
 
 test("a row has the duration of an operation, and what clients noticed", () => {
-  expect(markdown([row]).split("\n")[2]).toBe(LINE);
+  expect(markdown([row], [], "abc1234").split("\n")[2]).toBe(LINE);
 });
 
 describe("a run of some of the cases", () => {
-  const earlier = markdown([row, { ...row, case: "five", passes: 9 }, { ...row, case: "five", operation: "remove" }]);
+  const earlier = markdown(
+    [row, { ...row, case: "five", passes: 9 }, { ...row, case: "five", operation: "remove" }],
+    [],
+    "abc1234",
+  );
 
   test("replaces the rows of these cases, and keeps the others", () => {
     const rows = [{ ...row, case: "five", passes: 1 }];
-    const lines = markdown(rows, rowsOfOthers(`# Title\n\n${earlier}`, rows)).split("\n");
-    expect(lines.slice(2)).toEqual([LINE.replace("| three | add | 2 |", "| five | add | 1 |"), LINE, ""]);
+    const lines = markdown(rows, rowsOfOthers(`# Title\n\n${earlier}`, rows), "def5678").split("\n");
+    expect(lines.slice(2)).toEqual([
+      LINE.replace("| three members | add TLS | 2 |", "| five members | add TLS | 1 |").replace("abc1234", "def5678"),
+      LINE,
+      "",
+    ]);
   });
 
   test("drops a table with other columns", () => {

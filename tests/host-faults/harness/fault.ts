@@ -112,13 +112,23 @@ export async function causeFault(cluster: FaultyHosts, fault: HostFault): Promis
     ...{ written: tally.acknowledged, lost: tally.lost.length, failed: tally.failed.length },
     ...{ longestMs: tally.longestMs, twoDown: twoDown(events) },
   };
-  recordHostFault(row);
-  expect(await cluster.plan(cluster.requestFor(run.target))).toEqual([]);
-  expect(tally).toMatchObject({ lost: [], failed: [] });
-  expect(tally.acknowledged).toBeGreaterThan(100);
-  if (!fault.takesTwoDown) expect(row.twoDown).toBe(false);
-  expect(restarts).toBeGreaterThanOrEqual(fault.restarts[0]);
-  expect(restarts).toBeLessThanOrEqual(fault.restarts[1]);
+  const plan = await cluster.plan(cluster.requestFor(run.target));
+  const limits: Record<string, boolean> = {
+    "leaves nothing to do": plan.length === 0,
+    "loses no acknowledged write": row.lost === 0,
+    "fails no write": row.failed === 0,
+    "goes on writing": row.written > 100,
+    "never has two members down at the same time": Boolean(fault.takesTwoDown) || !row.twoDown,
+    "restarts only members that are not up to date": restarts >= fault.restarts[0] && restarts <= fault.restarts[1],
+  };
+  const missed = Object.keys(limits).filter((limit) => !limits[limit]);
+  recordHostFault({ ...row, missed });
+  expect({ missed, plan, lost: tally.lost, failed: tally.failed }).toEqual({
+    missed: [],
+    plan: [],
+    lost: [],
+    failed: [],
+  });
 }
 
 /** An update without faults, unless the members are in that state already. */

@@ -4,15 +4,18 @@ import { type FaultRow, faultTable, mergeFaults } from "../../e2e/harness/report
 const INTRODUCTION = `# Faults on hosts
 
 Outcome of updates of three members on [hosts](../hosts.md) during which something goes wrong. Made by
-\`make test-host-faults\` on Debian machines with systemd, an SSH server and etcd. A client writes 20 times a second.
+\`make test-host-faults\` with Debian's systemd and SSH server. A client writes 20 times a second.
 
-- *restarts*: how often a member began to serve, and the expected number, or its range if timing decides. "two at the same
-  time" means that two members were down together.
-- *lost*: acknowledged writes that could not be read back.
-- *failed*, *longest write*: of a client that retries, with attempts of 1.5 seconds for 20 seconds in total.
+[Stand-ins](../reference/support.md#stand-ins): the hosts are containers that share one kernel and clock, so a wrong clock is
+not tested and a loss of power only kills processes. The tests call the engine without the Pulumi CLI.
+
+- **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
+- *restarts*: how often a member began to serve, and the expected number, or its range if timing decides. "two not ready"
+  means that two members were down together.
+- *lost*: acknowledged writes that could not be read back. The limit is 0.
+- *failed*, *longest write*: of a client that retries, with attempts of 1.5 seconds for 20 seconds in total. None may fail.
 - *state reached*: which update reached the state of the config. Afterwards a preview found no changes.
-
-A host with a wrong clock is missing: these machines are containers, which share the clock of their computer.`;
+- *Code*: the commit that a table measures, or the release that it led to.`;
 
 export function recordHostFault(row: FaultRow): void {
   process.stdout.write(`\n${faultTable([row])}\n`);

@@ -3,6 +3,7 @@ import { type Aftermath, inspect, lookAfterwards } from "../evidence/aftermath";
 import type { Inspection } from "../load/etcd-writer";
 import { type Change, carryOut, type Evidence } from "../operations/change";
 import { terminalLines } from "../program/terminal-lines";
+import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
 import { expectCertificates } from "./certificates";
 import { expectClients } from "./clients";
@@ -20,7 +21,7 @@ export function describeChange(title: string, step: Step, scenario: () => Scenar
   describe(title, () => {
     let seen: Evidence | undefined;
     step(
-      "is carried out",
+      MEASURING.change,
       async () => {
         seen = await carryOut(scenario(), change);
       },
@@ -48,7 +49,7 @@ export function describeCreation(
   describe(title, () => {
     let seen: { aftermath: Aftermath; inspection: Inspection } | undefined;
     step(
-      "is carried out",
+      MEASURING.change,
       async () => {
         await scenario().stack.up();
         const aftermath = await lookAfterwards(scenario(), 1);

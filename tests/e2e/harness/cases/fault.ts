@@ -1,5 +1,6 @@
 import { outages, restarts } from "../evidence/timeline";
 import { type Count, causeFault, type Fault, type FaultEvidence, range } from "../operations/fault";
+import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
 import { expectSettled } from "./settled";
 import { notTried, type Step } from "./suite";
@@ -16,7 +17,7 @@ export function describeFault(group: string, step: Step, scenario: () => Scenari
     };
 
     step(
-      "is survived",
+      MEASURING.fault,
       async () => {
         seen = await causeFault(scenario(), fault, group);
       },

@@ -1,9 +1,12 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { RowFile, seconds, tableHead, tableLine } from "./rows";
+import { measuredCommit } from "../../../../tools/commit";
+import { repository } from "../cluster/environment";
+import { seconds, tableHead, tableLine } from "./rows";
+import { type Judged, JudgedRows, marked } from "./verdicts";
 
 /** Outcome of one fault. */
-export interface FaultRow {
+export interface FaultRow extends Judged {
   /** Title of its table. */
   group: string;
   during: string;
@@ -23,7 +26,7 @@ export interface FaultRow {
   reached: string;
 }
 
-const rowFile = new RowFile<FaultRow>("faults.jsonl");
+const rowFile = new JudgedRows<FaultRow>("faults.jsonl");
 
 export function recordFault(row: FaultRow): void {
   rowFile.add(row);
@@ -46,8 +49,9 @@ export function mergeFaults(document: string, rows: FaultRow[], introduction = I
     const [, heading = ""] = /^## (.*)$/m.exec(section) ?? [];
     sections.set(heading, section.trimEnd());
   }
+  const code = `Code: ${measuredCommit(repository)}.`;
   for (const group of new Set(rows.map((row) => row.group))) {
-    sections.set(group, `## ${group}\n\n${faultTable(rows.filter((row) => row.group === group))}`);
+    sections.set(group, `## ${group}\n\n${code}\n\n${faultTable(rows.filter((row) => row.group === group))}`);
   }
   return [introduction, ...[...sections].sort(([a], [b]) => a.localeCompare(b)).map(([, text]) => text)]
     .join("\n\n")
@@ -56,22 +60,30 @@ export function mergeFaults(document: string, rows: FaultRow[], introduction = I
 
 const INTRODUCTION = `# Faults
 
-Outcome of updates of three members during which something goes wrong. Made by \`make test-faults\` on a real cluster with
-real cert-manager, etcd and Pulumi CLI. Two clients write 40 times a second each.
+Outcome of updates of three members during which something goes wrong. Made by \`make test-faults\` on the local Kubernetes.
+Two clients write 40 times a second each.
 
-- *restarts*: pods that replaced others, and the expected number, or its range if timing decides. "two at the same time"
-  means that two members were down together.
-- *lost*: acknowledged writes that could not be read back. Restoring a snapshot loses those that came after it.
-- *failed*, *longest write*: of the client that retries, which tries for ten seconds in total. Some faults
-  stop all writes by themselves, such as expired certificates or a full quota; writes then fail until the fault is fixed.
-- *state reached*: which update reached the state of the config. Afterwards a preview found no changes.`;
+[Stand-ins](../reference/support.md#stand-ins): one node, cert-manager without its webhook, an external issuer that the test
+plays, folders as volumes, and local builds of Pulumi and the images.
+
+- **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
+- *restarts*: pods that replaced others, and the expected number, or its range if timing decides.
+- *two not ready*: two members had no ready pod at the same moment. Members that have not joined yet or have left
+  count, too, so scaling and migration show this without a restart.
+- *lost*: acknowledged writes that could not be read back. Only a restore may lose any: those after its snapshot.
+- *failed*, *longest write*: of the client that retries, which tries for ten seconds in total. It may fail writes only
+  while the cluster cannot serve: with invalid or untrusted certificates, a full quota, no quorum, or during a restore.
+- *state reached*: which update reached the state of the config. Afterwards a preview found no changes.
+- *Code*: the commit that a table measures, or the release that it led to.
+  Tables of cb9b8f1 do not describe today's restore, recover, replace
+  and move to another StorageClass, which try the data or the volume first.`;
 
 const HEADINGS = ["during", "fault", "restarts", "writes", "lost", "failed", "longest write", "state reached"];
 
 export function faultTable(rows: FaultRow[]): string {
   const cells = rows.map((row) => [
     row.during,
-    row.fault,
+    marked(row.fault, row),
     restartsOf(row),
     String(row.written),
     String(row.lost),
@@ -84,5 +96,5 @@ export function faultTable(rows: FaultRow[]): string {
 
 function restartsOf({ restarts, needed: [least, most], twoDown }: FaultRow): string {
   const compared = least === most ? ` of ${least}` : ` (${least} to ${most})`;
-  return `${restarts}${compared}${twoDown ? ", two at the same time" : ""}`;
+  return `${restarts}${compared}${twoDown ? ", two not ready" : ""}`;
 }

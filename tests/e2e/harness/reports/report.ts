@@ -1,10 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { dirname } from "node:path";
-import { RowFile, seconds, tableHead, tableLine } from "./rows";
+import { measuredCommit } from "../../../../tools/commit";
+import { repository } from "../cluster/environment";
+import { caseName, operationName } from "./case-names";
+import { seconds, tableHead, tableLine } from "./rows";
+import { type Judged, JudgedRows, marked } from "./verdicts";
 
 /** Duration of one operation, and what clients noticed. */
-export interface ReportRow {
+export interface ReportRow extends Judged {
   case: string;
   operation: string;
   /** Duration of `pulumi up --skip-preview`. */
@@ -18,7 +22,7 @@ export interface ReportRow {
   writers: { name: string; acknowledged: number; failed: number; longestMs: number }[];
 }
 
-const rowFile = new RowFile<ReportRow>("report.jsonl");
+const rowFile = new JudgedRows<ReportRow>("report.jsonl");
 
 export function reportRow(row: ReportRow): void {
   rowFile.add(row);
@@ -37,7 +41,7 @@ export function publishReport(path = process.env.PULUMI_ETCD_E2E_REPORT): void {
 
 /** The lines of an earlier report for cases that did not run. */
 export function rowsOfOthers(report: string, rows: ReportRow[]): string[] {
-  const cases = new Set(rows.map((row) => row.case));
+  const cases = new Set(rows.map((row) => caseName(row.case)));
   const lines = report.split("\n").filter((line) => line.startsWith("| "));
   // Rows of a table with other columns do not fit.
   if (lines[0] !== tableLine(HEADINGS)) return [];
@@ -47,16 +51,23 @@ export function rowsOfOthers(report: string, rows: ReportRow[]): string[] {
 function introduction(): string {
   return `# What operations take
 
-Made by the end-to-end suite on a real cluster (\`make test-full\`), while two clients write 40 times a second each.
+Made by \`make test-full\` on the local Kubernetes, while two clients write 40 times a second each. Kubernetes, etcd,
+cert-manager, Pulumi and the clients share ${cpus().length} cores. Each row is one run.
 
-The machine had ${cpus().length} cores for Kubernetes, etcd, cert-manager, Pulumi, both clients and other work, so compare
-\`wall / floor\` rather than seconds. The floor is the time that no update can go below: an update that has nothing to do,
-plus the members' restarts one after the other.
+[Stand-ins](../reference/support.md#stand-ins): one node, cert-manager without its webhook, folders as volumes that the test
+resizes itself, and local builds of Pulumi and the images.
 
-- *(PetSet)*: a PetSet runs the members instead of a StatefulSet (\`make test-petsets\`).
-- *restarts*: 0 means that no pod was replaced and no container restarted.
+- **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
+- *(PetSet)*: made by \`make test-petsets\`, with a stand-in for KubeDB's controller.
+- *restarts*: pods that replaced others. Those of a restore overlap, so their sum exceeds the update's time.
+- *ratio*: \`pulumi up\` divided by *nothing to do* plus *sum of restarts*. The update that has nothing to do is timed
+  separately, and its time varies, so a ratio can be below 1.
 - *writes*, *failed*, *longest write*: \`go\` is Go's clientv3 without retries, \`node\` is etcd3 and tries for ten
-  seconds in total. Every acknowledged write was read back afterwards.
+  seconds in total. \`go\` may fail writes when leadership moves, a member is replaced or defragmented, or the only member
+  restarts. Only a restore may fail writes of \`node\`, or lose acknowledged ones.
+- *code*: the commit that the row measures, or the release that it led to.
+  Rows of cb9b8f1 do not describe today's restore and \`storage.class\`,
+  which try the data or the volume first.
 `;
 }
 
@@ -68,26 +79,27 @@ const HEADINGS = [
   "`pulumi up`",
   "nothing to do",
   "sum of restarts",
-  "wall / floor",
+  "ratio",
   "writes",
   "failed",
   "longest write",
+  "code",
 ];
 
-export function markdown(rows: ReportRow[], others: string[] = []): string {
+export function markdown(rows: ReportRow[], others: string[] = [], code: string = measuredCommit(repository)): string {
   const cells = rows.map((row) => [
-    row.case,
-    row.operation,
+    caseName(row.case),
+    marked(operationName(row.operation), row),
     String(row.passes),
     String(row.restarts),
     seconds(row.updateMs),
     row.idleMs === undefined ? "-" : seconds(row.idleMs),
     seconds(row.floorMs),
-    // The floor: an update that has nothing to do, and one restart after the other.
     row.idleMs === undefined ? "-" : (row.updateMs / (row.idleMs + row.floorMs)).toFixed(2),
     perWriter(row, (writer) => String(writer.acknowledged)),
     perWriter(row, (writer) => String(writer.failed)),
     perWriter(row, (writer) => seconds(writer.longestMs)),
+    code,
   ]);
   const lines = [...others, ...cells.map(tableLine)].sort(byCase);
   return `${[...tableHead(HEADINGS), ...lines].join("\n")}\n`;

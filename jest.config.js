@@ -2,6 +2,7 @@
 module.exports = {
   testMatch: ["<rootDir>/tests/**/*.test.ts"],
   testPathIgnorePatterns: ["<rootDir>/tests/e2e/", "/node_modules/"],
+  testEnvironment: "<rootDir>/tests/quick-globals.js",
   setupFiles: ["<rootDir>/tests/same-examples.js"],
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
   // Examples import the package by its name.

@@ -10,7 +10,7 @@ ifeq ($(origin KUBECONFIG),command line)
 export PULUMI_ETCD_KUBECONFIG := $(abspath $(KUBECONFIG))
 endif
 
-.PHONY: architecture help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network mixin simulate test-e2e cluster cluster-down build schema docs env test-apiserver test-host-faults test-petsets
+.PHONY: architecture help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -24,11 +24,12 @@ demo-down: ## Remove everything that the demo has created.
 test: build ## Lint, type check, unit tests and end-to-end tests; the last line is the result.
 	@node tools/test.ts
 
-lint: node_modules/.installed ## Lint, and check formatting and import rules.
+lint: node_modules/.installed ## Lint, and check formatting, also of Go, and import rules.
 	@npm run --silent lint
 
 format: node_modules/.installed ## Fix formatting and lint errors.
 	npx biome check --write .
+	gofmt -w tools examples
 
 typecheck: build ## Check types, including those of tools/.
 	npm run --silent typecheck
@@ -69,6 +70,9 @@ test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/
 cluster: ## Start the local Kubernetes cluster.
 	@node tools/cli.ts cluster up
 
+cluster-petsets: ## Start the local cluster with stand-ins for the definition and the controller of PetSet, or add them to it.
+	@node tools/cli.ts cluster petsets
+
 cluster-down: ## Remove the local Kubernetes cluster.
 	@node tools/cli.ts cluster down
 
@@ -103,11 +107,8 @@ record-states: build ## Record stack states of this release as test fixtures; ST
 test-network: build ## Tests with NetworkPolicies, on a cluster that enforces them.
 	@node tools/test.ts network
 
-test-petsets: build ## End-to-end tests of members that a PetSet runs; needs KubeDB's definition of PetSet; one file with FILE=tests/e2e/NAME.test.ts.
+test-petsets: build ## End-to-end tests of members that a PetSet runs; the controller is a stand-in; one file with FILE=tests/e2e/NAME.test.ts.
 	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts petsets $(FILE)
-
-mixin: node_modules/.installed ## Take over the alerts and the dashboard of etcd's monitoring mixin.
-	@node tools/mixin.ts
 
 node_modules/.installed: package.json package-lock.json
 	@echo "installing npm packages"

@@ -7,13 +7,15 @@ import { fetchAll } from "./tools.ts";
 const usage = `usage: cli.ts COMMAND
 
   cluster up      start the local cluster of this clone, unless it is running
+  cluster petsets the same, and let it run PetSets
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
   fetch FOLDER    fetch the sources of all tools, without building them`;
 
 async function main(command: string, argument = ""): Promise<void> {
   if (command === "fetch" && argument) return fetchAll(argument);
-  const run = command === "cluster" && { up, down, env: printEnvironment }[argument];
+  const run =
+    command === "cluster" && { up, petsets: () => up({ petSets: true }), down, env: printEnvironment }[argument];
   if (!run) throw new UserError(usage, 2);
   await run();
 }

@@ -1,17 +1,20 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { spawnInBackground } from "./background.ts";
 import { missingAbilities } from "./cluster/capabilities.ts";
 import { repository } from "./cluster/clone.ts";
 import { down } from "./cluster/down.ts";
 import { type ClusterOptions, describeLacks, up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
+import { UserError } from "./errors.ts";
 import { binary } from "./go-tools.ts";
 import { machineImageFolder } from "./machine-image.ts";
 import { elapsed, report } from "./progress.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
+import { systemdAnalyze } from "./systemd-analyze.ts";
 import { testEnvironment } from "./test-environment.ts";
 import { clusterTools, ensureTools, pulumiTools, testTools } from "./tools.ts";
 
@@ -25,9 +28,9 @@ interface Tally {
 const none: Tally = { passed: 0, failed: 0, skipped: 0 };
 
 /** Runs a command that counts as one test. */
-function check(title: string, command: string[]): Tally {
+async function check(title: string, command: string[]): Promise<Tally> {
   const started = Date.now();
-  const { status } = spawnSync(command[0] as string, command.slice(1), { cwd: repository, stdio: "inherit" });
+  const status = await untilEnd(spawn(command[0] as string, command.slice(1), { cwd: repository, stdio: "inherit" }));
   report(`${title}: ${status === 0 ? "passed" : "FAILED"} (${elapsed(started)})`);
   return { ...none, [status === 0 ? "passed" : "failed"]: 1 };
 }
@@ -51,6 +54,8 @@ interface JestOptions {
   aside?: boolean;
   /** A command that runs another one, such as `unshare --net`. */
   within?: string[];
+  /** Other parts, which get the processor first. */
+  behind?: Promise<unknown> | undefined;
 }
 
 /** Runs Jest and counts its tests. A test file that could not run counts as a failure. */
@@ -58,7 +63,7 @@ async function jest(
   title: string,
   args: string[],
   env: NodeJS.ProcessEnv,
-  { aside = false, within = [] }: JestOptions = {},
+  { behind, aside = behind !== undefined, within = [] }: JestOptions = {},
 ): Promise<Tally> {
   const started = Date.now();
   const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-test-"));
@@ -66,14 +71,12 @@ async function jest(
   const node = [process.execPath, "--experimental-vm-modules", "--no-warnings=ExperimentalWarning"];
   const [program = "", ...command] = [...within, ...node, "node_modules/jest/bin/jest.js"];
   const output = aside ? "pipe" : "inherit";
-  const child = spawn(program, [...command, "--json", `--outputFile=${result}`, ...args], {
-    cwd: repository,
-    env,
-    stdio: ["ignore", output, output],
-  });
+  command.push("--json", `--outputFile=${result}`, ...args);
+  const options: SpawnOptions = { cwd: repository, env, stdio: ["ignore", output, output] };
+  const child = behind ? spawnInBackground([program, ...command], options, behind) : spawn(program, command, options);
   const printed: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk: Buffer) => printed.push(chunk));
-  const status = await untilEnd(child);
+  const status: number | null = behind ? (await once(child, "close"))[0] : await untilEnd(child);
   process.stderr.write(Buffer.concat(printed));
   const tally = count(result, status);
   rmSync(folder, { recursive: true });
@@ -128,34 +131,35 @@ const EMPTY_MACHINE = "/tests/tools/empty-machine";
 
 const parallel = "--maxWorkers=100%";
 
-/** Some unit tests run etcd. Without it they are skipped. */
+/** Some unit tests run etcd. */
 async function unit(): Promise<Tally> {
-  await make("etcd", ...testTools);
+  await ensureTools(["etcd", ...testTools]);
+  const env = { ...testEnvironment(), PULUMI_ETCD_SYSTEMD_ANALYZE: await systemdAnalyze() };
   const apart = [HOSTS, SYSTEMD, HOST_FAULTS, APISERVER, MONITORING, ADAPTERS, SIMULATION, EMPTY_MACHINE];
   const ignored = ["/node_modules/", "/tests/e2e/", ...apart].map((path) => `--testPathIgnorePatterns=${path}`);
-  const tally = await jest("unit tests", [...ignored, parallel], testEnvironment());
+  const tally = await jest("unit tests", [...ignored, parallel], env);
   return sum(tally, await jest("adapters", ["--runInBand", ADAPTERS], testEnvironment()));
 }
 
-/** The clock of the simulation does not depend on the processor, which others may need in time. */
-function simulation(): Promise<Tally> {
-  return jest("simulated world", [parallel, SIMULATION], process.env, { within: ["nice", "-n", "10"] });
+/** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
+function simulation(behind?: Promise<unknown>): Promise<Tally> {
+  return jest("simulated world", [parallel, SIMULATION], process.env, { behind });
 }
 
 function emptyMachine(aside = false): Promise<Tally> {
   return jest("an empty machine", [EMPTY_MACHINE], process.env, { aside });
 }
 
-/** Runs them at the same time: the simulation needs the processor, the others wait for the network and for members. */
-async function simulationAndOthers(): Promise<Tally> {
-  const tallies = await Promise.all([simulation(), emptyMachine(true), hosts(true)]);
+/** Runs them at the same time: one waits for the network, the other for members. */
+async function fetchAndHosts(): Promise<Tally> {
+  const tallies = await Promise.all([emptyMachine(true), attempt("hosts", hosts)]);
   return tallies.reduce(sum);
 }
 
-async function hosts(aside = false): Promise<Tally> {
-  await make("etcd", "test-programs");
+async function hosts(): Promise<Tally> {
+  await ensureTools(["etcd", "test-programs"]);
   const long = process.env.PULUMI_ETCD_E2E_FULL ? [] : ["--testPathIgnorePatterns=-full\\.test\\.ts$"];
-  return jest("hosts", [filesAtOnce, HOSTS, ...long], testEnvironment(), { aside });
+  return jest("hosts", [filesAtOnce, HOSTS, ...long], testEnvironment());
 }
 
 /** Uses the Pulumi CLI, but no cluster. */
@@ -179,9 +183,15 @@ async function monitoring(): Promise<Tally> {
   return jest("monitoring", ["--runInBand", MONITORING], testEnvironment());
 }
 
-/** Builds tools. If that fails, the tests that need them are skipped. */
-async function make(...tools: string[]): Promise<void> {
-  await ensureTools(tools).catch((error: Error) => report(`${tools.join(", ")}: ${error.message}`));
+/** A part whose tools cannot be built, or whose cluster does not start, counts as a failure. */
+async function attempt(name: string, run: () => Promise<Tally>): Promise<Tally> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    report(`${name}: FAILED: ${error.message}`);
+    return { ...none, failed: 1 };
+  }
 }
 
 /** Faults that hit every cluster of the machine, such as a stopped API server or cordoned nodes. */
@@ -238,15 +248,6 @@ const ON_PETSETS = `tests/e2e/(${[
   "authentication-full",
 ].join("|")}).test.ts`;
 
-/** The same tests, of members that a PetSet runs. KubeDB's definition of PetSet is not part of this repository. */
-async function petSets(): Promise<Tally> {
-  const folder = process.env.PULUMI_ETCD_CRDS ?? join(repository, "..", "shared", "data");
-  const definition = join(folder, "apps.k8s.appscode.com_petsets.yaml");
-  const paths = files.length > 0 ? files : [ON_PETSETS];
-  if (givenKubeconfig() || existsSync(definition)) return endToEnd(paths, [], { petSets: definition });
-  return withoutCluster(`PULUMI_ETCD_CRDS does not name a folder with ${definition}`, paths);
-}
-
 /** Reports the cases as skipped. In CI that is a failure. */
 async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
   report(`end-to-end tests skipped: ${reason}`);
@@ -262,18 +263,17 @@ const words = process.argv.slice(2);
 const files = words.filter((word) => word.includes("/"));
 const names = words.filter((word) => !word.includes("/"));
 
-const parts: Record<string, () => Tally | Promise<Tally>> = {
+const parts: Record<string, () => Promise<Tally>> = {
   lint: () => check("lint", ["npm", "run", "--silent", "lint"]),
   typecheck: () => check("type check", ["npm", "run", "--silent", "typecheck"]),
   unit,
-  together: simulationAndOthers,
+  together: fetchAndHosts,
   e2e: () => endToEnd(files),
 };
 
 /** Parts that run only on demand. */
 const onDemand: typeof parts = {
-  simulation,
-  hosts: () => hosts(),
+  hosts,
   systemd: () => onMachines("systemd", ["--runInBand", SYSTEMD]),
   "host-faults": () =>
     onMachines(
@@ -287,14 +287,24 @@ const onDemand: typeof parts = {
   faults: () => endToEnd([OTHER_FAULTS], [SHARED_FAULTS]),
   // A given cluster must enforce NetworkPolicies by itself.
   network: () => endToEnd(["tests/e2e/network/policies.test.ts"], [], { networkPolicies: true }),
-  petsets: petSets,
+  petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
   states: () => endToEnd(["tests/e2e/states/"]),
 };
 
-let total = none;
-for (const [name, run] of Object.entries({ ...parts, ...onDemand })) {
-  if (names.length > 0 ? !names.includes(name) : name in onDemand) continue;
-  total = sum(total, await run());
+async function inTurn(chosen: [string, () => Promise<Tally>][]): Promise<Tally> {
+  let tally = none;
+  for (const [name, run] of chosen) tally = sum(tally, await attempt(name, run));
+  return tally;
+}
+
+const isChosen = (name: string): boolean => (names.length > 0 ? names.includes(name) : !(name in onDemand));
+const chosen = Object.entries({ ...parts, ...onDemand }).filter(([name]) => isChosen(name));
+const others = inTurn(chosen);
+const simulated = isChosen("simulation") ? simulation(chosen.length > 0 ? others : undefined) : none;
+const total = sum(...(await Promise.all([others, simulated])));
+if (process.env.CI && names.length === 0 && total.skipped > 0) {
+  report("in CI no test may be skipped");
+  total.failed += 1;
 }
 const skipped = total.skipped > 0 ? `, ${total.skipped} skipped` : "";
 process.stdout.write(`${total.passed} passed, ${total.failed} failed${skipped}\n`);

@@ -1,32 +1,36 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { parseSpec } from "../../config";
 import { BRIDGE, PLAIN, renderWorkload, TLS } from "../../manifests";
+import { APPS_OPENAPI, derivedDefinition, kubeDbDefinition, PETSET_GROUP } from "../../tools/cluster/petset-definition";
 import { describeOnCluster, eventually } from "./harness";
-import { environment, repository } from "./harness/cluster/environment";
+import { environment } from "./harness/cluster/environment";
 import { Kube, type ObjectSpec } from "./harness/cluster/kube";
 
-/** KubeDB's definition of PetSet, which is not part of this repository. */
-const folder = process.env.PULUMI_ETCD_CRDS ?? join(repository, "..", "shared", "data");
-const definition = join(folder, "apps.k8s.appscode.com_petsets.yaml");
-
-/** The definition is installed under another API group, so that it does not interfere with KubeDB or other tests. */
-const GROUP = `g${Date.now().toString(36)}.example.org`;
-const NAME = `petsets.${GROUP}`;
-const NAMESPACE = `etcd-e2e-petset-${Date.now().toString(36)}`;
 const CRD = ["apiextensions.k8s.io/v1", "CustomResourceDefinition"] as const;
+const kube = () => new Kube(environment().kubeconfig);
 
-describeOnCluster("a PetSet, validated by a real API server", describePetSet, () =>
-  existsSync(definition) ? undefined : `PULUMI_ETCD_CRDS does not name a folder with ${definition}`,
+describeOnCluster("a PetSet, validated by a definition derived from StatefulSet", () =>
+  describePetSet("derived", async () => JSON.stringify(derivedDefinition(await kube().raw(APPS_OPENAPI)))),
 );
 
-function describePetSet() {
-  const kube = () => new Kube(environment().kubeconfig);
+const file = kubeDbDefinition();
+if (file) {
+  describeOnCluster("a PetSet, validated by KubeDB's definition", () =>
+    describePetSet("kubedb", async () => readFileSync(file, "utf8")),
+  );
+}
+
+function describePetSet(source: string, definition: () => Promise<string>) {
+  const id = `${source}-${Date.now().toString(36)}`;
+  // The definition is installed under another API group, so that it does not interfere with KubeDB or other tests.
+  const GROUP = `${id}.example.org`;
+  const NAME = `petsets.${GROUP}`;
+  const NAMESPACE = `etcd-e2e-petset-${id}`;
 
   beforeAll(async () => {
     await kube().apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE } });
-    const crd = readFileSync(definition, "utf8").replaceAll("apps.k8s.appscode.com", GROUP);
+    const crd = (await definition()).replaceAll(PETSET_GROUP, GROUP);
     await kube().apply(parse(crd) as ObjectSpec);
     // The condition Established comes a moment before the API server serves the kind.
     await eventually(`${NAME} to be served`, 60_000, () => kube().list(`${GROUP}/v1`, "PetSet", NAMESPACE));
@@ -64,9 +68,16 @@ function describePetSet() {
     expect(accepted.spec).toMatchObject(rendered.spec as object);
   });
 
-  test("is refused with a field of the wrong type, which shows that the API server validates", async () => {
+  const container = (fields: object) => ({ template: { spec: { containers: [{ name: "etcd", ...fields }] } } });
+
+  test.each([
+    ["a field of the wrong type", { replicas: "three" }, "spec.replicas"],
+    ["an unknown field in a container", container({ imagge: "etcd" }), "imagge: field not declared"],
+    ["a required field missing", container({ volumeMounts: [{ mountPath: "/data" }] }), "name: Required value"],
+    ["a placement policy that is no reference", { podPlacementPolicy: "default" }, "spec.podPlacementPolicy"],
+  ])("is refused with %s", async (_, fields, message) => {
     const rendered = render(PLAIN);
-    const broken = { ...rendered, spec: { ...(rendered.spec as object), replicas: "three" } };
-    await expect(apply(broken)).rejects.toThrow("spec.replicas");
+    const broken = { ...rendered, spec: { ...(rendered.spec as object), ...fields } };
+    await expect(apply(broken)).rejects.toThrow(message);
   });
 }

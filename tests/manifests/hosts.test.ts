@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseHosts } from "../../config";
@@ -126,10 +126,10 @@ describe("the script for hosts without SSH", () => {
   });
 });
 
-const analyze = ["/usr/bin/systemd-analyze", "/bin/systemd-analyze"].find((path) => existsSync(path));
-const describeAnalyzed = analyze ? describe : describe.skip;
+// `make test` fetches the program if the machine has none.
+const analyze = process.env.PULUMI_ETCD_SYSTEMD_ANALYZE ?? "systemd-analyze";
 
-describeAnalyzed("systemd-analyze verify", () => {
+describe("systemd-analyze verify", () => {
   const folder = mkdtempSync(join(tmpdir(), "etcd-units-"));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -139,7 +139,8 @@ describeAnalyzed("systemd-analyze verify", () => {
   function verify(name: string, unit: string): string {
     const file = join(folder, name);
     writeFileSync(file, unit);
-    const { status, stdout, stderr } = spawnSync(analyze!, ["verify", "--man=no", file], { encoding: "utf8" });
+    const { error, status, stdout, stderr } = spawnSync(analyze, ["verify", "--man=no", file], { encoding: "utf8" });
+    if (error) throw error;
     const about = `${stdout}${stderr}`.split("\n").filter((line) => line.includes(name));
     return status === 0 ? about.join("\n") : `${status}: ${stdout}${stderr}`;
   }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lock } from "../cache.ts";
 import { output } from "../command.ts";
@@ -18,6 +18,7 @@ import { startKeeper, waitForMounts } from "./keeper.ts";
 import { apply, kubectl } from "./kubectl.ts";
 import { chooseAddresses, connect, writeInNetwork } from "./network.ts";
 import { certManagerNamespace, storageClass } from "./objects.ts";
+import { APPS_OPENAPI, derivedDefinition, kubeDbDefinition } from "./petset-definition.ts";
 import { apiServerReady, dnsAnswers, everythingWorks, nodeReady } from "./ready.ts";
 import { fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
 import { start } from "./supervisor.ts";
@@ -25,12 +26,14 @@ import { start } from "./supervisor.ts";
 export interface ClusterOptions {
   /** Enforces NetworkPolicies, until the cluster is removed. Default: false, and they have no effect. */
   networkPolicies?: boolean;
-  /** File with KubeDB's definition of PetSet: the cluster runs PetSets until it is removed. Default: it does not know them. */
-  petSets?: string | undefined;
+  /** Runs PetSets, until the cluster is removed. Default: false, and it does not know them. */
+  petSets?: boolean;
 }
 
 /** Starts the cluster of this clone, whatever state it is in. */
-export async function up({ networkPolicies = false, petSets }: ClusterOptions = {}): Promise<void> {
+export async function up({ networkPolicies = false, petSets = false }: ClusterOptions = {}): Promise<void> {
+  // A wrong folder is refused before anything is built.
+  if (petSets) kubeDbDefinition();
   const lacks = isRunning(readSettings()?.keeper) ? [] : missingAbilities();
   if (lacks.length) throw new UserError(describeLacks(lacks), 3);
   mkdirSync(stateRoot, { recursive: true, mode: 0o700 });
@@ -94,7 +97,7 @@ async function makeFoundation(): Promise<Settings> {
   return settings;
 }
 
-async function startEverything(settings: Settings, petSets: string | undefined): Promise<void> {
+async function startEverything(settings: Settings, petSets: boolean): Promise<void> {
   const keeper = settings.keeper as ProcessIdentity;
   const run = (...list: components.Component[]) => start(settings, keeper, list);
   const foundation = [components.etcd(), components.kubeApiserver(settings), components.containerd(debianFolder())];
@@ -102,7 +105,7 @@ async function startEverything(settings: Settings, petSets: string | undefined):
   if (settings.ready) {
     await run(...foundation, ...kubernetes, ...components.services());
     await Promise.all([apiServerReady(settings), importImages(settings, keeper)]);
-    if (petSets) await define(petSets);
+    if (petSets) await definePetSets();
     return;
   }
   const started = Date.now();
@@ -112,7 +115,7 @@ async function startEverything(settings: Settings, petSets: string | undefined):
     step("importing images", () => importImages(settings, keeper)),
   ]);
   // kube-controller-manager looks only now and then for new kinds, and PodDisruptionBudgets do not know their pods before.
-  if (petSets) await define(petSets);
+  if (petSets) await definePetSets();
   await run(...kubernetes);
   await step("applying the StorageClass and the CRDs of cert-manager", applyObjects);
   await run(...components.services());
@@ -126,6 +129,16 @@ async function startEverything(settings: Settings, petSets: string | undefined):
 async function applyObjects(): Promise<void> {
   await apply(certManagerNamespace, storageClass);
   await define(join(goToolFolder(goTool("cluster")), "crds"));
+}
+
+async function definePetSets(): Promise<void> {
+  const given = kubeDbDefinition();
+  report(`the definition of PetSet is ${given ?? "derived from StatefulSet"}; its controller is a stand-in`);
+  if (given) return define(given);
+  const file = join(paths.cluster, "petsets.json");
+  const apps = JSON.parse(await kubectl("get", "--raw", APPS_OPENAPI));
+  writeFileSync(file, JSON.stringify(derivedDefinition(apps)));
+  await define(file);
 }
 
 /** Applies the CustomResourceDefinitions of a file or folder. */

@@ -154,6 +154,11 @@ export class Kube {
     }
   }
 
+  /** What the API server has at a path that names no object. */
+  raw<T>(path: string): Promise<T> {
+    return this.#request<T>("GET", path);
+  }
+
   /** Version of the API server, such as `v1.37.2`. */
   async serverVersion(): Promise<string> {
     return (await this.#request<{ gitVersion: string }>("GET", "/version")).gitVersion;

@@ -55,7 +55,7 @@ test-systemd: build ## Tests of etcd on machines whose process 1 is systemd, in 
 test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts; updates docs/reports/hosts-faults.md.
 	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts host-faults $(FILE)
 
-test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/kubernetes-etcd.md.
+test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/reports/apiserver.md.
 	@node tools/test.ts apiserver
 
 test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.

@@ -109,7 +109,7 @@ function reason({ alias, cause, from = 0 }: Horizon, { renewal }: LeafTerm): str
 
 function advice({ cause, at, from = 0 }: Horizon, now: number, tooShort: boolean): string {
   const longer =
-    "give the CA a longer duration or privateKey.rotationPolicy: Never (README, How often an update must run)";
+    "give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)";
   if (tooShort) return `There is not enough time for an update between the two: ${longer}`;
   if (cause === "caEnds" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}`;
   if (cause === "rekeyed" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}, or ${longer}`;

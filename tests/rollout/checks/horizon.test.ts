@@ -109,7 +109,7 @@ describe("the note in a preview", () => {
     const note = horizonNote(rekeyed(130), NOW);
     expect(note?.urgent).toBe(false);
     expect(note?.text).toBe(
-      "trust of the running members holds until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (README, How often an update must run)",
+      "trust of the running members holds until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)",
     );
   });
 

@@ -3,6 +3,8 @@ import { describeOnCluster, onScenario, type Scenario } from "../harness";
 import { giveSecrets } from "../harness/certificates/given-secrets";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { type Environment, environment } from "../harness/cluster/environment";
+import { putUserSecret } from "../harness/cluster/user-secret";
+import { snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { PulumiStack } from "../harness/program/pulumi";
 import { demandNew, recordState } from "../harness/program/recorded-state";
 
@@ -10,8 +12,10 @@ const RECORDING_TIMEOUT_MS = 12 * 60_000;
 
 const fixture = (what: string) => join(process.env.PULUMI_ETCD_E2E_STATES ?? "", `${what}.json`);
 
-/** Records the state of a stack after an update with nothing left to do. */
-function describeState(what: string, replicas: number, prepare: (scenario: Scenario) => Promise<unknown>): void {
+type Action = (scenario: Scenario) => Promise<unknown>;
+
+/** Records the state of a stack after an update with nothing left to do. `use`: what happens to the new cluster. */
+function describeState(what: string, replicas: number, prepare: Action, use?: Action): void {
   describe(what, () => {
     const { step, current } = onScenario({ name: `state-${what}`, replicas, issuerKind: "Issuer" }, prepare);
     step(
@@ -20,6 +24,7 @@ function describeState(what: string, replicas: number, prepare: (scenario: Scena
         demandNew(fixture(what));
         const { stack, kube } = current();
         await stack.up({ skipPreview: true });
+        await use?.(current());
         await stack.preview({ expectNoChanges: true });
         await recordState(fixture(what), stack, kube, await current().secrets());
       },
@@ -35,6 +40,11 @@ describeOnCluster("states of this release", () => {
   describeState("given-secrets", 3, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "corp");
     await scenario.takeCertificatesFrom("secrets", await giveSecrets(scenario, "corp"));
+  });
+  describeState("restored", 1, withUsersAndBackups, async (scenario) => {
+    await takeSnapshot(scenario, "first");
+    await scenario.stack.set({ "etcd:backup.restore.snapshot": (await snapshotsOf(scenario)).at(-1)! });
+    await scenario.stack.up({ skipPreview: true });
   });
 
   describe("namespace", () => {
@@ -74,4 +84,19 @@ async function namespaced({ namespace, folder }: Scenario, where: Environment): 
     ...(where.image && { "etcd:image": where.image }),
   });
   return stack;
+}
+
+async function withUsersAndBackups(scenario: Scenario): Promise<void> {
+  const { kube, namespace, stack } = scenario;
+  const { shellImage } = scenario.environment;
+  await scenario.addTls();
+  for (const name of ["root", "app"])
+    await putUserSecret(kube, namespace, `etcd-${name}`, { name, password: `only-for-${name}-in-this-test` });
+  await stack.set({
+    "etcd:auth.secretName": "etcd-root",
+    "etcd:auth.enabled": "true",
+    "etcd:auth.users": JSON.stringify([{ name: "app", secretName: "etcd-app", permissions: [{ prefix: "/app/" }] }]),
+    "etcd:backup.schedule": "0 3 1 * *",
+    ...(shellImage && { "etcd:backup.image": shellImage }),
+  });
 }

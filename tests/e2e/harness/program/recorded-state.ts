@@ -83,8 +83,13 @@ export function demandNew(file: string): void {
   if (existsSync(file)) throw new Error(`${file} exists: record into another folder`);
 }
 
-/** Writes the state of a stack as a fixture for the tests of later releases. */
-export async function recordState(file: string, stack: PulumiStack, kube: Kube, secrets: SecretValue[]): Promise<void> {
+/** Writes the state of a stack as a fixture for the tests of later releases. `kube`: undefined on hosts. */
+export async function recordState(
+  file: string,
+  stack: Pick<PulumiStack, "saveConfig" | "exportState">,
+  kube: Kube | undefined,
+  secrets: SecretValue[],
+): Promise<void> {
   demandNew(file);
   const { config } = parse(stack.saveConfig()) as Pick<RecordedState, "config">;
   const { deployment } = JSON.parse(await stack.exportState()) as Exported;
@@ -94,7 +99,7 @@ export async function recordState(file: string, stack: PulumiStack, kube: Kube, 
     resources: scrubbed(deployment.resources),
   };
   const text = `${JSON.stringify(state, undefined, 2)}\n`;
-  demandAnonymous(text, secrets, [repository, homedir(), hostname(), serverOf(kube)]);
+  demandAnonymous(text, secrets, [repository, homedir(), hostname(), ...(kube ? [serverOf(kube)] : [])]);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }
@@ -103,7 +108,7 @@ function serverOf(kube: Kube): string {
   return new URL(kube.config.getCurrentCluster()?.server ?? "").hostname;
 }
 
-async function recordedWith(kube: Kube): Promise<Record<string, string>> {
+async function recordedWith(kube: Kube | undefined): Promise<Record<string, string>> {
   const changed = output("git", "status", "--porcelain", "--", ...SOURCES);
   if (changed) throw new Error(`commit these files first, so that the state belongs to a commit:\n${changed}`);
   const { version } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { version: string };
@@ -113,7 +118,7 @@ async function recordedWith(kube: Kube): Promise<Record<string, string>> {
     release: version,
     ...Object.fromEntries(packages.map((name) => [name, lockedVersion(name)])),
     node: process.version,
-    kubernetes: await kube.serverVersion(),
+    ...(kube && { kubernetes: await kube.serverVersion() }),
   };
 }
 

@@ -1,13 +1,16 @@
 import { EtcdCluster, readStackConfig } from "pulumi-etcd";
 
-const cluster = new EtcdCluster("etcd", readStackConfig());
+const config = readStackConfig();
+const cluster = new EtcdCluster("etcd", config);
+const { endpoints, members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
 
-export const endpoints = cluster.endpoints;
-export const members = cluster.members;
-export const clientSecretName = cluster.clientSecretName;
-export const caBundle = cluster.caBundle;
-export const trustHoldsUntil = cluster.trustHoldsUntil;
-export const trust = cluster.trust;
-export const lastBackup = cluster.lastBackup;
-export const conditions = cluster.conditions;
-export const lastOperation = cluster.lastOperation;
+// Pulumi warns of every stack output that is undefined.
+export = {
+  endpoints,
+  members,
+  ...(config.tls && { clientSecretName, caBundle, trustHoldsUntil }),
+  trust,
+  ...(config.backup && { lastBackup: cluster.lastBackup.apply((time) => time ?? null) }),
+  conditions,
+  lastOperation,
+};

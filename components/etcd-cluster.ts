@@ -26,6 +26,7 @@ import { declareMonitoring } from "./monitoring";
 import type { Condition, LastOperation, Member } from "./outputs";
 import { Protection } from "./protection";
 import { lastOperation, stackName } from "./rollout-outputs";
+import type { Inferring, TlsOutput } from "./tls-types";
 import { onlyAfterWalk, withOwner, workloadArgs } from "./workload";
 
 const OUTPUTS = [
@@ -67,8 +68,10 @@ const KEPT = ["spec.volumeClaimTemplates"];
  *
  * An update goes through its children in this order: new CAs are added to the trust bundle, certificates are issued,
  * the members are restarted one at a time with the new template, and Pulumi applies the same template to the workload.
+ *
+ * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
  */
-export class EtcdCluster extends pulumi.ComponentResource {
+export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResource {
   /** Client URLs of the Service and of every member, in this order. */
   readonly endpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
@@ -79,13 +82,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
   /** Name of the StatefulSet or PetSet. */
   readonly workloadName: pulumi.Output<string>;
   /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
-  readonly clientSecretName: pulumi.Output<string | undefined>;
+  readonly clientSecretName: TlsOutput<Given>;
   /**
    * Name of the ConfigMap whose key `ca.crt` has the CA certificates that clients must trust. Undefined without TLS.
    */
-  readonly trustBundleName: pulumi.Output<string | undefined>;
+  readonly trustBundleName: TlsOutput<Given>;
   /** The CA certificates that clients must trust, PEM. Undefined without TLS. */
-  readonly caBundle: pulumi.Output<string | undefined>;
+  readonly caBundle: TlsOutput<Given>;
   /**
    * Until when the members and clients trust each other if no update runs, RFC 3339. Undefined without TLS. Updates and
    * `pulumi refresh` determine it again.
@@ -111,7 +114,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
    * (`kubernetes:*`), else that of kubectl. `protect` is used if `args.protect` is absent.
    * @throws RunError with every invalid key, before any resource is declared.
    */
-  constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super("etcd:index:EtcdCluster", name, {}, opts);
     const { protect = opts?.protect, ...others } = args;
     const cluster = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
@@ -143,12 +146,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
     this.namespace = onceThere(spec.namespace, namespace);
     this.serviceName = onceThere(spec.name, services);
     this.workloadName = onceThere(spec.name, [workload]);
-    this.trustBundleName = bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined);
+    this.trustBundleName = (
+      bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
+    ) as TlsOutput<Given>;
     this.endpoints = membership.endpoints;
     this.members = membership.members;
     const { tls, backup } = cluster.shape;
-    this.clientSecretName = onlyWith(tls, membership.clientSecretName);
-    this.caBundle = onlyWith(tls, membership.caBundle);
+    this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
+    this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
     this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
     this.trust = membership.trust.apply((lines) => lines ?? []);
     this.lastBackup = onlyWith(backup, membership.lastBackup);

@@ -10,6 +10,7 @@ import { OwnCa } from "./own-ca";
 import type { ReadArgs } from "./read-args";
 import { readHosts } from "./read-hosts";
 import { lastOperation, stackName } from "./rollout-outputs";
+import type { Inferring, TlsOutput } from "./tls-types";
 
 export interface HostCertificate {
   /** PEM, with the intermediate certificates in any order. */
@@ -36,12 +37,12 @@ export interface EtcdHostsArgs extends EtcdHostsKeys {
  * Updates connect to the hosts over SSH, with the keys of an SSH agent or of a file. `installScripts` and `cloudInits`
  * install the members without SSH.
  */
-export class EtcdHosts extends pulumi.ComponentResource {
+export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   /** The client URL of each host. */
   readonly endpoints: pulumi.Output<string[]>;
   readonly members: pulumi.Output<Member[]>;
   /** The CA certificates that members accept after the update, PEM. Undefined without TLS. */
-  readonly caBundle: pulumi.Output<string | undefined>;
+  readonly caBundle: TlsOutput<Given>;
   /** Shell scripts that install the members, by member name. Secrets, because with TLS they contain private keys. */
   readonly installScripts: pulumi.Output<Record<string, string>>;
   /** User data for cloud-init that installs the members, by member name. Secrets, too. */
@@ -52,7 +53,7 @@ export class EtcdHosts extends pulumi.ComponentResource {
   /**
    * @throws RunError with every invalid key, before any resource is declared. Outputs are validated once they are known.
    */
-  constructor(name: string, args: EtcdHostsArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
     // The type in releases before 0.1.0.
     const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
     super("etcd:index:EtcdHosts", name, {}, { ...opts, aliases });
@@ -74,7 +75,7 @@ export class EtcdHosts extends pulumi.ComponentResource {
     );
     this.endpoints = rollout.endpoints;
     this.members = rollout.members;
-    this.caBundle = pulumi.output(ca);
+    this.caBundle = pulumi.output(ca) as TlsOutput<Given>;
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));

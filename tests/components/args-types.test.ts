@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdClusterArgs, EtcdHosts, type EtcdHostsArgs } from "../../components";
+import { EtcdCluster, type EtcdClusterArgs, EtcdHosts, type EtcdHostsArgs, type TlsArgs } from "../../components";
 import { deferredValues } from "../../components/inputs";
 import { parseHosts, parseSpec } from "../../config";
 
@@ -91,6 +91,25 @@ const DECIDING_HOSTS: EtcdHostsArgs[] = [
   // @ts-expect-error which certificates exist
   { hosts: [], tls: { ca: {}, certificates: [{ alias: name }] } },
 ];
+
+/** Only compiled: the types of outputs follow the arguments, which are still checked. */
+void ((maybe: TlsArgs | undefined) => {
+  const secure: EtcdCluster<{ tls: TlsArgs }> = new EtcdCluster("a", { workload: "PetSet", tls: { ca: {} } });
+  // @ts-expect-error an unknown key beside a known one
+  new EtcdCluster("a", { tls: { ca: {} }, nmae: "orders" });
+  // @ts-expect-error an unknown key in a section
+  new EtcdHosts("a", { hosts: [], tls: { ca: {}, rotat: "1" } });
+  return [
+    secure.trustBundleName,
+    new EtcdHosts("a", { hosts: [], tls: { ca: {} } }).caBundle,
+    // @ts-expect-error no TLS
+    new EtcdCluster("a", { replicas: 1 }).clientSecretName,
+    // @ts-expect-error perhaps no TLS
+    new EtcdCluster("a", { tls: maybe }).clientSecretName,
+    // @ts-expect-error perhaps no TLS
+    new EtcdCluster("a", ACCEPTED).caBundle,
+  ] satisfies pulumi.Input<string>[];
+});
 
 test("the schema accepts what the types accept", () => {
   const plain = plainly(ACCEPTED);

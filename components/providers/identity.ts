@@ -16,8 +16,8 @@ interface IdentityInputs extends CommonInputs {
   adopts?: boolean;
   /** The owner's ID, which exists only in this stack's state. */
   ownerId?: string;
-  /** On hosts: the default of `rollCall`. Absent in the state of earlier releases, whose user data must not change. */
-  rollCall?: true;
+  /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
+  rollCall?: boolean;
 }
 
 /**
@@ -32,7 +32,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
-    if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall };
+    if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall === true };
     if (!ports) return kept;
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
@@ -41,5 +41,6 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     return { ...kept, adopts: step !== undefined };
   },
 
-  diff: (olds, news) => olds.stack !== news.stack || news.adopts === true,
+  // New values must reach the outputs: a preview takes a missing one for unknown, and all that follows from it.
+  diff: (olds, news) => olds.stack !== news.stack || olds.rollCall !== news.rollCall || news.adopts === true,
 };

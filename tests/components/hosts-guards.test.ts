@@ -8,7 +8,11 @@ test("only a new stack gets install scripts with a roll call by itself", async (
   const first = await check({});
   expect(first.rollCall).toBe(true);
   expect(await check(first)).toEqual(first);
-  expect((await check({ ownerId: "of an earlier release" })).rollCall).toBeUndefined();
+  const earlier = { ownerId: "of an earlier release" };
+  const taken = await check(earlier);
+  expect(taken.rollCall).toBe(false);
+  expect(identity.diff(earlier, taken)).toBe(true);
+  expect(await check(taken)).toEqual(taken);
 });
 
 test("without a roll call, a script is the user data that machines have stored", () => {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdCluster, readStackConfig } from "../../components";
+import { EtcdCluster, EtcdHosts, readStackConfig } from "../../components";
 import { fromWire, toWire } from "../../components/wire";
 import {
   type RecordedResource,
@@ -67,8 +67,9 @@ export async function declaredFor(state: RecordedState): Promise<Declared[]> {
     noted.push({ resource, type, name, opts });
     return undefined;
   };
-  // The same declaration as in index.ts.
-  new EtcdCluster("etcd", readStackConfig(), { transformations: [taking] });
+  // The same declaration as in the recorded program.
+  const Component = `${project}:hosts` in state.config ? EtcdHosts : EtcdCluster;
+  new Component("etcd", readStackConfig(), { transformations: [taking] });
   // Waiting for outputs would never end: a preview does not know the outputs of a new resource.
   await waitForRPCs();
   return declared;
@@ -79,7 +80,7 @@ export const OWNER_ID = "00000000-0000-4000-8000-000000000000";
 
 /** The outputs of a resource after the first update by this code. */
 function answer(type: string, inputs: Record<string, unknown>, recorded: RecordedResource | undefined) {
-  if (type.endsWith(":Identity")) return { ...inputs, ...toWire({ ownerId: OWNER_ID }) };
+  if (type.endsWith(":Identity")) return { ...inputs, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
   if (!type.startsWith("pulumi-nodejs:dynamic/") || !recorded?.outputs) return recorded?.outputs ?? inputs;
   return { ...toWire(fromWire(recorded.outputs)), ...inputs };
 }

@@ -1,5 +1,6 @@
 import * as providers from "../../components/providers";
 import { fromWire, toWire } from "../../components/wire";
+import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../manifests";
 import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets } from "./recorded-program";
 import { type RecordedResource, type RecordedState, recordedStates, stackOf } from "./recorded-state";
 
@@ -16,6 +17,12 @@ jest.mock("../../components/providers/ports", () => ({
   },
 }));
 
+jest.mock("../../rollout/adapters", () => ({
+  openHosts: () => {
+    throw new Error("the update would access the hosts");
+  },
+}));
+
 /** By type of the dynamic resource. */
 const PROVIDERS: Record<string, Provider> = {
   TrustBundle: providers.trustBundle,
@@ -24,6 +31,9 @@ const PROVIDERS: Record<string, Provider> = {
   CopiedSecret: providers.copiedSecret,
   Rollout: providers.rollout,
   Membership: providers.membership,
+  Identity: providers.identity,
+  Authentication: providers.authentication,
+  HostRollout: providers.hosts,
 };
 
 /** The inputs that each provider's `check` adds if the cluster has not changed since the last update. */
@@ -34,6 +44,9 @@ const FOUND: Record<string, (outputs: Properties) => Properties> = {
   CopiedSecret: ({ fingerprint }) => ({ current: true, fingerprint }),
   Rollout: () => ({ plan: [] }),
   Membership: () => ({ drift: [] }),
+  Identity: () => ({}),
+  Authentication: () => ({ plan: [] }),
+  HostRollout: () => ({ plan: [] }),
 };
 
 const DYNAMIC = /^pulumi-nodejs:dynamic\/etcd:(\w+)$/;
@@ -68,12 +81,18 @@ function declarable(inputs: Properties | undefined): Properties {
 /**
  * The recorded inputs with the intended changes. The workload's owner annotation now has the owner's ID, too: it is not in
  * the pod template, so no member restarts. Certificates have no labels any more: these are not in their spec, so none is
- * reissued.
+ * reissued. The last container of a backup has another script, which no member runs.
  */
 function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): Properties {
   if (type.endsWith(":Certificate")) {
     const { labels: _, ...metadata } = inputs.metadata as Properties;
     return { ...inputs, metadata };
+  }
+  if (type.endsWith(":CronJob")) {
+    const cronJob = structuredClone(inputs);
+    const [last] = cronJob.spec.jobTemplate.spec.template.spec.containers;
+    Object.assign(last, { command: expect.any(Array), env: expect.arrayContaining(last.env) });
+    return cronJob;
   }
   if (!type.endsWith(":StatefulSet")) return inputs;
   const copy = structuredClone(inputs) as { metadata: { annotations: Record<string, string> } };
@@ -89,6 +108,15 @@ test("there are recorded states for every source of certificates", () => {
   expect(recorded).toEqual(
     expect.arrayContaining(["plain.json", "issuer.json", "own-ca.json", "given-secrets.json", "namespace.json"]),
   );
+  expect(recorded).toEqual(expect.arrayContaining(["cb9b8f1/restored.json", "cb9b8f1/hosts.json"]));
+});
+
+test("members on the hosts of cb9b8f1 keep their units, which no state contains", () => {
+  const { resources } = new Map(recordedStates()).get("cb9b8f1/hosts.json")!;
+  const { spec, trustRevision } = fromWire(resources.find(({ type }) => type.endsWith(":HostRollout"))!.outputs!);
+  const { template } = renderWorkload(spec, { stage: finalStage(spec), trustRevision }).spec;
+  // As that release has rendered it.
+  expect(template.metadata.annotations[TEMPLATE_HASH]).toBe("9b1733c56c3d8339");
 });
 
 describe.each(recordedStates())("%s", (_, state) => {
@@ -122,7 +150,7 @@ describe.each(recordedStates())("%s", (_, state) => {
 
   test.each(named(others(state)))("%s is declared with the same inputs", (_, resource) => {
     const { inputs, replacementTrigger, protect } = heir(resource);
-    expect(declarable(inputs)).toEqual(declarable(taken(resource, state)));
+    expect(declarable(inputs)).toEqual(taken({ ...resource, inputs: declarable(resource.inputs) }, state));
     expect(replacementTrigger).toEqual(resource.replacementTrigger);
     expect(protect).toBe(resource.protect ?? false);
   });

@@ -37,13 +37,19 @@ export class ClusterArgs {
     return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits);
   }
 
+  /** With a spec that declares the same resources. */
+  withSpec(spec: pulumi.Input<EtcdSpec>): ClusterArgs {
+    return new ClusterArgs(this.shape, spec, this.protect, this.adopt, this.awaits);
+  }
+
   /** Renders an object. Its fields are Outputs if the spec is one. */
   object(render: (spec: EtcdSpec) => KubeObject, guard: Guard = (object) => object): KubeObject {
     const outline = render(this.shape);
     if (!isDeferred(this.spec)) return guard(outline, this.shape);
     const { apiVersion, kind, ...fields } = outline;
-    const real = mapInput(this.spec, (spec) => guard(render(spec), spec));
-    const opened = Object.keys(fields).map((key) => [key, mapInput(real, (object) => object[key])]);
+    const real = mapInput(this.spec, (spec) => guard(render(spec), spec)) as pulumi.Output<KubeObject>;
+    // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
+    const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
     return { apiVersion, kind, ...Object.fromEntries(opened) } as KubeObject;
   }
 

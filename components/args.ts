@@ -12,7 +12,7 @@ export interface EtcdClusterArgs {
   createNamespace?: boolean | undefined;
   /** Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time, and restarts none. Default: `3`. */
   replicas?: number | undefined;
-  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag, or 3.7.3 without an image. A new version restarts the members one at a time. Only one minor release at a time. */
+  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time. */
   version?: pulumi.Input<string> | undefined;
   /** Image that contains /usr/local/bin/etcd; with `backup`, also etcdctl and etcdutl. Default: `quay.io/coreos/etcd:v<version>`. */
   image?: pulumi.Input<string> | undefined;

@@ -50,6 +50,7 @@ export interface IdentityArgs {
   stack: string;
   place?: pulumi.Input<Pick<EtcdSpec, "name" | "namespace" | "workload">>;
   createNamespace?: boolean;
+  defaultVersion?: string | undefined;
   adopt?: string | undefined;
 }
 
@@ -57,6 +58,11 @@ export interface IdentityArgs {
 export class Identity extends EtcdDynamicResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
     super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined }, opts);
+  }
+
+  /** The version of etcd if the arguments have none. */
+  get defaultVersion(): pulumi.Output<string | undefined> {
+    return this.output("defaultVersion");
   }
 
   get rollCall(): pulumi.Output<boolean | undefined> {
@@ -262,6 +268,7 @@ export class CopiedSecret extends EtcdDynamicResource {
 export interface HostRolloutArgs {
   spec: pulumi.Input<EtcdSpec>;
   access: pulumi.Input<HostsAccess>;
+  defaultVersion?: string | undefined;
   owner: pulumi.Input<string>;
   awaits?: boolean | undefined;
   ca?: pulumi.Input<string> | undefined;

@@ -19,6 +19,7 @@ import { declareTls } from "./certificates";
 import { ClusterArgs } from "./cluster-args";
 import { connectionOf } from "./connection";
 import { declareOnce } from "./declared";
+import { atVersion, offeredVersion } from "./default-version";
 import { Identity, Membership, type Place, Rollout } from "./dynamic";
 import { declareObject, kubernetesResource } from "./kubernetes-resource";
 import { declareMigration } from "./migration";
@@ -117,13 +118,15 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super("etcd:index:EtcdCluster", name, {}, opts);
     const { protect = opts?.protect, ...others } = args;
-    const cluster = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
+    const given = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
       pulumi.log.warn(describeProblem(problem), this),
     );
-    void pulumi.output(cluster.from(declareOnce));
+    void pulumi.output(given.from(declareOnce));
     const place = { name, parent: this, connection: connectionOf(this, name) };
-    const identity = this.declareIdentity(place, cluster);
-    const { namespace, services, objects } = this.declareSurroundings(place, cluster, identity);
+    const offered = offeredVersion(args);
+    const identity = this.declareIdentity(place, given, offered);
+    const cluster = offered ? given.withSpec(atVersion(name, args, given.spec, identity.defaultVersion)) : given;
+    const { namespace, services, objects } = this.declareSurroundings(place, given, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;
     const { bundle, certificates, ca, caKey, leaves } = declareTls(place, cluster, owner, prerequisites);
@@ -142,7 +145,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
     this.declareFollowers(place, cluster, membership);
-    const spec = pulumi.output(cluster.spec) as pulumi.Output<EtcdSpec>;
+    const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
     this.namespace = onceThere(spec.namespace, namespace);
     this.serviceName = onceThere(spec.name, services);
     this.workloadName = onceThere(spec.name, [workload]);
@@ -162,10 +165,14 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
   }
 
-  private declareIdentity({ name, connection }: Place, cluster: ClusterArgs): Identity {
+  private declareIdentity(
+    { name, connection }: Place,
+    cluster: ClusterArgs,
+    defaultVersion: string | undefined,
+  ): Identity {
     const { shape, adopt } = cluster;
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
-    const args = { stack: stackName(), place, createNamespace: shape.createNamespace, adopt };
+    const args = { stack: stackName(), place, createNamespace: shape.createNamespace, adopt, defaultVersion };
     return new Identity(name, args, { parent: this, connection });
   }
 

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Alias, certificateOf, describeProblem, type EtcdSpec, type ParsedHosts, type TrustedCa } from "../config";
 import { cloudInit, type HostMaterial, installScript } from "../manifests";
+import { offeredVersion } from "./default-version";
 import { HostRollout, Identity } from "./dynamic";
 import { handedCa, handedLeaves } from "./handed-pem";
 import type { EtcdHostsKeys } from "./hosts-args";
@@ -70,7 +71,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const protection = hosts.shape.access.protect && { protect: true };
     const rollout = new HostRollout(
       name,
-      { spec, access, owner, awaits: hosts.awaits, leaves, ca },
+      { spec, access, owner, awaits: hosts.awaits, leaves, ca, defaultVersion: offeredVersion(keys) },
       { parent: this, additionalSecretOutputs: ["__leaves"], ...protection },
     );
     this.endpoints = rollout.endpoints;

@@ -5,7 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface EtcdHostsKeys {
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
-  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag, or 3.7.3 without an image. A new version restarts the members one at a time. Only one minor release at a time. */
+  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time. */
   version?: pulumi.Input<string> | undefined;
   /** Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time. */
   settings?: HostSettingsArgs | undefined;

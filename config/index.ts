@@ -1,7 +1,7 @@
 export { changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
 export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
-export { hostsSchema, isDeciding, jsonSchema } from "./input";
+export { DEFAULT_VERSION, hostsSchema, isDeciding, jsonSchema } from "./input";
 export * from "./names";
 export {
   containsCertificate,
@@ -17,7 +17,7 @@ export {
   unusableKey,
 } from "./pem";
 export { ConfigError, describeProblem, problem, type RuleAndFix } from "./problems";
-export { isEtcdFlag, isServed, maintainsUsers, servableKeys } from "./rules";
+export { isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export { certificateOf, certificateSource, ownCertificates } from "./source";

@@ -72,4 +72,4 @@ export {
   widenTrust,
 } from "./update";
 export { accountStepText, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./users";
-export { type Pass, type Plan, type PlanInput, planRollout, type Step } from "./walk";
+export { deployedVersion, type Pass, type Plan, type PlanInput, planRollout, reportedVersion, type Step } from "./walk";

@@ -1,4 +1,4 @@
-import { type HostsAccess, problem } from "../../config";
+import { problem } from "../../config";
 import {
   Cluster,
   type Cost,
@@ -22,11 +22,11 @@ import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
+import { keepVersion, type VersionInputs } from "./hosts-version";
 import { pageLines, warnOf } from "./page";
 import { EngineReport } from "./report";
 
-interface HostsInputs extends AwaitingInputs {
-  access: HostsAccess;
+interface HostsInputs extends AwaitingInputs, VersionInputs {
   owner: string;
   /** PEM. */
   ca?: string;
@@ -47,13 +47,15 @@ type Ports = HostsPorts & { report: EngineReport };
 export const hosts = provider<HostsInputs, Ports>(portsOf, {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
-  async check(ports, olds, news) {
-    demandSamePlace(news.spec, earlierOf(olds));
-    if (goneHosts(news).length > 0) return checkGivenUp(ports, olds, news);
+  async check(ports, olds, given) {
+    demandSamePlace(given.spec, earlierOf(olds));
+    const version = await keepVersion(ports, olds, given);
+    const news = { ...given, ...version };
+    if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
-      return {};
+      return version;
     }
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves]);
@@ -65,6 +67,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
     return {
+      ...version,
       operation,
       plan,
       wholePlan: plan,
@@ -74,7 +77,11 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     };
   },
 
-  unforeseen: (olds, news) => ({ cost: unforeseenCost(mayRun(olds, news)), discarded: olds.discarded }),
+  unforeseen: (olds, news) => ({
+    cost: unforeseenCost(mayRun(olds, news)),
+    discarded: olds.discarded,
+    keptVersion: olds.keptVersion,
+  }),
 
   diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
 

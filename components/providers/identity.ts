@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { EtcdSpec } from "../../config";
-import { claimCluster, demandOwnNamespace, ownerText } from "../../rollout";
+import { claimCluster, demandOwnNamespace, deployedVersion, ownerText } from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 
@@ -16,6 +16,11 @@ interface IdentityInputs extends CommonInputs {
   adopts?: boolean;
   /** The owner's ID, which exists only in this stack's state. */
   ownerId?: string;
+  /**
+   * The version of etcd if the arguments have none. The program offers the package's default; `check` prefers the one in
+   * the state, then that of a running cluster. It stays while `version` is set, so that a revert returns to it.
+   */
+  defaultVersion?: string;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
 }
@@ -28,7 +33,7 @@ interface IdentityInputs extends CommonInputs {
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
 
-  async check(ports, olds, { place, stack, adopt, createNamespace, dryRun }) {
+  async check(ports, olds, { place, stack, adopt, createNamespace, defaultVersion, dryRun }) {
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
@@ -38,9 +43,18 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const owner = ownerText(stack, ownerId ?? "new");
     const step = await claimCluster(ports, place, { owner, adopt });
     if (step !== undefined && dryRun) ports.report.plan([step]);
-    return { ...kept, adopts: step !== undefined };
+    const adopts = step !== undefined;
+    const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
+    const running = isOpen ? await deployedVersion(ports, place) : undefined;
+    return { ...kept, adopts, defaultVersion: running ?? defaultVersion };
   },
 
+  unforeseen: (olds, news) => ({ defaultVersion: olds.defaultVersion ?? news.defaultVersion }),
+
   // New values must reach the outputs: a preview takes a missing one for unknown, and all that follows from it.
-  diff: (olds, news) => olds.stack !== news.stack || olds.rollCall !== news.rollCall || news.adopts === true,
+  diff: (olds, news) =>
+    olds.stack !== news.stack ||
+    olds.defaultVersion !== news.defaultVersion ||
+    olds.rollCall !== news.rollCall ||
+    news.adopts === true,
 };

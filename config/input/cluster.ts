@@ -167,7 +167,7 @@ export const clusterConfig = z.strictObject({
   version: text(...VERSION)
     .optional()
     .describe(
-      `Version of etcd, 3.5.11 or later. Default: the version in the image's tag, or ${DEFAULT_VERSION} without an image. A new version restarts the members one at a time. Only one minor release at a time.`,
+      `Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets ${DEFAULT_VERSION}, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time.`,
     ),
   image: text({ ...IMAGE, fix: `Write repository:tag, such as \`quay.io/coreos/etcd:v${DEFAULT_VERSION}\`` })
     .optional()

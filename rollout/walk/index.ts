@@ -17,6 +17,7 @@ export {
 } from "./plan";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { imageOf, runningRelease } from "./running-release";
+export { deployedVersion, reportedVersion } from "./running-version";
 export { sameStage } from "./stages";
 export { awaitTemplate, refuseForeignTemplate } from "./template";
 export { nextToRestart, transferee } from "./turns";

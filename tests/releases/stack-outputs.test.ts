@@ -15,7 +15,10 @@ const { code } = transformSync(readFileSync(join(__dirname, "../../index.ts"), "
 
 test.each([
   [{}, ALWAYS],
-  [{ "etcd:tls": '{"issuerRef":{"name":"ca"}}', "etcd:backup": '{"schedule":"@daily"}' }, [...ALWAYS, ...WITH_TLS, "lastBackup"]],
+  [
+    { "etcd:tls": '{"issuerRef":{"name":"ca"}}', "etcd:backup": '{"schedule":"@daily"}' },
+    [...ALWAYS, ...WITH_TLS, "lastBackup"],
+  ],
 ])(
   "with %j, index.ts has the released outputs, and Pulumi warns of none before the first snapshot",
   async (config, names) => {

@@ -1,0 +1,22 @@
+import * as pulumi from "@pulumi/pulumi";
+import { DEFAULT_VERSION, type EtcdSpec, parseSpec } from "../config";
+import { readingArgsOf } from "./run-error";
+
+/** The package's default, if the arguments leave the version of etcd open. A provider replaces it with the stack's. */
+export function offeredVersion({ version, image }: { version?: unknown; image?: unknown }): string | undefined {
+  return version == null && image == null ? DEFAULT_VERSION : undefined;
+}
+
+/** The spec with the stack's default version. The arguments are validated again, because flags depend on it. */
+export function atVersion(
+  component: string,
+  args: object,
+  spec: pulumi.Input<EtcdSpec>,
+  kept: pulumi.Output<string | undefined>,
+): pulumi.Output<EtcdSpec> {
+  return pulumi.all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, args, kept]).apply(([offered, known, version]) => {
+    if (version === undefined || version === offered.version) return offered;
+    const { createNamespace } = offered;
+    return readingArgsOf(component, () => parseSpec({ ...known, createNamespace, version }).spec);
+  });
+}

@@ -1,0 +1,34 @@
+import type { EtcdSpec, HostsAccess } from "../../config";
+import { Cluster, type Ports, reportedVersion } from "../../rollout";
+
+export interface VersionInputs {
+  spec: EtcdSpec;
+  access: HostsAccess;
+  /** The package's default. Absent if the arguments have a version. */
+  defaultVersion?: string;
+  /** Found by `check`: the stack's default. It stays while `version` is set, so that a revert returns to it. */
+  keptVersion?: string;
+}
+
+/** The inputs that change if the stack's default version takes the place of the package's. */
+export async function keepVersion(
+  ports: Ports,
+  olds: Partial<VersionInputs>,
+  news: VersionInputs,
+): Promise<Partial<VersionInputs>> {
+  if (news.defaultVersion === undefined) return {};
+  const version = olds.keptVersion ?? (await firstVersion(ports, olds.spec, news));
+  return { keptVersion: version, spec: { ...news.spec, version } };
+}
+
+async function firstVersion(
+  ports: Ports,
+  last: EtcdSpec | undefined,
+  { spec, access }: VersionInputs,
+): Promise<string> {
+  const isInDoubt = last ? last.version !== spec.version : typeof access.adopt === "string";
+  if (!isInDoubt) return spec.version;
+  // The first release has stored its default whatever the binary was. The other checks report hosts that do not answer.
+  const known = last ?? spec;
+  return reportedVersion(new Cluster(ports, known)).catch(() => known.version);
+}

@@ -1,0 +1,34 @@
+import { type EtcdSpec, minorOf, versionInTag } from "../../config";
+import { type Cluster, observe } from "../cluster";
+import type { Ports } from "../ports";
+import { imageOf } from "./running-release";
+import { readVersions } from "./versions";
+
+/**
+ * The version of etcd in the images of a cluster on Kubernetes; undefined if there is no cluster. The template counts,
+ * so that an interrupted upgrade goes on, unless all members that serve have another version.
+ */
+export async function deployedVersion(
+  { kube }: Ports,
+  place: Pick<EtcdSpec, "name" | "namespace" | "workload">,
+): Promise<string | undefined> {
+  const workload = await kube.workload(place as EtcdSpec);
+  if (!workload) return undefined;
+  const ready = (await kube.pods(place as EtcdSpec)).filter((pod) => pod.ready);
+  const pods = await Promise.all(ready.map(({ name }) => kube.get("v1", "Pod", place.namespace, name)));
+  const serving = pods.flatMap((pod) => {
+    const { containers = [] } = (pod?.spec ?? {}) as { containers?: { name: string; image?: string }[] };
+    // A service mesh may put its own container first.
+    return versionInTag(containers.find(({ name }) => name === "etcd")?.image) ?? [];
+  });
+  const wanted = versionInTag(imageOf(workload));
+  return serving.find((version) => version === wanted) ?? serving[0] ?? wanted;
+}
+
+/** The spec's version, unless all members that answer run another minor release. On hosts, the binary decides that. */
+export async function reportedVersion(asked: Cluster): Promise<string> {
+  const { version } = asked.spec;
+  const { cluster, pods } = await observe(asked);
+  const running = (await readVersions(cluster, pods)).members.map(({ server }) => server);
+  return running.some((each) => minorOf(each) === minorOf(version)) ? version : (running[0] ?? version);
+}

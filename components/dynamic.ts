@@ -50,7 +50,7 @@ export interface IdentityArgs {
   stack: string;
   place?: pulumi.Input<Pick<EtcdSpec, "name" | "namespace" | "workload">>;
   createNamespace?: boolean;
-  defaultVersion?: string | undefined;
+  defaultVersion?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;
 }
 
@@ -268,7 +268,7 @@ export class CopiedSecret extends EtcdDynamicResource {
 export interface HostRolloutArgs {
   spec: pulumi.Input<EtcdSpec>;
   access: pulumi.Input<HostsAccess>;
-  defaultVersion?: string | undefined;
+  defaultVersion?: pulumi.Input<string | undefined>;
   owner: pulumi.Input<string>;
   awaits?: boolean | undefined;
   ca?: pulumi.Input<string> | undefined;

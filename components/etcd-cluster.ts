@@ -168,7 +168,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   private declareIdentity(
     { name, connection }: Place,
     cluster: ClusterArgs,
-    defaultVersion: string | undefined,
+    defaultVersion: pulumi.Input<string | undefined>,
   ): Identity {
     const { shape, adopt } = cluster;
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));

@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../components";
 import { Scenario, tlsSpec } from "../world";
 import { previewProgram } from "./preview";
@@ -30,12 +31,13 @@ test.each([
 );
 
 test.each([
-  [{}, "3.6.16", 0],
-  [{ version: "3.7.3" }, "3.7.3", 3],
-  [{ image: "quay.io/coreos/etcd:v3.6.17" }, "3.6.17", 3],
+  ["no version", "3.6.16", {}, 0],
+  ["an empty Output", "3.6.16", { version: pulumi.output(undefined) }, 0],
+  ["a version", "3.7.3", { version: pulumi.output("3.7.3") }, 3],
+  ["an image", "3.6.17", { image: "quay.io/coreos/etcd:v3.6.17" }, 3],
 ])(
-  "with %j, members and backups of etcd 3.6.16 get %s",
-  async (chosen, version, restarts) => {
+  "with %s, members and backups of etcd 3.6.16 get %s",
+  async (_, version, chosen, restarts) => {
     const scenario = await Scenario.settled(tlsSpec(3, { version: "3.6.16", tls: undefined }));
     const args = { name: "db", namespace: "data", replicas: 3, backup: { schedule: "@daily" }, ...chosen };
     const { declared, rollout } = await previewProgram(() => ({ urn: new EtcdCluster("db", args).urn }), scenario);

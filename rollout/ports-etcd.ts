@@ -155,6 +155,8 @@ export interface Vitals {
 export interface PodAddress {
   namespace: string;
   pod: string;
+  /** Tells the pod from an earlier one of its name. With it, calls may share a connection. */
+  uid?: string;
   /** FQDN under the headless Service. The member's certificate is verified against this name. */
   host: string;
 }

@@ -60,7 +60,10 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
-      const result = await check(inputs, async () => methods.check(await open(inputs), before, inputs));
+      const result = await check(inputs, async () => {
+        const ports = await open(inputs);
+        return methods.check(ports, before, inputs).finally(() => demandReached(ports ?? {}));
+      });
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       return { ...result, inputs: write(result.inputs) };
     },
@@ -100,6 +103,14 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
+
+/** A member that could not be asked looks like one that is down: nothing that was found then counts. */
+function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {
+  if (!error) return;
+  throw new Error(
+    `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${error.message}). Check the network, and that proxies let WebSockets pass`,
+  );
+}
 
 /** Whether this is the resource whose row shows the plan. */
 function isRollout({ resourceUrn }: CommonInputs): boolean {

@@ -97,12 +97,12 @@ function needsVerification(olds: Partial<MembershipInputs>, news: MembershipInpu
   return olds.rolloutCompletedAt !== news.rolloutCompletedAt || !same(olds.spec, news.spec);
 }
 
-/** Looks several times: a problem that lasts less than some seconds is no drift. */
+/** Looks several times: a problem that lasts less than some seconds is no drift, and neither is a failed request. */
 async function findDrift(cluster: Cluster): Promise<string[]> {
   let reasons: string[] = [];
   for (let attempt = 0; attempt < 4; attempt++) {
     if (attempt > 0) await cluster.ports.clock.sleep(1500);
-    ({ reasons } = await inspectMembership(cluster).catch((error: Error) => ({ reasons: [error.message] })));
+    ({ reasons } = await inspectMembership(cluster, false));
     if (reasons.length === 0) return [];
   }
   return reasons;

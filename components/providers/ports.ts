@@ -4,6 +4,7 @@ import {
   KubeAdapter,
   KubeError,
   loadKubeConfig,
+  Memory,
   PodForward,
   SystemClock,
   WorkloadEvents,
@@ -13,20 +14,34 @@ import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
 
-const opened = new Map<string, Promise<Omit<Ports, "report">>>();
+type OwnPorts = Omit<ProviderPorts, "report">;
 
-export type ProviderPorts = Ports & { report: Pick<EngineReport, keyof EngineReport> };
+interface Opened {
+  /** Every read asks the cluster. */
+  live: OwnPorts;
+  viewing(memory: Memory): OwnPorts;
+  previewed: Memory;
+}
+
+const opened = new Map<string, Promise<Opened>>();
+
+export type ProviderPorts = Ports & {
+  report: Pick<EngineReport, keyof EngineReport>;
+  /** Only in a check: the reads that have failed on the way to a member. */
+  cutOff?: Error[];
+};
 
 interface Resource {
   resourceUrn: string;
   connection?: Connection;
+  dryRun?: boolean;
 }
 
 /**
  * The engine's ports for a resource. Progress is reported in the resource's row. Throws `Refusal` if the explicit
  * provider connects to another cluster than its kubeconfig, and `WrongGuess` if a preview cannot tell.
  */
-export async function portsFor({ resourceUrn, connection }: Resource): Promise<ProviderPorts> {
+export async function portsFor({ resourceUrn, connection, dryRun }: Resource): Promise<ProviderPorts> {
   endWithEngine();
   const key = JSON.stringify(connection ?? configuredAccess());
   let ports = opened.get(key);
@@ -36,21 +51,33 @@ export async function portsFor({ resourceUrn, connection }: Resource): Promise<P
     // Do not cache a failure: the user may fix its cause, such as an unreadable kubeconfig, before the next call.
     ports.catch(() => opened.delete(key));
   }
-  return { ...(await ports), report: new EngineReport(resourceUrn) };
+  const { live, viewing, previewed } = await ports;
+  // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
+  const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
+  return { ...own, report: new EngineReport(resourceUrn) };
 }
 
-async function open(connection: Connection | undefined): Promise<Omit<Ports, "report">> {
-  const config = kubeConfigOf(connection);
-  const kube = new KubeAdapter(config);
-  const clock = new SystemClock(() => kube.serverTime);
-  const ports = {
-    kube,
-    etcd: new EtcdAdapter(new PodForward(config)),
-    clock,
-    events: new WorkloadEvents(kube, clock),
+async function open(connection: Connection | undefined): Promise<Opened> {
+  const server = kubeConfigOf(connection);
+  const kube = new KubeAdapter(server);
+  const etcd = new EtcdAdapter(new PodForward(server));
+  const clock = new SystemClock(() => server.time);
+  const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
+  if (connection) await demandSameCluster(live, connection);
+  const viewing = (memory: Memory): OwnPorts => {
+    const cutOff: Error[] = [];
+    return {
+      kube: new KubeAdapter(server, { memory }),
+      etcd: etcd.remembering({ memory, cutOff: (error) => cutOff.push(error) }),
+      // Who waits wants to see what has changed.
+      clock: new SystemClock(
+        () => server.time,
+        () => memory.forget(),
+      ),
+      cutOff,
+    };
   };
-  if (connection) await demandSameCluster(ports, connection);
-  return ports;
+  return { live, viewing, previewed: new Memory() };
 }
 
 function kubeConfigOf(connection: Connection | undefined): ReturnType<typeof loadKubeConfig> {

@@ -10,5 +10,6 @@ export {
   PodForward,
   WorkloadEvents,
 } from "./kubernetes";
+export { Memory } from "./memory";
 export { SystemClock } from "./system-clock";
 export { DirectTransport, type Transport, TransportError } from "./transport";

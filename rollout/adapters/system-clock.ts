@@ -9,8 +9,12 @@ export class SystemClock implements Clock {
   /**
    * @param serverTime Returns the time of the API server or of the hosts, in milliseconds since 1970; undefined if it is
    * not known.
+   * @param woken Called at the end of each sleep.
    */
-  constructor(private readonly serverTime: () => number | undefined = () => undefined) {}
+  constructor(
+    private readonly serverTime: () => number | undefined = () => undefined,
+    private readonly woken: () => void = () => {},
+  ) {}
 
   now(): number {
     const here = this.machine();
@@ -27,6 +31,6 @@ export class SystemClock implements Clock {
   }
 
   sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => setTimeout(resolve, ms));
+    return new Promise((resolve) => setTimeout(resolve, ms)).then(this.woken);
   }
 }

@@ -9,6 +9,8 @@ export interface Transport {
    * the stream is destroyed with one. If the stream ends or breaks in another way, the pod ended it.
    */
   connect(pod: PodAddress, port: number, timeoutMs: number): Promise<Duplex>;
+  /** What the distance adds to the deadline of a call, in milliseconds. */
+  readonly allowanceMs?: number;
   /** Closes every connection. */
   close(): Promise<void>;
 }
@@ -17,6 +19,9 @@ export interface Transport {
 export class TransportError extends Error {
   override readonly name = "TransportError";
 }
+
+/** The way to the cluster has failed, which says nothing about the pod. */
+export class LineError extends TransportError {}
 
 /** Dials pods directly, from inside the pod network and in tests. */
 export class DirectTransport implements Transport {

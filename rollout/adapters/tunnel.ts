@@ -1,17 +1,20 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { randomUUID } from "node:crypto";
+import { rmSync } from "node:fs";
+import { mkdtemp } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 
 /**
- * A Unix socket that forwards to somewhere else, for clients that insist on dialling. Each connection to the socket
- * opens its own connection to the far end. An open tunnel does not keep the process alive.
+ * A Unix socket that forwards to somewhere else, for clients that insist on dialling. It carries one connection,
+ * and then stops listening: a killed process leaves no file. On Windows it is a named pipe, to which only its owner can write.
  *
  * The socket is in a folder that only this user can enter. Every user of the machine could use a port on 127.0.0.1, and
  * reach a cluster without TLS through it.
  */
 export class Tunnel {
+  readonly path: string;
   readonly #folder: string;
   readonly #server: Server;
   readonly #open: () => Promise<Duplex>;
@@ -34,12 +37,13 @@ export class Tunnel {
   private constructor(open: () => Promise<Duplex>, folder: string) {
     this.#open = open;
     this.#folder = folder;
+    this.path = process.platform === "win32" ? `\\\\.\\pipe\\pulumi-etcd-${randomUUID()}` : join(folder, "etcd");
     this.#server = createServer((socket) => this.#carry(socket));
   }
 
-  /** Path of the socket. */
-  get path(): string {
-    return join(this.#folder, "etcd");
+  /** Whether its connection has ended. */
+  get isSpent(): boolean {
+    return !this.#server.listening && this.#ends.size === 0;
   }
 
   /** The last error of the far end. */
@@ -48,16 +52,21 @@ export class Tunnel {
   }
 
   /** Stops listening and closes every connection, including those that the client still holds. */
-  async close(): Promise<void> {
+  close(): void {
     this.#closed = true;
-    this.#server.close();
+    this.#stopListening();
     for (const end of this.#ends) end.destroy();
-    await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  #stopListening(): void {
+    this.#server.close();
+    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   async #carry(socket: Socket): Promise<void> {
     socket.on("error", () => {});
     this.#track(socket);
+    this.#stopListening();
     let far: Duplex;
     try {
       far = this.#track(await this.#open());

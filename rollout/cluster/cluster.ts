@@ -112,8 +112,8 @@ export class Cluster {
     return this.ports.kube.secretMaterial(this.spec.namespace, name);
   }
 
-  private podAddress({ name, ordinal, host = memberHost(this.spec, ordinal) }: LivePod): PodAddress {
-    return { namespace: this.spec.namespace, pod: name, host };
+  private podAddress({ name, uid, ordinal, host = memberHost(this.spec, ordinal) }: LivePod): PodAddress {
+    return { namespace: this.spec.namespace, pod: name, uid, host };
   }
 
   /** Asks the leader to hand over to another voter. A proposal in flight may be dropped. */

@@ -63,7 +63,11 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
   return `${what}; this one was changed after the walk, by a transform or a policy of the program, or by hand. Exclude the workload from transforms and policies (the config has keys for its flags, variables, resources and image), and run the update again`;
 }
 
-export async function inspectMembership(cluster: Cluster): Promise<Inspection> {
+/**
+ * `knocks`: whether to try the connections that members must refuse. That follows from their flags, so it cannot change while
+ * they run the template with which they were verified.
+ */
+export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
   const { spec } = cluster;
   const verdict = await evaluateGate(cluster);
   if (!verdict.open) return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
@@ -85,7 +89,7 @@ export async function inspectMembership(cluster: Cluster): Promise<Inspection> {
   reasons.push(
     ...left.map(({ name, id }) => `${name || id}: is in the member list, but etcd:replicas is ${spec.replicas}`),
   );
-  const access = await Promise.all(pods.map((pod) => checkAccess(cluster, pod)));
+  const access = knocks ? await Promise.all(pods.map((pod) => checkAccess(cluster, pod))) : [];
   reasons.push(...access.flat());
   const members = verdict.members
     .filter((member) => ordinalOf(spec, member) !== undefined)

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { Etcd3, type IOptions } from "etcd3";
 import type { MemberAddress } from "../../ports";
 import type { Transport } from "../transport";
@@ -8,21 +9,20 @@ import { INVALID_TOKEN } from "./tokens";
 
 type FaultHandling = NonNullable<IOptions["faultHandling"]>;
 
+/** The policies within which a call runs. Calls side by side do not see each other. */
+const running = new AsyncLocalStorage<object[]>();
+
 /**
  * Replaces the client library's retry policies: runs every call once and passes on its result. The library's policies
  * would repeat calls past their deadline, and fail calls without asking the member (`circuit breaker is open`). The
  * library itself also repeats a call after etcd refused its token, forever: the nested call fails here.
  */
 function runOnce(): NonNullable<FaultHandling["global"]> {
-  let isRunning = false;
+  const policy = {};
   const execute = async (run: (context: { signal: AbortSignal }) => unknown) => {
-    if (isRunning) throw new Error(`16 UNAUTHENTICATED: etcdserver: ${INVALID_TOKEN}`);
-    isRunning = true;
-    try {
-      return await run({ signal: new AbortController().signal });
-    } finally {
-      isRunning = false;
-    }
+    const around = running.getStore() ?? [];
+    if (around.includes(policy)) throw new Error(`16 UNAUTHENTICATED: etcdserver: ${INVALID_TOKEN}`);
+    return running.run([...around, policy], () => run({ signal: new AbortController().signal }));
   };
   return { execute } as unknown as NonNullable<FaultHandling["global"]>;
 }
@@ -30,40 +30,73 @@ function runOnce(): NonNullable<FaultHandling["global"]> {
 /** How long after the deadline gRPC may still report it, before the call fails anyway. */
 const graceMs = 500;
 
+export interface MemberCall<T> {
+  /** For errors. */
+  name: string;
+  deadlineMs: number;
+  run(client: Etcd3, deadline: number): Promise<T>;
+}
+
 /**
- * Calls one member over a new connection.
+ * One connection to a member. It is never opened again: gRPC would wait before it reconnects to a restarted member.
  *
- * Connections are not reused: every call must show whether the member serves **now**, with its current listener and
- * certificates, and gRPC would wait before it reconnects to a restarted member.
- *
- * @throws EtcdError
+ * gRPC dials a tunnel, not the member: closing a gRPC client does not end a connection that hangs in its TLS handshake, and
+ * gRPC would hide why a pod cannot be reached.
  */
-export async function callMember<T>(
-  transport: Transport,
-  member: MemberAddress,
-  call: string,
-  deadlineMs: number,
-  port: number,
-  run: (client: Etcd3, deadline: number) => Promise<T>,
-): Promise<T> {
-  const deadline = Date.now() + deadlineMs;
-  // gRPC dials a tunnel, not the member: closing a gRPC client does not end a connection that hangs in its TLS
-  // handshake, and gRPC would hide why a pod cannot be reached.
-  const tunnel = await Tunnel.listen(() => transport.connect(member, port, Math.max(1, deadline - Date.now())));
-  let client: Etcd3 | undefined;
-  const attempt = async () => {
-    client = new Etcd3(clientOptions(tunnel, member));
-    return run(client, deadline);
-  };
-  try {
-    return await within(deadlineMs + graceMs, attempt(), () => new DeadlineError("no answer in time"));
-  } catch (error) {
-    const { code, detail } = grpcStatus(error as Error);
-    const why = tunnel.farError?.message ?? detail;
-    throw new EtcdError({ member: member.pod, call, code, detail: why, deadlineMs }, { cause: error });
-  } finally {
-    client?.close();
-    await tunnel.close();
+export class Channel {
+  /** Whether a call on it has ended. */
+  wasUsed = false;
+  #listening: Promise<Tunnel> | undefined;
+  #tunnel: Tunnel | undefined;
+  #client: Etcd3 | undefined;
+  #calls = 0;
+  #isClosing = false;
+
+  constructor(
+    private readonly transport: Transport,
+    private readonly member: MemberAddress,
+    private readonly port: number,
+  ) {}
+
+  get isUsable(): boolean {
+    return !this.#isClosing && !this.#tunnel?.isSpent;
+  }
+
+  /** @throws EtcdError */
+  async call<T>({ name, deadlineMs, run }: MemberCall<T>): Promise<T> {
+    const { transport, member, port } = this;
+    const deadline = Date.now() + deadlineMs;
+    // The transport gives up first, because it knows the reason.
+    const connect = () => transport.connect(member, port, Math.max(1, deadline - Date.now() - 50));
+    const attempt = async (): Promise<T> => {
+      this.#listening ??= Tunnel.listen(connect);
+      this.#tunnel = await this.#listening;
+      this.#client ??= new Etcd3(clientOptions(this.#tunnel, member));
+      return run(this.#client, deadline);
+    };
+    this.#calls += 1;
+    try {
+      return await within(deadlineMs + graceMs, attempt(), () => new DeadlineError("no answer in time"));
+    } catch (error) {
+      const { code, detail } = grpcStatus(error as Error);
+      const far = this.#tunnel?.farError;
+      throw new EtcdError(
+        { member: member.pod, call: name, code, detail: far?.message ?? detail, deadlineMs },
+        { cause: far ?? error },
+      );
+    } finally {
+      this.#calls -= 1;
+      this.wasUsed = true;
+      if (this.#isClosing) this.close();
+    }
+  }
+
+  /** Calls that run end first. */
+  close(): void {
+    this.#isClosing = true;
+    if (this.#calls > 0) return;
+    this.#client?.close();
+    this.#tunnel?.close();
   }
 }
 
@@ -83,8 +116,6 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
       // The client dials a socket, but the certificate has the member's name.
       "grpc.ssl_target_name_override": member.host,
       "grpc.default_authority": member.host,
-      // The process-wide pool could return a connection with older credentials.
-      "grpc.use_local_subchannel_pool": 1,
       // Never send calls to members through the proxy of the environment.
       "grpc.enable_http_proxy": 0,
       "grpc.enable_retries": 0,

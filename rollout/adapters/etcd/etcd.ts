@@ -15,11 +15,13 @@ import type {
   PodAddress,
   Vitals,
 } from "../../ports";
-import type { Transport } from "../transport";
+import type { Memory } from "../memory";
+import { LineError, type Transport } from "../transport";
 import { changeAccounts, readAccounts } from "./accounts";
-import { callMember } from "./client";
+import { Channels } from "./channels";
+import type { MemberCall } from "./client";
 import { EtcdError } from "./error";
-import { identity, metricsStorage, metricsVersions, vitals } from "./metrics";
+import { idIn, readPage, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
 import { compact, disarm, nameOf, statusStorage } from "./storage";
@@ -31,23 +33,45 @@ export interface EtcdAdapterOptions {
   clientPort?: number;
 }
 
+export interface View {
+  memory: Memory;
+  /** Called if a read has failed on the way, so that nothing is known of the member. */
+  cutOff(error: Error): void;
+}
+
+type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
+
+/** How often a read is tried while the way to the cluster fails. */
+const ATTEMPTS = 3;
+
 /**
- * etcd through its gRPC API. Each call goes to the given member only, runs once, and ends at its deadline. With https
+ * etcd through its gRPC API. Each call goes to the given member only. A change runs once; a read is repeated if its
+ * connection is to blame. Deadlines grow with the distance to the cluster. With https
  * it verifies that the member's certificate has the member's FQDN. All failures are `EtcdError`.
  */
 export class EtcdAdapter implements EtcdPort {
   readonly #transport: Transport;
   readonly #port: number;
-  readonly #tokens = new Tokens();
+  #tokens = new Tokens();
+  #channels: Channels;
+  #view: View | undefined;
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
     this.#transport = transport;
     this.#port = options.clientPort ?? CLIENT_PORT;
+    this.#channels = new Channels(transport, this.#port);
+  }
+
+  /** An adapter on the same connections that asks each question once, but for `status`: callers ask that to see progress. */
+  remembering(view: View): EtcdAdapter {
+    const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
+    [adapter.#tokens, adapter.#channels, adapter.#view] = [this.#tokens, this.#channels, view];
+    return adapter;
   }
 
   /** `leader` is `0` if the member knows no leader. */
   status(member: MemberAddress, deadlineMs: number): Promise<MemberStatus> {
-    return this.#call(member, "status", deadlineMs, async (client, options) => {
+    return this.#read(member, "status", deadlineMs, async (client, options) => {
       const answer = await client.maintenance.status(options);
       return {
         id: hex(answer.header.member_id),
@@ -65,7 +89,7 @@ export class EtcdAdapter implements EtcdPort {
 
   /** A linearizable read: returns the list that a quorum has agreed on, and fails without a quorum. */
   memberList(member: MemberAddress, deadlineMs: number): Promise<Member[]> {
-    return this.#call(member, "memberList", deadlineMs, async (client, options) => {
+    return this.#read(member, "memberList", deadlineMs, async (client, options) => {
       const answer = await client.cluster.memberList({ linearizable: true }, options);
       return answer.members.map(({ ID, name, peerURLs, clientURLs, isLearner }) => ({
         id: hex(ID),
@@ -109,8 +133,8 @@ export class EtcdAdapter implements EtcdPort {
 
   async versions(member: MemberAddress, deadlineMs: number): Promise<MemberVersions> {
     const [status, metrics] = await Promise.all([
-      this.#call(member, "versions", deadlineMs, statusVersions),
-      metricsVersions(this.#transport, member, deadlineMs),
+      this.#read(member, "versions", deadlineMs, statusVersions),
+      this.#page(member, "/metrics", deadlineMs).then(versionsIn),
     ]);
     return { ...status, ...metrics, cluster: metrics.cluster ?? clusterVersion(status) };
   }
@@ -120,7 +144,7 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   alarms(member: MemberAddress, deadlineMs: number): Promise<string[]> {
-    return this.#call(member, "alarms", deadlineMs, async (client, options) => {
+    return this.#read(member, "alarms", deadlineMs, async (client, options) => {
       const answer = await client.maintenance.alarm({ action: AlarmAction.Get }, options);
       // Several members may raise the same alarm.
       return [...new Set(answer.alarms.map(nameOf))];
@@ -133,8 +157,8 @@ export class EtcdAdapter implements EtcdPort {
 
   async storage(member: MemberAddress, deadlineMs: number): Promise<MemberStorage> {
     const [status, metrics] = await Promise.all([
-      this.#call(member, "storage", deadlineMs, statusStorage),
-      metricsStorage(this.#transport, member, deadlineMs),
+      this.#read(member, "storage", deadlineMs, statusStorage),
+      this.#page(member, "/metrics", deadlineMs).then(storageIn),
     ]);
     return { ...status, ...metrics };
   }
@@ -150,7 +174,7 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   accounts(member: MemberAddress, deadlineMs: number): Promise<Accounts> {
-    return this.#call(member, "accounts", deadlineMs, readAccounts);
+    return this.#read(member, "accounts", deadlineMs, readAccounts);
   }
 
   changeAccounts(member: MemberAddress, change: AccountChange, deadlineMs: number): Promise<void> {
@@ -163,7 +187,7 @@ export class EtcdAdapter implements EtcdPort {
    */
   async authentication(member: MemberAddress, deadlineMs: number): Promise<Authentication> {
     try {
-      const ask = this.#call(member, "authentication", deadlineMs, async (client, options) => {
+      const ask = this.#read(member, "authentication", deadlineMs, async (client, options) => {
         const { enabled: on } = await client.auth.authStatus(options);
         if (on) await client.auth.roleList(options);
         return { on };
@@ -177,15 +201,19 @@ export class EtcdAdapter implements EtcdPort {
 
   /** See `probeMember`. */
   probe(member: MemberAddress, deadlineMs: number): Promise<"accepted" | "refused" | "unreachable"> {
-    return probeMember(this.#transport, member, this.#port, deadlineMs);
+    return probeMember(this.#transport, member, this.#port, this.#allowed(deadlineMs));
   }
 
-  identity(pod: PodAddress, deadlineMs: number): Promise<string> {
-    return identity(this.#transport, pod, deadlineMs);
+  async identity(pod: PodAddress, deadlineMs: number): Promise<string> {
+    return idIn(await this.#page(pod, "/metrics", deadlineMs), pod, deadlineMs);
   }
 
-  vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals> {
-    return vitals(this.#transport, pod, deadlineMs);
+  async vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals> {
+    const [metrics, health] = await Promise.all([
+      this.#page(pod, "/metrics", deadlineMs),
+      this.#page(pod, "/health?serializable=true", deadlineMs).catch(() => ""),
+    ]);
+    return { id: idIn(metrics, pod, deadlineMs), ...vitalsIn(metrics, health) };
   }
 
   servedCertificate(
@@ -194,18 +222,48 @@ export class EtcdAdapter implements EtcdPort {
     credentials: ClientCredentials | undefined,
     deadlineMs: number,
   ): Promise<string> {
-    return servedCertificate(this.#transport, pod, port, credentials, deadlineMs);
+    return servedCertificate(this.#transport, pod, port, credentials, this.#allowed(deadlineMs));
   }
 
-  #call<T>(
-    member: MemberAddress,
-    name: string,
-    deadlineMs: number,
-    run: (client: Etcd3, options: CallOptions) => Promise<T>,
-  ): Promise<T> {
-    return callMember(this.#transport, member, name, deadlineMs, this.#port, (client, deadline) =>
-      this.#tokens.use(client, member, deadline, (options) => run(client, options)),
+  #call<T>(member: MemberAddress, name: string, deadlineMs: number, run: Run<T>): Promise<T> {
+    return this.#channels.once(member, this.#asUser(member, name, deadlineMs, run));
+  }
+
+  #read<T>(member: MemberAddress, name: string, deadlineMs: number, run: Run<T>): Promise<T> {
+    const ask = () => this.#channels.read(member, this.#asUser(member, name, deadlineMs, run));
+    return this.#ask(name === "status" ? undefined : [name, member], ask);
+  }
+
+  #page(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
+    return this.#ask([path, pod.namespace, pod.pod, pod.uid], () =>
+      readPage(this.#transport, pod, path, this.#allowed(deadlineMs)),
     );
+  }
+
+  async #ask<T>(question: unknown[] | undefined, ask: () => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await (this.#view && question ? this.#view.memory.recall(question, ask) : ask());
+      } catch (error) {
+        const { cause } = error as Error;
+        if (!(cause instanceof LineError)) throw error;
+        if (attempt < ATTEMPTS) continue;
+        this.#view?.cutOff(cause);
+        throw error;
+      }
+    }
+  }
+
+  #asUser<T>(member: MemberAddress, name: string, deadlineMs: number, run: Run<T>): MemberCall<T> {
+    return {
+      name,
+      deadlineMs: this.#allowed(deadlineMs),
+      run: (client, deadline) => this.#tokens.use(client, member, deadline, (options) => run(client, options)),
+    };
+  }
+
+  #allowed(deadlineMs: number): number {
+    return deadlineMs + (this.#transport.allowanceMs ?? 0);
   }
 }
 

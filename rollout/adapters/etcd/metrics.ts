@@ -17,82 +17,52 @@ const DEFRAGMENTATIONS = /^etcd_disk_backend_defrag_duration_seconds_count (\d+)
 /** The answer of /health while an alarm is raised, with or without quorum. */
 const ALARM = /"reason":"ALARM (\w+)"/;
 
-/** One call that reads a member's metrics port. The port answers without TLS, even before the member knows a leader. */
-interface MetricsCall {
-  transport: Transport;
-  pod: PodAddress;
-  /** Name of the call, for errors. */
-  call: string;
-  deadlineMs: number;
+/** Reads a page of a member's metrics port. The port answers without TLS, even before the member knows a leader. */
+export async function readPage(
+  transport: Transport,
+  pod: PodAddress,
+  path: string,
+  deadlineMs: number,
+): Promise<string> {
+  const fail = (detail: string, cause?: unknown): EtcdError =>
+    new EtcdError({ member: pod.pod, call: `GET ${path}`, code: "UNAVAILABLE", detail, deadlineMs }, { cause });
+  const connection = await transport.connect(pod, METRICS_PORT, deadlineMs).catch((error: Error) => {
+    throw error instanceof TransportError ? fail(error.message, error) : error;
+  });
+  const answer = await tryGet(connection, pod.host, path, deadlineMs);
+  if (answer === undefined) throw fail(`port ${METRICS_PORT} does not answer`, connection.errored);
+  return answer.body;
 }
 
-/**
- * The ID of the member, in hexadecimal.
- *
- * @throws EtcdError with code `UNAVAILABLE` if the metrics port cannot be reached, or does not name the member.
- */
-export async function identity(transport: Transport, pod: PodAddress, deadlineMs: number): Promise<string> {
-  const call = { transport, pod, call: "identity", deadlineMs };
-  return idIn(await readMetrics(call), call);
+/** The ID of the member, in hexadecimal. */
+export function idIn(metrics: string, { pod }: PodAddress, deadlineMs: number): string {
+  const id = SERVER_ID.exec(metrics)?.[1];
+  if (id !== undefined) return id;
+  const detail = `port ${METRICS_PORT} does not name the member`;
+  throw new EtcdError({ member: pod, call: "identity", code: "UNAVAILABLE", detail, deadlineMs });
 }
 
-/** The state of a member that may refuse every client. Fails like `identity`. */
-export async function vitals(transport: Transport, pod: PodAddress, deadlineMs: number): Promise<Vitals> {
-  const call = { transport, pod, call: "vitals", deadlineMs };
-  const metrics = await readMetrics(call);
-  const id = idIn(metrics, call);
-  const connection = await transport.connect(pod, METRICS_PORT, deadlineMs);
-  const health = await tryGet(connection, pod.host, "/health?serializable=true", deadlineMs);
+/** The state of a member that may refuse every client. */
+export function vitalsIn(metrics: string, health: string): Omit<Vitals, "id"> {
   return {
-    id,
     leads: IS_LEADER.test(metrics),
     version: SERVER_VERSION.exec(metrics)?.[1],
-    alarm: ALARM.exec(health?.body ?? "")?.[1],
+    alarm: ALARM.exec(health)?.[1],
     applied: Number(APPLIED.exec(metrics)?.[1] ?? 0),
     revision: Number(REVISION.exec(metrics)?.[1] ?? 0),
   };
 }
 
 /** The cluster version, which the Status call of older releases does not return, and the number of snapshots. */
-export async function metricsVersions(
-  transport: Transport,
-  pod: PodAddress,
-  deadlineMs: number,
-): Promise<Pick<MemberVersions, "cluster" | "snapshots">> {
-  const metrics = await readMetrics({ transport, pod, call: "versions", deadlineMs });
+export function versionsIn(metrics: string): Pick<MemberVersions, "cluster" | "snapshots"> {
   return { cluster: CLUSTER_VERSION.exec(metrics)?.[1], snapshots: Number(SNAPSHOTS.exec(metrics)?.[1] ?? 0) };
 }
 
 /** The quota, which the Status call of older releases does not return, and the number of defragmentations. */
-export async function metricsStorage(
-  transport: Transport,
-  pod: PodAddress,
-  deadlineMs: number,
-): Promise<Pick<MemberStorage, "quota" | "defragmentations">> {
-  const metrics = await readMetrics({ transport, pod, call: "storage", deadlineMs });
+export function storageIn(metrics: string): Pick<MemberStorage, "quota" | "defragmentations"> {
   const quota = Number(QUOTA.exec(metrics)?.[1] ?? 0);
   return {
     ...(quota > 0 && { quota }),
     defragmentations: Number(DEFRAGMENTATIONS.exec(metrics)?.[1] ?? 0),
   };
-}
-
-async function readMetrics(call: MetricsCall): Promise<string> {
-  const { transport, pod, deadlineMs } = call;
-  const connection = await transport.connect(pod, METRICS_PORT, deadlineMs).catch((error: Error) => {
-    throw error instanceof TransportError ? unavailable(call, error.message) : error;
-  });
-  const answer = await tryGet(connection, pod.host, "/metrics", deadlineMs);
-  if (answer === undefined) throw unavailable(call, `port ${METRICS_PORT} does not answer`);
-  return answer.body;
-}
-
-function idIn(metrics: string, call: MetricsCall): string {
-  const id = SERVER_ID.exec(metrics)?.[1];
-  if (id === undefined) throw unavailable(call, `port ${METRICS_PORT} does not name the member`);
-  return id;
-}
-
-function unavailable({ pod, call, deadlineMs }: MetricsCall, detail: string): EtcdError {
-  return new EtcdError({ member: pod.pod, call, code: "UNAVAILABLE", detail, deadlineMs });
 }

@@ -1,9 +1,8 @@
-import { request as httpRequest, type IncomingHttpHeaders, type RequestOptions } from "node:http";
-import { request as httpsRequest } from "node:https";
 import { performance } from "node:perf_hooks";
-import type { KubeConfig } from "@kubernetes/client-node";
+import type { Memory } from "../memory";
+import type { ApiServer } from "./api-server";
+import type { Answer } from "./connections";
 import { KubeError, reasonOfStatus } from "./error";
-import { serverOf } from "./kubeconfig";
 import { describeNetworkError, isTransient } from "./network-error";
 import { redact } from "./redact";
 
@@ -19,7 +18,7 @@ export interface ApiRequest {
   verb: string;
   /** For messages: the object of the action, such as `Secret default/etcd-server-cert`. */
   object: string;
-  /** HTTP statuses that are retried. Default 429, 500, 503, 504. Broken connections are always retried. */
+  /** HTTP statuses that are retried. Default 429, 500, 502, 503, 504. Broken connections are always retried. */
   retryOn?: readonly number[];
   /** Never retry. */
   once?: boolean;
@@ -30,12 +29,8 @@ export interface ApiClientOptions {
   timeoutMs?: number;
   /** Time limit of all attempts together, in milliseconds. Default 20000. */
   retryBudgetMs?: number;
-}
-
-interface Answer {
-  status: number;
-  headers: IncomingHttpHeaders;
-  text: string;
+  /** Answers reads that were made before. Default: every read asks the server. */
+  memory?: Memory;
 }
 
 /** Server-side apply answers with status 500, not 400, if a field of the body has the wrong type. */
@@ -53,27 +48,37 @@ type Outcome = { value: unknown } | { error: KubeError; retry: boolean; retryAft
  */
 export class ApiClient {
   readonly server: string;
-  readonly #config: KubeConfig;
+  readonly #way: ApiServer;
   readonly #timeoutMs: number;
   readonly #retryBudgetMs: number;
-  /** The API server's time in its last answer, precise to the second, and the local time of that answer. */
-  #lastAnswer: { time: number; at: number } | undefined;
+  readonly #memory: Memory | undefined;
 
-  constructor(config: KubeConfig, options: ApiClientOptions = {}) {
-    this.#config = config;
-    this.server = serverOf(config);
+  constructor(server: ApiServer, options: ApiClientOptions = {}) {
+    this.#way = server;
+    this.#memory = options.memory;
+    this.server = server.address;
     this.#timeoutMs = options.timeoutMs ?? 15_000;
     this.#retryBudgetMs = options.retryBudgetMs ?? 20_000;
   }
 
   /** The API server's present time, in milliseconds since 1970; undefined before its first answer. */
   get serverTime(): number | undefined {
-    return this.#lastAnswer && this.#lastAnswer.time + performance.now() - this.#lastAnswer.at;
+    return this.#way.time;
   }
 
   /** Returns the decoded answer. Throws `KubeError`. */
-  async request<T>(request: ApiRequest): Promise<T> {
-    const giveUpAt = performance.now() + this.#retryBudgetMs;
+  request<T>(request: ApiRequest): Promise<T> {
+    return this.#recall("request", request, () => this.#repeat<T>(request));
+  }
+
+  #recall<T>(how: string, request: ApiRequest, ask: () => Promise<T>): Promise<T> {
+    const { method, path, query, body } = request;
+    if (this.#memory && isRead(request)) return this.#memory.recall([how, method, path, query, body], ask);
+    return ask().finally(() => this.#memory?.forget());
+  }
+
+  async #repeat<T>(request: ApiRequest): Promise<T> {
+    const giveUpAt = performance.now() + this.#retryBudgetMs + this.#way.roundTrip.allowanceMs;
     for (let attempt = 0; ; attempt++) {
       const left = Math.ceil(giveUpAt - performance.now());
       const outcome = await this.#attempt(request, Math.max(1_000, Math.min(this.#timeoutMs, left)));
@@ -85,13 +90,13 @@ export class ApiClient {
   }
 
   /** Like `request`, but returns `undefined` if the object does not exist. */
-  async find<T>(request: ApiRequest): Promise<T | undefined> {
-    try {
-      return await this.request<T>(request);
-    } catch (error) {
-      if (error instanceof KubeError && error.reason === "NotFound") return undefined;
-      throw error;
-    }
+  find<T>(request: ApiRequest): Promise<T | undefined> {
+    return this.#recall("find", request, () =>
+      this.#repeat<T>(request).catch((error: Error) => {
+        if (error instanceof KubeError && error.reason === "NotFound") return undefined;
+        throw error;
+      }),
+    );
   }
 
   async #attempt(request: ApiRequest, timeoutMs: number): Promise<Outcome> {
@@ -101,8 +106,6 @@ export class ApiClient {
     } catch (error) {
       return this.#networkOutcome(request, error as Error, timeoutMs);
     }
-    const time = Date.parse(answer.headers.date ?? "");
-    if (time) this.#lastAnswer = { time, at: performance.now() };
     if (answer.status < 200 || answer.status > 299) return this.#statusOutcome(request, answer);
     try {
       return { value: answer.text ? JSON.parse(answer.text) : undefined };
@@ -132,7 +135,7 @@ export class ApiClient {
         redact(message, request.body),
         status,
       ),
-      retry: !malformed && (request.retryOn ?? [429, 500, 503, 504]).includes(status),
+      retry: !malformed && (request.retryOn ?? [429, 500, 502, 503, 504]).includes(status),
       ...wait,
     };
   }
@@ -145,37 +148,19 @@ export class ApiClient {
   async #send(request: ApiRequest, timeoutMs: number): Promise<Answer> {
     const url = new URL(this.server + request.path);
     for (const [name, value] of Object.entries(request.query ?? {})) url.searchParams.set(name, value);
-    const options: RequestOptions = { method: request.method, signal: AbortSignal.timeout(timeoutMs) };
-    await this.#config.applyToHTTPSOptions(options);
     const body = request.body === undefined ? undefined : Buffer.from(JSON.stringify(request.body));
-    options.headers = {
-      ...(options.headers as Record<string, string>),
+    const headers = {
       accept: "application/json",
       "user-agent": "pulumi-etcd",
-      ...(body && { "content-type": request.contentType ?? "application/json", "content-length": body.length }),
+      ...(body && { "content-type": request.contentType ?? "application/json", "content-length": String(body.length) }),
     };
-    return exchange(url, options, body);
+    return this.#way.send({ url, method: request.method, headers, body }, timeoutMs);
   }
 }
 
-function exchange(url: URL, options: RequestOptions, body: Buffer | undefined): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const send = url.protocol === "https:" ? httpsRequest : httpRequest;
-    const outgoing = send(url, options, (incoming) => {
-      const chunks: Buffer[] = [];
-      incoming.on("data", (chunk: Buffer) => chunks.push(chunk));
-      incoming.on("error", reject);
-      incoming.on("end", () =>
-        resolve({
-          status: incoming.statusCode ?? 0,
-          headers: incoming.headers,
-          text: Buffer.concat(chunks).toString(),
-        }),
-      );
-    });
-    outgoing.on("error", reject);
-    outgoing.end(body);
-  });
+/** Whether a request changes nothing. */
+function isRead({ method, path, query }: ApiRequest): boolean {
+  return method === "GET" || query?.dryRun !== undefined || path.startsWith("/apis/authorization.k8s.io/");
 }
 
 /** The `message` of the API server's Status object, or the start of an answer that is no Status object. */

@@ -13,6 +13,14 @@ interface ApiResourceList {
   resources?: { name: string; kind: string; namespaced: boolean }[];
 }
 
+/** Namespaced kinds that every API server has, and whose plural is regular. */
+const BUILT_IN: Record<string, string[]> = {
+  v1: ["ConfigMap", "Event", "PersistentVolumeClaim", "Pod", "Secret", "Service"],
+  "apps/v1": ["StatefulSet"],
+  "batch/v1": ["CronJob", "Job"],
+  "coordination.k8s.io/v1": ["Lease"],
+};
+
 /** The kinds that the API server serves. Found kinds are remembered; missing ones are looked up again at every call. */
 export class Discovery {
   readonly #api: ApiClient;
@@ -24,6 +32,8 @@ export class Discovery {
 
   /** Undefined if the API server does not serve the kind: its CustomResourceDefinition is not installed. */
   async find(apiVersion: string, kind: string): Promise<Resource | undefined> {
+    if (BUILT_IN[apiVersion]?.includes(kind))
+      return { apiVersion, kind, plural: `${kind.toLowerCase()}s`, namespaced: true };
     const key = `${apiVersion}/${kind}`;
     if (!this.#known.has(key)) await this.#load(apiVersion);
     return this.#known.get(key);

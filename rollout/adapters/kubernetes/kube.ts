@@ -1,4 +1,3 @@
-import type { KubeConfig } from "@kubernetes/client-node";
 import { type EtcdSpec, orFault, readCas } from "../../../config";
 import { FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION } from "../../../manifests";
 import type {
@@ -12,9 +11,10 @@ import type {
   WorkloadPlace,
 } from "../../ports";
 import { ApiClient, type ApiClientOptions, type ApiRequest } from "./api-client";
+import type { ApiServer } from "./api-server";
 import { Discovery, resourcePath } from "./discovery";
 import { KubeError } from "./error";
-import { type ClusterAccess, loadKubeConfig } from "./kubeconfig";
+import { type ClusterAccess, serverFor } from "./kubeconfig";
 import { isHeldUp, livePod, type PodObject } from "./pod";
 import { newestWarning } from "./pod-events";
 import { missingRights } from "./rights";
@@ -40,8 +40,8 @@ export class KubeAdapter implements KubePort {
   readonly #discovery: Discovery;
 
   /** @throws KubeError with reason `Kubeconfig` if the kubeconfig cannot be read. */
-  constructor(access: ClusterAccess | KubeConfig, options: ApiClientOptions = {}) {
-    this.#api = new ApiClient("getCurrentCluster" in access ? access : loadKubeConfig(access), options);
+  constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}) {
+    this.#api = new ApiClient(serverFor(access), options);
     this.#discovery = new Discovery(this.#api);
   }
 
@@ -51,7 +51,9 @@ export class KubeAdapter implements KubePort {
   }
 
   async ping(): Promise<number | undefined> {
-    const request = { method: "GET", path: "/version", verb: "get", object: "version", once: true } as const;
+    // A server that has never answered is probably the wrong one.
+    const once = this.serverTime === undefined;
+    const request = { method: "GET", path: "/version", verb: "get", object: "version", once } as const;
     try {
       await this.#api.request(request);
       return this.#api.serverTime;
@@ -143,7 +145,7 @@ export class KubeAdapter implements KubePort {
       deleteOptions: { preconditions: { uid } },
     };
     // Status 429 means that a PodDisruptionBudget refuses; 500 that two budgets select the pod.
-    const request = { method: "POST", verb: "evict", body, retryOn: [503, 504] } as const;
+    const request = { method: "POST", verb: "evict", body, retryOn: [502, 503, 504] } as const;
     try {
       return (await this.#endPod(namespace, pod, uid, "/eviction", request)) ? "evicted" : "gone";
     } catch (error) {

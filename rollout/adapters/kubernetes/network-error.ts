@@ -17,7 +17,8 @@ const transientCodes = new Set([
 
 /** Whether the same call may succeed a moment later. */
 export function isTransient(error: Error): boolean {
-  return transientCodes.has((error as NetworkError).code ?? "");
+  const { code = "" } = error as NetworkError;
+  return transientCodes.has(code) || /^ERR_HTTP2_(STREAM|SESSION|GOAWAY|INVALID_SESSION|ERROR)/.test(code);
 }
 
 /** The error in one line. An error about several addresses has no message, only the errors of the addresses. */

@@ -1,15 +1,16 @@
-import { Duplex, PassThrough, Writable } from "node:stream";
-import { type KubeConfig, PortForward } from "@kubernetes/client-node";
-import { TransportError } from "../transport";
-import { within } from "../within";
+import type { ClientRequest } from "node:http";
+import { Duplex } from "node:stream";
+import WebSocket from "ws";
+import { LineError, TransportError } from "../transport";
+import type { ApiServer } from "./api-server";
 import { grant } from "./error";
+import { describeNetworkError } from "./network-error";
 
-/** The part of a WebSocket that this file uses. */
-interface Socket {
-  addEventListener(event: "close", listener: () => void): void;
-  close(): void;
-  terminate(): void;
-}
+/** Each message begins with its channel: data, or else errors. The first message of each has only the port's number. */
+const DATA = 0;
+
+/** The close code of a WebSocket whose connection has ended without a farewell. */
+const ABNORMAL = 1006;
 
 /**
  * One connection to a port of a pod, through the API server's port-forward.
@@ -19,25 +20,24 @@ interface Socket {
  */
 export class PodStream extends Duplex {
   readonly #name: string;
-  /** The bytes to send: the client library reads them from a stream. */
-  readonly #input = new PassThrough();
-  #socket: Socket | undefined;
+  readonly #greeted = new Set<number>();
+  #socket: WebSocket | undefined;
 
   /** @throws TransportError if the API server does not open the connection within `timeoutMs`. */
   static async open(
-    config: KubeConfig,
-    pod: { namespace: string; pod: string },
+    server: ApiServer,
+    { namespace, pod }: { namespace: string; pod: string },
     port: number,
     timeoutMs: number,
   ): Promise<PodStream> {
-    const stream = new PodStream(`port-forward to pod ${pod.namespace}/${pod.pod}, port ${port}`);
-    const opening = stream.#open(withHandshakeLimit(config, timeoutMs), pod, port);
+    const stream = new PodStream(`port-forward to pod ${namespace}/${pod}, port ${port}`);
+    const url = `${server.address}/api/v1/namespaces/${namespace}/pods/${pod}/portforward?ports=${port}`;
     try {
-      await within(timeoutMs, opening, () => stream.#error(`no answer within ${timeoutMs} ms`));
+      await stream.#open(server, url, timeoutMs);
       return stream;
     } catch (error) {
       stream.destroy();
-      throw error;
+      throw error instanceof TransportError ? error : stream.#error(describeNetworkError(error as Error), LineError);
     }
   }
 
@@ -50,71 +50,71 @@ export class PodStream extends Duplex {
 
   override _read(): void {}
 
-  override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    this.#input.write(chunk, done);
+  /** If this fails, the end of the WebSocket says why. */
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    this.#socket!.send(Buffer.concat([Buffer.of(DATA), chunk]), () => done());
   }
 
-  override _final(done: (error?: Error | null) => void): void {
-    this.#input.end();
+  override _final(done: () => void): void {
+    this.#socket?.close();
     done();
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    this.#input.destroy();
     this.#socket?.terminate();
     done(error);
   }
 
-  async #open(config: KubeConfig, { namespace, pod }: { namespace: string; pod: string }, port: number): Promise<void> {
-    const forward = new PortForward(config);
-    let socket: Socket;
-    try {
-      const opened = await forward.portForward(namespace, pod, [port], this.#output(), this.#errors(), this.#input);
-      socket = opened as unknown as Socket;
-    } catch (error) {
-      throw this.#error(explained((error as { message?: string }).message || "connection failed"));
-    }
+  async #open(server: ApiServer, url: string, timeoutMs: number): Promise<void> {
+    let isAsked = false;
+    // The request leaves when the connection stands. From then on, silence may be that of the pod's node.
+    const finishRequest = (request: ClientRequest): void => {
+      request.end(() => {
+        isAsked = true;
+      });
+    };
+    const options = { ...(await server.webSocketOptions()), finishRequest, perMessageDeflate: false };
+    const socket = new WebSocket(url, "v4.channel.k8s.io", options as WebSocket.ClientOptions);
     this.#socket = socket;
-    socket.addEventListener("close", () => this.push(null));
-    // The stream may have been destroyed while the connection was being opened.
-    if (this.destroyed) socket.terminate();
+    socket.on("message", (message: Buffer) => this.#receive(message));
+    socket.on("close", (code) => this.#end(code));
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise((resolve, reject) => {
+      const late = (): Error => this.#error(`no answer within ${timeoutMs} ms`, isAsked ? TransportError : LineError);
+      timer = setTimeout(() => reject(late()), timeoutMs);
+      socket.on("open", resolve).on("error", reject);
+      socket.on("unexpected-response", (_, { statusCode = 0 }) => reject(this.#refusal(server, statusCode)));
+    }).finally(() => clearTimeout(timer));
   }
 
-  #output(): Writable {
-    return new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        if (chunk.length > 0 && !this.destroyed) this.push(chunk);
-        done();
-      },
-    });
+  #receive(message: Buffer): void {
+    const [channel] = message;
+    if (channel === undefined || this.destroyed) return;
+    const payload = message.subarray(this.#greeted.has(channel) ? 1 : 3);
+    this.#greeted.add(channel);
+    if (payload.length === 0) return;
+    if (channel === DATA) this.push(payload);
+    else this.destroy(this.#error(payload.toString().trim()));
   }
 
-  #errors(): Writable {
-    return new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        if (chunk.length > 0) this.destroy(this.#error(chunk.toString().trim()));
-        done();
-      },
-    });
+  #end(code: number): void {
+    if (code === ABNORMAL && !this.writableEnded) this.destroy(this.#error("the connection broke", LineError));
+    else if (!this.destroyed) this.push(null);
   }
 
-  #error(why: string): TransportError {
-    return new TransportError(`${this.#name}: ${why}`);
+  #refusal(server: ApiServer, status: number): TransportError {
+    if (status === 403)
+      return this.#error(
+        `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`,
+      );
+    if (status === 401) server.login.renew();
+    return this.#error(
+      `the API server answers ${status}`,
+      [401, 429, 502].includes(status) ? LineError : TransportError,
+    );
   }
-}
 
-/** A refused WebSocket handshake does not contain the API server's message. */
-function explained(why: string): string {
-  if (!/response: 403$/.test(why)) return why;
-  return `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`;
-}
-
-/** The same access, with a time limit for the WebSocket's handshake: a handshake that hangs cannot be aborted. */
-function withHandshakeLimit(config: KubeConfig, timeoutMs: number): KubeConfig {
-  const limited: KubeConfig = Object.create(config);
-  limited.applyToHTTPSOptions = async (options: { handshakeTimeout?: number }) => {
-    await config.applyToHTTPSOptions(options);
-    options.handshakeTimeout = timeoutMs;
-  };
-  return limited;
+  #error(why: string, Kind = TransportError): TransportError {
+    return new Kind(`${this.#name}: ${why}`);
+  }
 }

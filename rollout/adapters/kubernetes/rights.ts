@@ -20,7 +20,7 @@ interface ResourceRule {
 export async function missingRights(api: ApiClient, rights: Right[]): Promise<Right[]> {
   const namespaces = [...new Set(rights.flatMap(({ namespace }) => namespace ?? []))];
   const known = new Map<string, ResourceRule[]>();
-  for (const namespace of namespaces) known.set(namespace, await rulesIn(api, namespace));
+  await Promise.all(namespaces.map(async (namespace) => known.set(namespace, await rulesIn(api, namespace))));
   const unsure = rights.filter((right) => !covers(known.get(right.namespace ?? "") ?? [], right));
   const allowed = await Promise.all(unsure.map((right) => isAllowed(api, right)));
   return unsure.filter((_, i) => !allowed[i]);

@@ -53,7 +53,7 @@ export class FakePortForward {
 function relay(socket: Duplex, target: Socket): void {
   target.on("data", (chunk: Buffer) => send(socket, dataChannel, chunk));
   target.on("error", (error) => send(socket, errorChannel, Buffer.from(`error forwarding port: ${error.message}`)));
-  target.on("close", () => socket.end());
+  target.on("close", () => socket.end(Buffer.from([0x88, 2, 0x03, 0xe8])));
   socket.on("error", () => {});
   socket.on("close", () => target.destroy());
   let pending = Buffer.alloc(0);

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { loadKubeConfig } from "../../../../rollout/adapters";
-import { serverOf } from "../../../../rollout/adapters/kubernetes/kubeconfig";
+
+const serverOf = ({ address }) => address;
 
 let folder: string;
 
@@ -45,10 +46,10 @@ test("merges the files of KUBECONFIG like kubectl: the first file with a name wi
   expect(serverOf(loadKubeConfig({ context: "a" }, env))).toBe("https://a:6443");
 });
 
-test("`cluster` overrides the context's cluster", () => {
+test("`cluster` overrides the context's cluster", async () => {
   const config = loadKubeConfig({ kubeconfig: content(["a", "b"], "a"), cluster: "b" });
   expect(serverOf(config)).toBe("https://b:6443");
-  expect(config.getCurrentUser()?.name).toBe("a");
+  expect((await config.login.credentials()).headers.Authorization).toBe("Bearer token-of-a");
 });
 
 test("errors name the available contexts, clusters and files", () => {

@@ -1,0 +1,62 @@
+import type { Agent } from "node:http";
+import { performance } from "node:perf_hooks";
+import { RoundTrip } from "../round-trip";
+import { type Answer, Connections, type HttpRequest } from "./connections";
+import type { KubeCluster, KubeUser } from "./kubeconfig-file";
+import { type Credentials, Login, type TlsSettings } from "./login";
+
+/** The way to one API server, as one user. Requests and port-forwards share it. */
+export class ApiServer {
+  readonly address: string;
+  readonly login: Login;
+  readonly roundTrip = new RoundTrip();
+  readonly #proxy: string | undefined;
+  #kept: { settings: string; connections: Connections } | undefined;
+  /** The server's time in its last answer, precise to the second, and the local time of that answer. */
+  #lastAnswer: { time: number; at: number } | undefined;
+
+  constructor(cluster: KubeCluster, user: KubeUser) {
+    this.address = cluster.server;
+    this.login = new Login(cluster, user);
+    this.#proxy = cluster["proxy-url"];
+  }
+
+  /** Its present time, in milliseconds since 1970; undefined before its first answer. */
+  get time(): number | undefined {
+    return this.#lastAnswer && this.#lastAnswer.time + performance.now() - this.#lastAnswer.at;
+  }
+
+  /** Credentials that the server refuses are renewed once. */
+  async send(request: Omit<HttpRequest, "signal">, timeoutMs: number): Promise<Answer> {
+    const answer = await this.#send(request, timeoutMs);
+    return answer.status === 401 && this.login.renew() ? this.#send(request, timeoutMs) : answer;
+  }
+
+  async webSocketOptions(): Promise<Credentials & { agent: Agent }> {
+    const { headers, ...tls } = await this.login.credentials();
+    return { headers, ...tls, agent: await this.#connections(tls).agent(false) };
+  }
+
+  async #send(request: Omit<HttpRequest, "signal">, timeoutMs: number): Promise<Answer> {
+    const { headers, ...tls } = await this.login.credentials();
+    const limit = new AbortController();
+    // This timer, and not the connection, keeps the process alive.
+    const timer = setTimeout(() => limit.abort(), timeoutMs);
+    const sent = performance.now();
+    const answer = await this.#connections(tls)
+      .send({ ...request, headers: { ...headers, ...request.headers }, signal: limit.signal })
+      .finally(() => clearTimeout(timer));
+    const [time, at] = [Date.parse(answer.headers.date ?? ""), performance.now()];
+    this.roundTrip.note(at - sent);
+    if (time) this.#lastAnswer = { time, at };
+    return answer;
+  }
+
+  /** A connection stays logged in with the certificate of its handshake. */
+  #connections(tls: TlsSettings): Connections {
+    const settings = JSON.stringify(tls);
+    if (this.#kept?.settings !== settings)
+      this.#kept = { settings, connections: new Connections(new URL(this.address), tls, this.#proxy) };
+    return this.#kept.connections;
+  }
+}

@@ -1,0 +1,137 @@
+import { once } from "node:events";
+import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
+import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
+import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
+import { isIP } from "node:net";
+import { text } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
+import type { Headers, TlsSettings } from "./login";
+
+export interface HttpRequest {
+  url: URL;
+  method: string;
+  headers: Headers;
+  body: Buffer | undefined;
+  signal: AbortSignal;
+}
+
+export interface Answer {
+  status: number;
+  headers: IncomingHttpHeaders;
+  text: string;
+}
+
+/** Load balancers drop idle connections without a word, the quickest after about a minute. */
+const IDLE_MS = 25_000;
+
+/**
+ * The kept connections of one client certificate: one with HTTP/2, or a pool with HTTP/1.1 behind a proxy and for servers
+ * without HTTP/2. They do not keep the process alive while they are idle.
+ */
+export class Connections {
+  #session: Promise<ClientHttp2Session | undefined> | undefined;
+  #pool: Promise<Agent> | undefined;
+
+  constructor(
+    private readonly server: URL,
+    private readonly tls: TlsSettings,
+    private readonly proxy: string | undefined,
+  ) {}
+
+  async send(request: HttpRequest): Promise<Answer> {
+    this.#session ??= this.#connect(request.signal);
+    const opening = this.#session;
+    const forget = (): void => {
+      if (this.#session === opening) this.#session = undefined;
+    };
+    let session: ClientHttp2Session | undefined;
+    try {
+      session = await opening;
+      if (!session) return await this.#sendOverPool(request);
+      if (!session.closed && !session.destroyed) return await sendOver(session, request);
+    } catch (error) {
+      // A connection that has lost one answer may have been dropped on the way. Other requests on it may still end.
+      if (!this.#pool) forget();
+      session?.close();
+      throw request.signal.aborted ? request.signal.reason : error;
+    }
+    forget();
+    request.signal.throwIfAborted();
+    return this.send(request);
+  }
+
+  /** An agent for HTTP/1.1, which a WebSocket needs, too. */
+  async agent(keepAlive: boolean): Promise<Agent> {
+    const { server, proxy, tls } = this;
+    const options = { ...tls, keepAlive, ...(keepAlive && { timeout: IDLE_MS, maxSockets: 8 }) };
+    const isSecure = server.protocol === "https:";
+    if (!proxy) return isSecure ? new HttpsAgent(options) : new Agent(options);
+    // As in Go, the proxy resolves the name.
+    if (proxy.startsWith("socks"))
+      return new (await import("socks-proxy-agent")).SocksProxyAgent(proxy.replace(/^socks5:/, "socks5h:"), options);
+    const { HttpProxyAgent, HttpsProxyAgent } = await import("hpagent");
+    return isSecure ? new HttpsProxyAgent({ ...options, proxy }) : new HttpProxyAgent({ ...options, proxy });
+  }
+
+  async #connect(signal: AbortSignal): Promise<ClientHttp2Session | undefined> {
+    const { server, tls, proxy } = this;
+    if (proxy || server.protocol !== "https:") return undefined;
+    const host = server.hostname.replace(/^\[|\]$/g, "");
+    const name = isIP(host) ? {} : { servername: host };
+    const socket = connectTls({
+      host,
+      port: Number(server.port || 443),
+      ...name,
+      ...tls,
+      ALPNProtocols: ["h2", "http/1.1"],
+    });
+    socket.on("error", () => {});
+    await once(socket, "secureConnect", { signal }).finally(() => socket.alpnProtocol === "h2" || socket.destroy());
+    if (socket.destroyed) return undefined;
+    // With the default windows, a list of pods would take several round trips.
+    const session = connectHttp2(server.origin, {
+      createConnection: () => socket,
+      settings: { initialWindowSize: 1 << 22 },
+    });
+    session.once("connect", () => session.destroyed || session.setLocalWindowSize(1 << 24));
+    // Its requests get the error.
+    session.on("error", () => {});
+    session.setTimeout(IDLE_MS, () => session.close());
+    session.unref();
+    return session;
+  }
+
+  async #sendOverPool({ url, body, ...options }: HttpRequest): Promise<Answer> {
+    this.#pool ??= this.agent(true);
+    const agent = await this.#pool;
+    const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, { ...options, ...this.tls, agent });
+    outgoing.on("error", () => {
+      // The idle ones have taken the same way.
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy();
+    });
+    outgoing.end(body);
+    const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
+    return { status: incoming.statusCode ?? 0, headers: incoming.headers, text: await text(incoming) };
+  }
+}
+
+function sendOver(session: ClientHttp2Session, { url, method, headers, body, signal }: HttpRequest): Promise<Answer> {
+  return new Promise((resolve, reject) => {
+    const line = { ":method": method, ":path": url.pathname + url.search };
+    const stream = session.request({ ...line, ...headers }, { signal, endStream: !body });
+    const chunks: Buffer[] = [];
+    let head: IncomingHttpHeaders | undefined;
+    stream.on("response", (received) => {
+      head = received;
+    });
+    stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+    stream.on("error", reject);
+    // The stream of a broken connection ends like any other, but for its code.
+    stream.on("close", () => {
+      if (!head || stream.rstCode)
+        return reject(Object.assign(new Error("the connection broke"), { code: "ECONNRESET" }));
+      resolve({ status: Number(head[":status"]), headers: head, text: Buffer.concat(chunks).toString() });
+    });
+    if (body) stream.end(body);
+  });
+}

@@ -1,0 +1,96 @@
+import { readFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { parse, YAMLParseError } from "yaml";
+import { KubeError } from "./error";
+
+/** The fields are those of client-go. The JavaScript client's own reader drops several, such as `tokenFile`. */
+export interface KubeCluster {
+  server: string;
+  "certificate-authority"?: string;
+  "certificate-authority-data"?: string;
+  "insecure-skip-tls-verify"?: boolean;
+  "tls-server-name"?: string;
+  "proxy-url"?: string;
+  extensions?: { name: string; extension: unknown }[];
+}
+
+export interface ExecPlugin {
+  command: string;
+  apiVersion?: string;
+  env?: { name: string; value: string }[] | null;
+  provideClusterInfo?: boolean;
+}
+
+export interface KubeUser {
+  "client-certificate"?: string;
+  "client-certificate-data"?: string;
+  "client-key"?: string;
+  "client-key-data"?: string;
+  token?: string;
+  tokenFile?: string;
+  /** Not known to kubectl, but to earlier releases. */
+  "token-file"?: string;
+  username?: string;
+  password?: string;
+  as?: string;
+  "as-uid"?: string;
+  "as-groups"?: string[];
+  "as-user-extra"?: Record<string, string[]>;
+  "auth-provider"?: object;
+  exec?: ExecPlugin;
+}
+
+export interface KubeconfigFile {
+  "current-context"?: string;
+  clusters?: { name: string; cluster?: KubeCluster }[];
+  users?: { name: string; user?: KubeUser }[];
+  contexts?: { name: string; context?: { cluster?: string; user?: string } }[];
+}
+
+export function readKubeconfig(path: string): KubeconfigFile {
+  return withPathsIn(
+    dirname(path),
+    parseKubeconfig(path, () => textOf(readFileSync(path))),
+  );
+}
+
+/** PowerShell's `>` writes UTF-16. */
+function textOf(bytes: Buffer): string {
+  const encodings: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
+  return new TextDecoder(encodings[bytes.toString("hex", 0, 2)]).decode(bytes);
+}
+
+export function parseKubeconfig(origin: string, read: () => string): KubeconfigFile {
+  let file: KubeconfigFile;
+  try {
+    file = parse(read(), { uniqueKeys: false, merge: true, logLevel: "error" }) ?? {};
+  } catch (error) {
+    // The message of a YAML error quotes the lines around the mistake, which may contain a token or a key.
+    const why =
+      error instanceof YAMLParseError
+        ? `invalid YAML at line ${error.linePos?.[0].line}`
+        : ((error as { code?: string }).code ?? "invalid YAML");
+    throw invalid(`${origin} cannot be read: ${why}`);
+  }
+  const isList = (list: unknown): boolean => Array.isArray(list) && list.every(Boolean);
+  if (typeof file !== "object" || ![file.clusters, file.users, file.contexts].every((list) => isList(list ?? [])))
+    throw invalid(`${origin} cannot be read: not a kubeconfig`);
+  return file;
+}
+
+/** Relative paths start at the file. A command without a separator is looked up on PATH. */
+function withPathsIn(folder: string, file: KubeconfigFile): KubeconfigFile {
+  for (const { cluster } of file.clusters ?? [])
+    if (cluster?.["certificate-authority"])
+      cluster["certificate-authority"] = resolve(folder, cluster["certificate-authority"]);
+  for (const user of (file.users ?? []).flatMap((each) => each.user ?? [])) {
+    for (const key of ["client-certificate", "client-key", "tokenFile"] as const)
+      user[key] &&= resolve(folder, user[key]);
+    if (user.exec && /[/\\]/.test(user.exec.command)) user.exec.command = resolve(folder, user.exec.command);
+  }
+  return file;
+}
+
+export function invalid(detail: string): KubeError {
+  return new KubeError({ reason: "Kubeconfig", server: "(not known)", verb: "read", object: "kubeconfig", detail });
+}

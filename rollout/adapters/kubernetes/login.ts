@@ -1,0 +1,135 @@
+import { readFileSync } from "node:fs";
+import type { User } from "@kubernetes/client-node";
+import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
+import type { ExecPlugin, KubeCluster, KubeUser } from "./kubeconfig-file";
+
+export interface TlsSettings {
+  ca?: string | undefined;
+  cert?: string | undefined;
+  key?: string | undefined;
+  servername?: string | undefined;
+  rejectUnauthorized?: false;
+}
+
+export type Headers = Record<string, string | string[]>;
+
+export interface Credentials extends TlsSettings {
+  headers: Headers;
+}
+
+/** The credentials of a kubeconfig's user. Files are read for each request, because others renew them. */
+export class Login {
+  #plugin: Promise<Authenticator | undefined> | undefined;
+  #asking: Promise<Credentials> | undefined;
+
+  constructor(
+    private readonly cluster: KubeCluster,
+    private readonly user: KubeUser,
+  ) {}
+
+  /** Requests at the same time share one run of a plugin, which may open a browser. */
+  credentials(): Promise<Credentials> {
+    this.#asking ??= this.#ask().finally(() => {
+      this.#asking = undefined;
+    });
+    return this.#asking;
+  }
+
+  /** After a 401. Returns whether the next credentials may be others. */
+  renew(): boolean {
+    if (!this.#asking) this.#plugin = undefined;
+    return Boolean(this.user.exec ?? this.user["auth-provider"] ?? this.user.tokenFile);
+  }
+
+  async #ask(): Promise<Credentials> {
+    const { cluster, user } = this;
+    const authorization = authorizationOf(user);
+    const credentials: Credentials = {
+      ca: caOf(cluster),
+      cert: pem(user["client-certificate-data"], user["client-certificate"]),
+      key: pem(user["client-key-data"], user["client-key"]),
+      ...(cluster["tls-server-name"] && { servername: cluster["tls-server-name"] }),
+      ...(cluster["insecure-skip-tls-verify"] === true && { rejectUnauthorized: false }),
+      headers: { ...impersonation(user), ...(authorization && { Authorization: authorization }) },
+    };
+    if (authorization || !(user.exec ?? user["auth-provider"])) return credentials;
+    const exec = user.exec && withRequest(user.exec, cluster);
+    const asked: User = { name: "user", exec, authProvider: user["auth-provider"] };
+    this.#plugin ??= pluginFor(asked);
+    await (await this.#plugin)?.applyAuthentication(asked, credentials);
+    return credentials;
+  }
+}
+
+/** Each by its own module: the client library as a whole takes longer to load than all the rest. */
+async function pluginFor(user: User): Promise<Authenticator | undefined> {
+  const loaders: (() => Promise<Authenticator>)[] = [
+    async () => new (await import("@kubernetes/client-node/dist/exec_auth.js")).ExecAuth(),
+    async () => new (await import("@kubernetes/client-node/dist/file_auth.js")).FileAuth(),
+    async () => new (await import("@kubernetes/client-node/dist/azure_auth.js")).AzureAuth(),
+    async () => new (await import("@kubernetes/client-node/dist/gcp_auth.js")).GoogleCloudPlatformAuth(),
+    async () => new (await import("@kubernetes/client-node/dist/oidc_auth.js")).OpenIDConnectAuth(),
+  ];
+  for (const load of loaders) {
+    const plugin = await load();
+    if (plugin.isAuthProvider(user)) return plugin;
+  }
+  return undefined;
+}
+
+function pem(data: string | undefined, path: string | undefined): string | undefined {
+  if (data) return Buffer.from(data, "base64").toString();
+  return path ? readFileSync(path, "utf8") : undefined;
+}
+
+function caOf(cluster: KubeCluster): string | undefined {
+  return pem(cluster["certificate-authority-data"], cluster["certificate-authority"]);
+}
+
+function authorizationOf(user: KubeUser): string | undefined {
+  const { username, password = "" } = user;
+  const token = tokenOf(user);
+  if (token) return `Bearer ${token}`;
+  return username ? `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` : undefined;
+}
+
+/** As in client-go, the file counts before `token`, as long as it can be read. */
+function tokenOf({ token, tokenFile, "token-file": former }: KubeUser): string | undefined {
+  const path = tokenFile || former;
+  if (!path) return token;
+  try {
+    const read = readFileSync(path, "utf8").trim();
+    if (read === "") throw new Error("it is empty");
+    return read;
+  } catch (error) {
+    if (token) return token;
+    throw new Error(`the kubeconfig's tokenFile ${path} has no token: ${(error as Error).message}`);
+  }
+}
+
+function impersonation(user: KubeUser): Headers {
+  const extra = Object.entries(user["as-user-extra"] ?? {});
+  return {
+    ...(user.as && { "impersonate-user": user.as }),
+    ...(user["as-uid"] && { "impersonate-uid": user["as-uid"] }),
+    ...(user["as-groups"] && { "impersonate-group": user["as-groups"] }),
+    ...Object.fromEntries(extra.map(([key, values]) => [`impersonate-extra-${encodeURIComponent(key)}`, values])),
+  };
+}
+
+/** Adds the request that kubectl sends to a credential plugin, and the client library does not. */
+function withRequest(exec: ExecPlugin, cluster: KubeCluster): ExecPlugin {
+  const { "certificate-authority": _, extensions, ...fields } = cluster;
+  const ca = caOf(cluster);
+  const info = {
+    ...fields,
+    "certificate-authority-data": ca && Buffer.from(ca).toString("base64"),
+    config: extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension,
+  };
+  const request = {
+    apiVersion: exec.apiVersion ?? "client.authentication.k8s.io/v1",
+    kind: "ExecCredential",
+    spec: { interactive: false, cluster: exec.provideClusterInfo ? info : undefined },
+  };
+  return { ...exec, env: [...(exec.env ?? []), { name: "KUBERNETES_EXEC_INFO", value: JSON.stringify(request) }] };
+}

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec, HostsAccess } from "../config";
-import { ownerText } from "../rollout";
+import { ownerText } from "../manifests";
 import { loader, type ProviderName } from "./loader";
 import type { Condition, LastOperation, Member } from "./outputs";
 import type { Connection } from "./providers";
@@ -13,7 +13,7 @@ const SECRETS = ["connection", "key"].map(wireName);
  * A dynamic resource of this package, of type `pulumi-nodejs:dynamic/etcd:<Type>`. Its provider gets the resource's own
  * URN, to report progress, and the Kubernetes cluster of an explicit provider.
  */
-class EtcdDynamicResource extends pulumi.dynamic.Resource {
+class EtcdDynamicResource extends pulumi.CustomResource {
   constructor(
     provider: ProviderName,
     type: string,
@@ -21,11 +21,12 @@ class EtcdDynamicResource extends pulumi.dynamic.Resource {
     props: pulumi.Inputs,
     { connection, ...opts }: DynamicOptions,
   ) {
-    const resourceUrn = pulumi.createUrn(name, `pulumi-nodejs:dynamic/etcd:${type}`, opts.parent);
+    const token = `pulumi-nodejs:dynamic/etcd:${type}`;
+    const resourceUrn = pulumi.createUrn(name, token, opts.parent);
     const dryRun = pulumi.runtime.isDryRun();
     const inputs = toWire({ ...props, resourceUrn: withoutDependencies(resourceUrn), dryRun, connection });
     const additionalSecretOutputs = [...(opts.additionalSecretOutputs ?? []), ...SECRETS];
-    super(loader(provider), name, inputs, { ...opts, additionalSecretOutputs }, "etcd", type);
+    super(token, name, { ...inputs, __provider: loader(provider) }, { ...opts, additionalSecretOutputs });
   }
 
   /** An output by its name without the prefix for hidden fields. */

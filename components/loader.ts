@@ -1,5 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
-
 /** Names of this package's dynamic providers. */
 export type ProviderName =
   | "identity"
@@ -15,28 +13,19 @@ export type ProviderName =
 
 /**
  * The provider code in Pulumi's state. It only loads the package's provider at run time, so an upgrade of the package
- * does not change the state. Its text must stay the same.
+ * does not change the state. It is the module that Pulumi would make by serializing a provider, which takes a tenth of a
+ * second for each resource.
  *
  * The provider process runs in the project's folder. From there it finds the package as the project itself, in node_modules,
  * or where pnpm keeps the dependencies of other packages, if the program uses the component through one of these.
  */
-export function loader(name: ProviderName): pulumi.dynamic.ResourceProvider {
-  const provider = () => {
-    const load = require("node:module").createRequire(`${process.cwd()}/package.json`);
-    const folders = process
-      .cwd()
-      .split("/")
-      .map((_, index, all) => all.slice(0, all.length - index).join("/"));
-    const paths = folders.flatMap((folder) => [folder, `${folder}/node_modules/.pnpm`]);
-    return load(load.resolve("pulumi-etcd/providers", { paths }))[name];
-  };
-  return {
-    configure: async (request) => provider().configure(request),
-    check: async (olds, news) => provider().check(olds, news),
-    diff: async (id, olds, news) => provider().diff(id, olds, news),
-    create: async (inputs) => provider().create(inputs),
-    read: async (id, props) => provider().read(id, props),
-    update: async (id, olds, news) => provider().update(id, olds, news),
-    delete: async (id, props) => provider().delete(id, props),
-  };
+export function loader(name: ProviderName): string {
+  return `exports.handler = () => {
+  const { dirname, join } = require("node:path");
+  const load = require("node:module").createRequire(join(process.cwd(), "package.json"));
+  const upwards = (folder) => (dirname(folder) === folder ? [folder] : [folder, ...upwards(dirname(folder))]);
+  const paths = upwards(process.cwd()).flatMap((folder) => [folder, join(folder, "node_modules", ".pnpm")]);
+  return load(load.resolve("pulumi-etcd/providers", { paths })).${name};
+};
+`;
 }

@@ -23,6 +23,11 @@ export const OWNER = "pulumi-etcd/owner";
 /** Owner of members on hosts that somebody else has set up. */
 export const NO_OWNER = "nobody";
 
+/** The text of the owner annotation. */
+export function ownerText(stack: string, id: string): string {
+  return `${stack} ${id}`;
+}
+
 /**
  * Field manager of the engine and of the Pulumi resource. With two managers, each would undo the other's list items.
  */

@@ -22,6 +22,7 @@ export {
   FOREIGN_TEMPLATE,
   NO_OWNER,
   OWNER,
+  ownerText,
   PEER_STAGE,
   RESTART_TOKEN,
   SNAPSHOT_FOR,

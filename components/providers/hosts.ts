@@ -16,7 +16,7 @@ import {
   unforeseenCost,
   verifyMembership,
 } from "../../rollout";
-import { openHosts } from "../../rollout/adapters";
+import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../outputs";
 import { same } from "../same";
 import { holder } from "./access";
@@ -141,13 +141,17 @@ function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined
   return spec && { spec, ca };
 }
 
-const opened = new Map<string, Omit<HostsPorts, "report">>();
+const opened = new Map<string, { ports: Omit<HostsPorts, "report">; memory: Memory | undefined }>();
 
 /** The engine's ports to the hosts. Progress is reported in the resource's row. */
-function portsOf({ spec, access, resourceUrn }: HostsInputs): Ports {
+function portsOf({ spec, access, resourceUrn, dryRun }: HostsInputs): Ports {
   endWithEngine();
-  const key = JSON.stringify([spec.hosts, access]);
-  const ports = opened.get(key) ?? openHosts(spec, access);
-  opened.set(key, ports);
+  // Only a check knows `dryRun`. It reads each thing once.
+  const isCheck = dryRun !== undefined;
+  const key = JSON.stringify([spec.name, spec.hosts, access, isCheck]);
+  const memory = opened.get(key)?.memory ?? (isCheck ? new Memory() : undefined);
+  const ports = opened.get(key)?.ports ?? openHosts(spec, access, memory);
+  opened.set(key, { ports, memory });
+  memory?.forget();
   return { ...ports, report: new EngineReport(resourceUrn) };
 }

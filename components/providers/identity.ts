@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { EtcdSpec } from "../../config";
-import { claimCluster, demandOwnNamespace, deployedVersion, ownerText } from "../../rollout";
+import { ownerText } from "../../manifests";
+import { claimCluster, demandOwnNamespace, deployedVersion } from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 

@@ -1,4 +1,5 @@
-import type { Ports } from "../../rollout";
+import type { EtcdSpec } from "../../config";
+import { Cluster, type Ports, readAhead } from "../../rollout";
 import {
   EtcdAdapter,
   KubeAdapter,
@@ -21,6 +22,8 @@ interface Opened {
   live: OwnPorts;
   viewing(memory: Memory): OwnPorts;
   previewed: Memory;
+  /** The clusters that the preview has begun to read. */
+  begun: Set<string>;
 }
 
 const opened = new Map<string, Promise<Opened>>();
@@ -35,13 +38,14 @@ interface Resource {
   resourceUrn: string;
   connection?: Connection;
   dryRun?: boolean;
+  spec?: EtcdSpec;
 }
 
 /**
  * The engine's ports for a resource. Progress is reported in the resource's row. Throws `Refusal` if the explicit
  * provider connects to another cluster than its kubeconfig, and `WrongGuess` if a preview cannot tell.
  */
-export async function portsFor({ resourceUrn, connection, dryRun }: Resource): Promise<ProviderPorts> {
+export async function portsFor({ resourceUrn, connection, dryRun, spec }: Resource): Promise<ProviderPorts> {
   endWithEngine();
   const key = JSON.stringify(connection ?? configuredAccess());
   let ports = opened.get(key);
@@ -51,10 +55,17 @@ export async function portsFor({ resourceUrn, connection, dryRun }: Resource): P
     // Do not cache a failure: the user may fix its cause, such as an unreadable kubeconfig, before the next call.
     ports.catch(() => opened.delete(key));
   }
-  const { live, viewing, previewed } = await ports;
+  const { live, viewing, previewed, begun } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
   const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
-  return { ...own, report: new EngineReport(resourceUrn) };
+  const all = { ...own, report: new EngineReport(resourceUrn) };
+  const place = `${spec?.namespace}/${spec?.name}`;
+  const isFirst = dryRun ? !begun.has(place) : dryRun === false && /(TrustBundle|Rollout)::/.test(resourceUrn);
+  if (spec && isFirst) {
+    begun.add(place);
+    void readAhead(new Cluster(all, spec));
+  }
+  return all;
 }
 
 async function open(connection: Connection | undefined): Promise<Opened> {
@@ -77,7 +88,7 @@ async function open(connection: Connection | undefined): Promise<Opened> {
       cutOff,
     };
   };
-  return { live, viewing, previewed: new Memory() };
+  return { live, viewing, previewed: new Memory(), begun: new Set() };
 }
 
 function kubeConfigOf(connection: Connection | undefined): ReturnType<typeof loadKubeConfig> {

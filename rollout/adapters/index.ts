@@ -1,5 +1,6 @@
+import type * as hosts from "./hosts";
+
 export { EtcdAdapter, type EtcdAdapterOptions, EtcdError } from "./etcd";
-export { openHosts } from "./hosts";
 export type { ApiClientOptions } from "./kubernetes";
 export {
   type ClusterAccess,
@@ -13,3 +14,6 @@ export {
 export { Memory } from "./memory";
 export { SystemClock } from "./system-clock";
 export { DirectTransport, type Transport, TransportError } from "./transport";
+
+/** A cluster on Kubernetes does not load the SSH library. */
+export const openHosts: typeof hosts.openHosts = (...args) => (require("./hosts") as typeof hosts).openHosts(...args);

@@ -9,7 +9,6 @@ export {
   demandOwnNamespace,
   isHandedOver,
   isOurs,
-  ownerText,
   refuseForeign,
 } from "./ownership";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";

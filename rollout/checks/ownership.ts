@@ -20,11 +20,6 @@ export interface Claim {
 const idOf = (owner: string) => owner.split(" ")[1];
 const stackOf = (owner: string) => owner.split(" ")[0]!;
 
-/** The text of the owner annotation. */
-export function ownerText(stack: string, id: string): string {
-  return `${stack} ${id}`;
-}
-
 export function isOurs(live: string, { owner, formerOwner }: Claim): boolean {
   const id = idOf(live);
   if (id !== undefined) return id === idOf(owner) || live === formerOwner;

@@ -188,7 +188,7 @@ export class Cluster {
    * member of a new cluster has joined the etcd of another StatefulSet, only the members there answer.
    */
   async askAny<T>(pods: LivePod[], ask: (address: MemberAddress) => Promise<T>): Promise<T> {
-    let last: unknown = new Error(`no member of ${this.spec.namespace}/${this.spec.name} is ready`);
+    let last: unknown;
     for (const find of [() => pods, () => this.oldPods()]) {
       for (const pod of (await find()).filter((candidate) => candidate.ready)) {
         try {
@@ -198,7 +198,7 @@ export class Cluster {
         }
       }
     }
-    throw last;
+    throw last ?? new Error(`no member of ${this.spec.namespace}/${this.spec.name} is ready`);
   }
 }
 

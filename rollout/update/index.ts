@@ -10,6 +10,7 @@ export {
   previewHostsEarly,
 } from "./hosts";
 export { type ChangingObjects, type OutlineStage, outlineUpdate } from "./outline";
+export { readAhead } from "./read-ahead";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
 export { inspectMembership, type MembershipFacts, verifyMembership } from "./verification";
 export { previewTrust, type TrustOutcome, type TrustPreview, type TrustRequest, widenTrust } from "./widen";

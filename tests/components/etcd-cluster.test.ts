@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { loader } from "../../components/loader";
 import { demandTrusted } from "../../components/only-trusted";
 import { fromWire, toWire } from "../../components/wire";
 import { demandWalked } from "../../components/workload";
@@ -273,9 +272,6 @@ test("the provider code in the state is only a small loader", async () => {
     expect(text.length).toBeLessThan(4000);
     expect(text).toContain("pulumi-etcd/providers");
   }
-  expect(Object.keys(loader("rollout")).sort()).toEqual(
-    ["check", "configure", "create", "delete", "diff", "read", "update"].sort(),
-  );
 });
 
 test("Migration comes between the certificates and the first member, and is protected until removeOld", async () => {

@@ -23,7 +23,7 @@ function install(modules: string): void {
 function check(project: string): string {
   const cwd = join(root, project);
   mkdirSync(cwd, { recursive: true });
-  const script = `(${loader})("rollout").check().then(console.log)`;
+  const script = `${loader("rollout")}exports.handler().check().then(console.log)`;
   return execFileSync(process.execPath, ["-e", script], { cwd, encoding: "utf8", stdio: "pipe" }).trim();
 }
 

@@ -2,6 +2,7 @@ import { describeCreation, describeOnCluster, eventually, onScenario } from "./h
 import type { Kind } from "./harness/cluster/kube";
 import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest, claimsOf, newSnapshot, restore } from "./harness/operations/snapshots";
+import { previewTraffic } from "./harness/program/traffic";
 
 const DAY_MS = 86_400_000;
 
@@ -38,7 +39,11 @@ describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to i
       expect(stdout).toContain("There is not enough time for an update between the two");
       await stack.refresh();
       expect(await stack.outputs()).toMatchObject(outputs);
-      await stack.preview({ expectNoChanges: true });
+      const { connections, requests } = await previewTraffic(stack);
+      // One to the API server, and two for each member.
+      expect(connections).toBe(3);
+      expect(requests.length).toBeGreaterThan(10);
+      expect(requests.length).toBeLessThanOrEqual(35);
     },
     240_000,
   );

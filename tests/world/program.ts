@@ -1,8 +1,8 @@
 import { fingerprint } from "../../components/fingerprint";
 import { UNKNOWN } from "../../components/providers/base";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../config";
-import { finalStage, type KubeObject, renderCertificates, renderWorkload } from "../../manifests";
-import { type Cost, ownerText, type Ports, type RestartRecord } from "../../rollout";
+import { finalStage, type KubeObject, ownerText, renderCertificates, renderWorkload } from "../../manifests";
+import type { Cost, Ports, RestartRecord } from "../../rollout";
 import { OwnCa } from "./own-ca";
 import { Deployment, DynamicState } from "./pulumi";
 

@@ -36,7 +36,7 @@ export interface EtcdAdapterOptions {
 export interface View {
   memory: Memory;
   /** Called if a read has failed on the way, so that nothing is known of the member. */
-  cutOff(error: Error): void;
+  cutOff?(error: Error): void;
 }
 
 type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
@@ -248,7 +248,7 @@ export class EtcdAdapter implements EtcdPort {
         const { cause } = error as Error;
         if (!(cause instanceof LineError)) throw error;
         if (attempt < ATTEMPTS) continue;
-        this.#view?.cutOff(cause);
+        this.#view?.cutOff?.(cause);
         throw error;
       }
     }

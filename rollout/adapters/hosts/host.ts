@@ -198,7 +198,8 @@ export class Host {
     // gets a hash that no template has, so that the walk starts it.
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
-    const ready = running !== undefined && !terminating && (await this.#serves());
+    const serves = () => this.ssh.memory?.recall([this.name], () => this.#serves()) ?? this.#serves();
+    const ready = running !== undefined && !terminating && (await serves());
     return {
       name: this.name,
       uid: hash,

@@ -16,6 +16,7 @@ import {
   trustRevision,
 } from "../../../manifests";
 import type { KubePort, LivePod, LiveWorkload, Right, SecretMaterial } from "../../ports";
+import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { Host } from "./host";
 import { Installation } from "./installation";
@@ -32,7 +33,7 @@ import { SshTransport } from "./transport";
  * - An "eviction" installs the next service file and restarts the service.
  * - Secrets and ConfigMaps are files on every host. The Lease is a file on the first host.
  *
- * Nothing is cached between two calls.
+ * Without a memory, nothing is cached between two calls.
  */
 export class HostsAdapter implements KubePort {
   /** What Kubernetes does by itself, and an update must do on hosts. */
@@ -42,18 +43,20 @@ export class HostsAdapter implements KubePort {
   readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
   readonly #upload: HostsAccess["upload"];
   readonly #lease: LeaseFile;
+  readonly #memory: Memory | undefined;
   /** How far the hosts' clocks are ahead of this machine's, in milliseconds; undefined before the first `ping`. */
   #aheadMs: number | undefined;
 
-  constructor(spec: Pick<EtcdSpec, "name" | "namespace" | "hosts">, access: HostsAccess) {
+  constructor(spec: Pick<EtcdSpec, "name" | "namespace" | "hosts">, access: HostsAccess, memory?: Memory) {
     this.#spec = spec.hosts!;
     this.#cluster = { name: spec.name, namespace: spec.namespace };
     this.#upload = access.upload;
+    this.#memory = memory;
     const adopts = access.adopt === true;
     this.#hosts = this.#spec.members.flatMap((place, ordinal) => {
       const ssh = access.hosts.find(({ name }) => name === place.name);
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
-      return ssh.gone ? [] : [new Host(new Ssh(ssh), place, ordinal, this.#spec, adopts)];
+      return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, adopts)];
     });
     this.installation = new Installation(this.#hosts, this.#spec, access);
     this.#lease = new LeaseFile(this.#hosts[0]!);
@@ -75,6 +78,11 @@ export class HostsAdapter implements KubePort {
 
   /** Throws an error with all missing prerequisites of all hosts. */
   async ping(): Promise<number | undefined> {
+    await (this.#memory?.recall([], () => this.#inspect()) ?? this.#inspect());
+    return this.serverTime;
+  }
+
+  async #inspect(): Promise<void> {
     const script = lacksScript(this.#spec, this.#upload !== undefined);
     const aheads: number[] = [];
     const found = await Promise.allSettled(
@@ -90,7 +98,6 @@ export class HostsAdapter implements KubePort {
     if (lines.length > 0) throw new Error(lines.join("\n"));
     // One host with a wrong clock does not count.
     this.#aheadMs = aheads.sort((a, b) => a - b)[aheads.length >> 1];
-    return this.serverTime;
   }
 
   /** The SSH user is root, or becomes root: no right can be missing. */

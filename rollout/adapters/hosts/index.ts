@@ -1,23 +1,29 @@
 import type { EtcdSpec, HostsAccess } from "../../../config";
 import type { HostsPorts } from "../../ports";
 import { EtcdAdapter } from "../etcd";
+import type { Memory } from "../memory";
 import { SystemClock } from "../system-clock";
 import { HostsAdapter } from "./hosts";
 
 export { HostError } from "./host-error";
 export { HostsAdapter } from "./hosts";
 
-/** The engine's ports to the hosts of a spec. `close` closes the SSH connections. */
+/** The engine's ports to the hosts of a spec. `close` closes the SSH connections. With `memory` they must only read. */
 export function openHosts(
   spec: EtcdSpec,
   access: HostsAccess,
+  memory?: Memory,
 ): Omit<HostsPorts, "report"> & { close: () => Promise<void> } {
-  const hosts = new HostsAdapter(spec, access);
+  const hosts = new HostsAdapter(spec, access, memory);
+  const etcd = new EtcdAdapter(hosts.transport());
   return {
     kube: hosts,
     hosts: hosts.installation,
-    etcd: new EtcdAdapter(hosts.transport()),
-    clock: new SystemClock(() => hosts.serverTime),
+    etcd: memory ? etcd.remembering({ memory }) : etcd,
+    clock: new SystemClock(
+      () => hosts.serverTime,
+      () => memory?.forget(),
+    ),
     close: () => hosts.close(),
   };
 }

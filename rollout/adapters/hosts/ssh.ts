@@ -4,6 +4,8 @@ import type { Duplex, Readable } from "node:stream";
 import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
 import type { HostAccess } from "../../../config";
 import { expandHome } from "../home";
+import type { Memory } from "../memory";
+import { RoundTrip } from "../round-trip";
 import { within } from "../within";
 import { describeFailure } from "./failure";
 import { HostError } from "./host-error";
@@ -48,10 +50,15 @@ export class Ssh {
   #client: Promise<Client> | undefined;
   #link: Link | undefined;
   #running = 0;
+  readonly roundTrip = new RoundTrip();
   readonly #commands = new Slots(COMMANDS_AT_ONCE);
   readonly #jump: Ssh | undefined;
 
-  constructor(readonly access: HostAccess) {
+  /** `memory`: only for callers whose scripts change nothing. */
+  constructor(
+    readonly access: HostAccess,
+    readonly memory?: Memory,
+  ) {
     const { name, jumpHost } = access;
     this.#jump = jumpHost && new Ssh({ ...jumpHost, name });
   }
@@ -63,7 +70,8 @@ export class Ssh {
    * @throws HostError
    */
   async run(script: string, timeoutMs = SCRIPT_TIMEOUT_MS): Promise<string> {
-    const output = await this.#exec("/bin/sh -s", `echo ${BEGIN}\n${script}`, timeoutMs);
+    const run = () => this.#exec("/bin/sh -s", `echo ${BEGIN}\n${script}`, timeoutMs);
+    const output = await (this.memory?.recall([this.access.name, script], run) ?? run());
     return output.slice(output.indexOf(BEGIN) + BEGIN.length + 1);
   }
 
@@ -75,8 +83,10 @@ export class Ssh {
   /** Opens a connection from the host to an address. `target`: its name in errors. */
   async forward(address: string, port: number, target = `${address}:${port}`): Promise<Duplex> {
     const client = await this.#connected();
+    const asked = performance.now();
     return new Promise((resolve, reject) => {
       client.forwardOut("127.0.0.1", 0, address, port, (error, channel) => {
+        this.roundTrip.note(performance.now() - asked);
         if (error) reject(this.#forwardError(error, target));
         else resolve(channel);
       });
@@ -205,6 +215,8 @@ export class Ssh {
       });
       try {
         client.connect({ ...config, sock: link });
+        // Each command is several small packets, which would wait for each other.
+        client.setNoDelay(true);
       } catch (error) {
         // ssh2 throws here if it cannot parse the private key.
         link.destroy();

@@ -20,6 +20,10 @@ export class SshTransport implements Transport {
     this.#places = places;
   }
 
+  get allowanceMs(): number {
+    return Math.max(...[...this.#places.values()].map(({ ssh }) => ssh.roundTrip.allowanceMs));
+  }
+
   async connect(pod: PodAddress, port: number, timeoutMs: number): Promise<Duplex> {
     const place = this.#places.get(pod.pod);
     if (!place) throw new TransportError(`${pod.pod}: no such host`);

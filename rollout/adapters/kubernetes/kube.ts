@@ -38,6 +38,8 @@ interface Target {
 export class KubeAdapter implements KubePort {
   readonly #api: ApiClient;
   readonly #discovery: Discovery;
+  /** With the last selector of a workload, its pods can be asked for in the same round trip. */
+  readonly #selectors = new Map<string, string>();
 
   /** @throws KubeError with reason `Kubeconfig` if the kubeconfig cannot be read. */
   constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}) {
@@ -77,9 +79,14 @@ export class KubeAdapter implements KubePort {
   }
 
   async pods(spec: EtcdSpec): Promise<LivePod[]> {
-    const workload = await this.workload(spec);
+    const place = `${spec.namespace}/${spec.name}`;
+    const list = (selector: string) => this.list("v1", "Pod", spec.namespace, selector);
+    const last = this.#selectors.get(place);
+    const [workload, listed] = await Promise.all([this.workload(spec), last === undefined ? [] : list(last)]);
     if (!workload) return [];
-    const candidates = await this.list("v1", "Pod", spec.namespace, podSelector(workload.object));
+    const selector = podSelector(workload.object);
+    this.#selectors.set(place, selector);
+    const candidates = selector === last ? listed : await list(selector);
     const owned = (candidates as unknown as PodObject[]).filter(({ metadata }) =>
       metadata.ownerReferences?.some(({ uid }) => uid === workload.uid),
     );

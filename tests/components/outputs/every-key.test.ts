@@ -6,11 +6,7 @@ import { valueKeys } from "../../docs/effects/table";
 import { CA_A } from "../../manifests/pem";
 import { CLUSTERS, HOSTS } from "./samples";
 
-// Serializing the providers would take most of the time, and every case declares the same cluster.
-jest.mock("../../../components/loader", () => {
-  const empty = {};
-  return { loader: () => empty };
-});
+// Every case declares the same cluster.
 jest.mock("../../../components/declared", () => ({ declareOnce: () => {} }));
 
 jest.setTimeout(30_000);

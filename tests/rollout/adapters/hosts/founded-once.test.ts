@@ -1,3 +1,4 @@
+import { Client } from "ssh2";
 import { BOOTSTRAP, HostsStack } from "./stack";
 import { describeWithHosts, testHosts } from "./test-host";
 
@@ -13,7 +14,11 @@ describeWithHosts("a cluster is founded once; a small supervisor instead of syst
     await stack.up();
     await stack.destroy();
     await stack.up();
+    const [commands, tunnels] = ["exec", "forwardOut"].map((method) => jest.spyOn(Client.prototype, method));
     await stack.expectWhole();
+    // Each costs round trips.
+    expect(commands.mock.calls.length).toBeLessThanOrEqual(10);
+    expect(tunnels.mock.calls.length).toBeLessThanOrEqual(12);
 
     stack.hosts[1].inside(`echo '# edited' >>${BOOTSTRAP}`);
     stack.loseData(0, 2);

@@ -1,0 +1,44 @@
+import { certificateName, ownCertificates } from "../../config";
+import { CERT_MANAGER, hasUnusedSecrets } from "../certificates";
+import { demandRights, lastBackup, readTerms } from "../checks";
+import { CALL_DEADLINE_MS, type Cluster, readBundle } from "../cluster";
+import { bootstrapDrift, readClaim } from "../data";
+import { readStorage } from "../maintenance";
+import { readLedger } from "../requests";
+import { hasProbes, sourceOf } from "../sources";
+import { readVersions } from "../walk";
+
+/**
+ * Asks side by side what the checks of a preview ask one after the other. Only for ports that remember their answers. It
+ * decides nothing: a failure here is found again by the check that needs the answer.
+ */
+export async function readAhead(cluster: Cluster): Promise<void> {
+  const { ports, spec } = cluster;
+  const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
+  await Promise.allSettled([
+    askMembers(cluster),
+    ports.kube.ping(),
+    demandRights(cluster),
+    readBundle(cluster),
+    readLedger(cluster, undefined),
+    bootstrapDrift(cluster),
+    lastBackup(cluster),
+    hasProbes(cluster),
+    hasUnusedSecrets(cluster, spec),
+    sourceOf(spec).problems(cluster),
+    readTerms(cluster),
+    ...ownCertificates(spec.tls).map(({ secretName }) => cluster.secret(secretName)),
+    ...issued.map(({ alias }) => cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, alias))),
+    ...Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)),
+  ]);
+}
+
+async function askMembers(cluster: Cluster): Promise<void> {
+  const pods = await cluster.pods();
+  await Promise.allSettled([
+    cluster.members(pods),
+    cluster.askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
+    readStorage(cluster, pods),
+    readVersions(cluster, pods),
+  ]);
+}

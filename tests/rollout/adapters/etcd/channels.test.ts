@@ -1,0 +1,87 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { provider } from "../../../../components/providers/base";
+import { DirectTransport, EtcdAdapter, Memory } from "../../../../rollout/adapters";
+import { RoundTrip } from "../../../../rollout/adapters/round-trip";
+import { LineError, TransportError } from "../../../../rollout/adapters/transport";
+import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
+
+jest.setTimeout(60_000);
+
+const pod = { namespace: "db", pod: "etcd-0", uid: "first", host: "etcd-0", scheme: "http" };
+
+describeWithEtcd("connections to a member", () => {
+  let cluster: TestCluster;
+  let direct: DirectTransport;
+  let opened = [];
+  let transport = {};
+  let etcd: EtcdAdapter;
+
+  beforeAll(async () => {
+    const members = await testMembers(1);
+    cluster = new TestCluster(members);
+    cluster.start();
+    direct = new DirectTransport(() => ({ host: "127.0.0.1", port: members[0].clientPort }));
+    await eventually(() => new EtcdAdapter(direct).memberList(pod, 2000));
+  });
+  afterAll(() => cluster.stop());
+
+  beforeEach(() => {
+    opened = [];
+    transport = {
+      before: async () => {},
+      async connect(...args) {
+        await this.before();
+        opened.push(await direct.connect(...args));
+        return opened.at(-1);
+      },
+    };
+    etcd = new EtcdAdapter(transport);
+  });
+
+  test("reads share one; a change and another pod of the same name do not", async () => {
+    await Promise.all([etcd.status(pod, 5000), etcd.memberList(pod, 5000)]);
+    await etcd.authentication(pod, 5000);
+    expect(opened).toHaveLength(1);
+    await etcd.disarm(pod, "NOSPACE", 5000);
+    await etcd.status({ ...pod, uid: "second" }, 5000);
+    expect(opened).toHaveLength(3);
+  });
+
+  test.each([
+    ["breaks", (socket) => socket.destroy()],
+    ["drops all answers", (socket) => socket.unpipe().resume()],
+  ])("one that %s does not count against the member", async (_, fault) => {
+    const { id } = await etcd.status(pod, 5000);
+    fault(opened[0]);
+    expect((await etcd.status(pod, 1500)).id).toBe(id);
+  });
+
+  test("deadlines grow with the round trip", async () => {
+    transport.before = () => sleep(600);
+    await expect(etcd.status(pod, 200)).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    const roundTrip = new RoundTrip();
+    roundTrip.note(300);
+    transport.allowanceMs = roundTrip.allowanceMs;
+    expect((await etcd.status(pod, 200)).errors).toEqual([]);
+  });
+
+  test.each([
+    ["a line that fails twice is not noticed", LineError, 2, { inputs: { drift: [] }, failures: [] }],
+    [
+      "a line that keeps failing is no difference",
+      LineError,
+      9,
+      { failures: [{ reason: expect.stringMatching(/is not known \(gone\)/) }] },
+    ],
+    ["a member that is down is one", TransportError, 1, { inputs: { drift: ["down"] }, failures: [] }],
+  ])("in a preview, %s", async (_, Failure, times, expected) => {
+    let left = times;
+    transport.before = async () => {
+      if (left-- > 0) throw new Failure("gone");
+    };
+    const cutOff = [];
+    const view = etcd.remembering({ memory: new Memory(), cutOff: (error) => cutOff.push(error) });
+    const check = async () => ({ drift: await view.alarms(pod, 5000).catch(() => ["down"]) });
+    expect(await provider(() => ({ cutOff }), { check }).check({}, {})).toMatchObject(expected);
+  });
+});

@@ -1,0 +1,147 @@
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createSecureServer } from "node:http2";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadKubeConfig, Memory } from "../../../../rollout/adapters";
+import { ApiClient } from "../../../../rollout/adapters/kubernetes/api-client";
+import { TestAuthority } from "../etcd/tls-material";
+
+jest.setTimeout(30_000);
+
+const authority = new TestAuthority("kubernetes");
+const { certificate: cert, key } = authority.issue("127.0.0.1", ["IP:127.0.0.1"]);
+const GET = { method: "GET", path: "/", verb: "get", object: "it" };
+let server: ReturnType<typeof createSecureServer>;
+let folder = "";
+let sessions = [];
+let requests = [];
+let answer = () => {};
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), "connections-"));
+  [sessions, requests] = [[], []];
+  answer = (_, response) => response.end("{}");
+  server = createSecureServer({ cert, key }, (request, response) => {
+    requests.push(request.headers);
+    answer(request.resume(), response);
+  }).on("session", (session) => sessions.push(session));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+});
+
+afterEach(() => {
+  for (const session of sessions) session.destroy();
+  server.close();
+  rmSync(folder, { recursive: true });
+});
+
+afterAll(() => authority.remove());
+
+const write = (name, content) => writeFileSync(join(folder, name), content, { mode: 0o700 });
+
+function client(user = {}, options = {}, saved = (text) => text) {
+  const cluster = { server: `https://127.0.0.1:${server.address().port}`, "certificate-authority": "ca.crt" };
+  const contexts = [{ name: "c", context: { cluster: "c", user: "c" } }];
+  write("ca.crt", authority.ca);
+  write(
+    "config",
+    saved(
+      JSON.stringify({
+        "current-context": "c",
+        contexts,
+        clusters: [{ name: "c", cluster }],
+        users: [{ name: "c", user }],
+      }),
+    ),
+  );
+  return new ApiClient(loadKubeConfig({ kubeconfig: join(folder, "config") }), options);
+}
+
+test("requests share one connection, side by side and in a row", async () => {
+  const api = client();
+  await Promise.all(Array.from({ length: 20 }, () => api.request(GET)));
+  await api.request({ ...GET, method: "DELETE", body: { a: 1 } });
+  expect([requests.length, sessions.length]).toEqual([21, 1]);
+});
+
+test.each([
+  ["breaks", ({ stream }) => stream.session.destroy()],
+  [
+    "breaks in the middle of an answer",
+    ({ stream }, response) => response.write('{"a', () => stream.session.destroy()),
+  ],
+  ["no longer answers", () => {}],
+])("a kept connection that %s is replaced", async (_, fault) => {
+  const api = client({}, { timeoutMs: 1000 });
+  await api.request(GET);
+  answer = (request, response) =>
+    request.stream.session === sessions[0] ? fault(request, response) : response.end('{"a":1}');
+  expect(await api.request(GET)).toEqual({ a: 1 });
+  expect(sessions).toHaveLength(2);
+});
+
+test("a connection that the server has ended costs no attempt", async () => {
+  const api = client();
+  await api.request(GET);
+  await new Promise((resolve) => sessions[0].close(resolve));
+  expect(await api.request({ ...GET, once: true })).toEqual({});
+});
+
+test("a 502 of a proxy is tried again", async () => {
+  answer = (_, response) => response.writeHead(requests.length === 1 ? 502 : 200).end("{}");
+  expect(await client().request(GET)).toEqual({});
+});
+
+test("with a memory, a read is made once until something is written; a failure is not kept", async () => {
+  const api = client({}, { memory: new Memory() });
+  answer = (_, response) => response.writeHead(requests.length === 1 ? 403 : 200).end(`[${requests.length}]`);
+  await expect(api.request(GET)).rejects.toThrow("403");
+  (await api.request(GET)).push("changed by its reader");
+  expect(await api.request(GET)).toEqual([2]);
+  await api.request({ ...GET, method: "DELETE" });
+  expect(await api.request(GET)).toEqual([4]);
+});
+
+describe("what kubectl accepts in a kubeconfig", () => {
+  const tokens = () => requests.map(({ authorization }) => authorization);
+
+  test("tokenFile is read for each request, and never turns into an anonymous call", async () => {
+    const api = client({ tokenFile: "token" });
+    await expect(api.request(GET)).rejects.toThrow(/tokenFile .*token has no token/);
+    for (const token of ["first\n", "second\r\n"]) {
+      write("token", token);
+      await api.request(GET);
+    }
+    expect(tokens()).toEqual(["Bearer first", "Bearer second"]);
+  });
+
+  test("a plugin beside the file runs once for many requests, and again after a 401", async () => {
+    write("plugin", `#!/bin/sh\ncd ${folder}; printf x >>runs; printf '{"status":{"token":"%s"}}' "$(cat runs)"`);
+    const api = client({ exec: { command: "./plugin" } });
+    await Promise.all([api.request(GET), api.request(GET)]);
+    answer = ({ headers }, response) => response.writeHead(headers.authorization === "Bearer x" ? 401 : 200).end("{}");
+    await api.request(GET);
+    expect(tokens()).toEqual(["Bearer x", "Bearer x", "Bearer x", "Bearer xx"]);
+    expect(readFileSync(join(folder, "runs"), "utf8")).toBe("xx");
+  });
+
+  test("impersonation", async () => {
+    await client({
+      as: "ci",
+      "as-uid": "7",
+      "as-groups": ["a", "b"],
+      "as-user-extra": { "example.org/scope": ["x"] },
+    }).request(GET);
+    expect(requests[0]).toMatchObject({
+      "impersonate-user": "ci",
+      "impersonate-uid": "7",
+      "impersonate-group": "a, b",
+      "impersonate-extra-example.org%2fscope": "x",
+    });
+  });
+
+  test.each(["utf8", "utf16le"])("a file in %s with a byte order mark", async (encoding) => {
+    await client({ token: "t" }, {}, (text) => Buffer.from(`\ufeff${text}\r\n`, encoding)).request(GET);
+    expect(tokens()).toEqual(["Bearer t"]);
+  });
+});

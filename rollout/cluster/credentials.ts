@@ -16,8 +16,13 @@ export async function readCredentials(
   const { namespace, name } = cluster.spec;
   const secretName = certificateOf(tls, "client")?.secretName;
   if (!secretName) throw new Error(`${namespace}/${name}: members serve TLS, but no client certificate is known`);
-  const bundle = trusted ?? (await readBundle(cluster)) ?? (await readDeletedBundle(cluster, tls));
-  const material = await usableMaterial(cluster, tls, bundle);
+  const names = (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
+  const [live, ...found] = await Promise.all([
+    trusted ?? readBundle(cluster),
+    ...names.map((each) => cluster.ports.kube.secretMaterial(namespace, each)),
+  ]);
+  const bundle = live ?? (await readDeletedBundle(cluster, tls));
+  const material = usableMaterial(cluster, found, bundle);
   if (!material) {
     throw new Error(
       `Secret ${namespace}/${secretName} (the client certificate) is missing; without it, no member can be asked. Restore the Secret or its Certificate`,
@@ -33,13 +38,11 @@ export async function readCredentials(
  * The client certificate. If it is missing, has expired, or its CA is no longer trusted, a certificate of the members
  * is used: members accept that from clients, too.
  */
-async function usableMaterial(
-  { ports, spec }: NamedCluster,
-  tls: MemberTls | undefined,
+function usableMaterial(
+  { ports }: NamedCluster,
+  found: (SecretMaterial | undefined)[],
   bundle = "",
-): Promise<SecretMaterial | undefined> {
-  const names = (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
-  const found = await Promise.all(names.map((name) => ports.kube.secretMaterial(spec.namespace, name)));
+): SecretMaterial | undefined {
   const existing = found.filter((material) => material !== undefined);
   const valid = existing.filter(({ certificate }) => {
     const [leaf] = certificatesOf(certificate);

@@ -33,14 +33,13 @@ export async function evaluateGate(
   tolerated: string[] = [],
   removed: string[] = [],
 ): Promise<Verdict> {
-  const workload = await cluster.workload();
+  const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
   if (!workload) {
     return shut([`${cluster.spec.hosts ? "HostSet" : cluster.spec.workload.kind} ${cluster.spec.name} does not exist`]);
   }
   if (workload.observedGeneration < workload.generation) {
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);
   }
-  const pods = await cluster.pods();
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { ...shut([corruptionText(cluster.spec, corruption)]), isLasting: true };
   const podReasons = checkPods(cluster, pods, [exempt, ...removed]);

@@ -108,8 +108,7 @@ export class PassWalker {
   }
 
   private async look(): Promise<Look> {
-    const workload = await this.cluster.workload();
-    const pods = await this.cluster.pods();
+    const [workload, pods] = await Promise.all([this.cluster.workload(), this.cluster.pods()]);
     const asked: { members?: Member[]; silence?: string } = await this.cluster.members(pods).then(
       (members) => ({ members }),
       (error: Error) => (pods.some(({ ready }) => ready) ? { silence: error.message } : {}),

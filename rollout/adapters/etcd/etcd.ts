@@ -21,7 +21,8 @@ import { changeAccounts, readAccounts } from "./accounts";
 import { Channels } from "./channels";
 import type { MemberCall } from "./client";
 import { EtcdError } from "./error";
-import { idIn, readPage, storageIn, versionsIn, vitalsIn } from "./metrics";
+import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
+import { Pages } from "./pages";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
 import { compact, disarm, nameOf, statusStorage } from "./storage";
@@ -54,18 +55,21 @@ export class EtcdAdapter implements EtcdPort {
   readonly #port: number;
   #tokens = new Tokens();
   #channels: Channels;
+  #pages: Pages;
   #view: View | undefined;
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
     this.#transport = transport;
     this.#port = options.clientPort ?? CLIENT_PORT;
+    this.#pages = new Pages(transport);
     this.#channels = new Channels(transport, this.#port);
   }
 
   /** An adapter on the same connections that asks each question once, but for `status`: callers ask that to see progress. */
   remembering(view: View): EtcdAdapter {
     const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
-    [adapter.#tokens, adapter.#channels, adapter.#view] = [this.#tokens, this.#channels, view];
+    [adapter.#tokens, adapter.#channels, adapter.#pages] = [this.#tokens, this.#channels, this.#pages];
+    adapter.#view = view;
     return adapter;
   }
 
@@ -236,7 +240,7 @@ export class EtcdAdapter implements EtcdPort {
 
   #page(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
     return this.#ask([path, pod.namespace, pod.pod, pod.uid], () =>
-      readPage(this.#transport, pod, path, this.#allowed(deadlineMs)),
+      this.#pages.read(pod, path, this.#allowed(deadlineMs)),
     );
   }
 

@@ -9,8 +9,20 @@ export interface HttpAnswer {
 }
 
 /** Sends a GET request over an open connection. Rejects if the connection breaks, or if `signal` aborts. */
-export async function get(connection: Duplex, host: string, path: string, signal: AbortSignal): Promise<HttpAnswer> {
-  const call = request({ createConnection: () => connection, host, path, signal });
+export async function get(
+  connection: Duplex,
+  host: string,
+  path: string,
+  signal: AbortSignal,
+  keep = false,
+): Promise<HttpAnswer> {
+  const call = request({
+    createConnection: () => connection,
+    host,
+    path,
+    signal,
+    headers: { connection: keep ? "keep-alive" : "close" },
+  });
   // An error after the first bytes of the answer reaches the answer, too: there it is handled.
   call.on("error", () => {});
   call.end();

@@ -1,8 +1,6 @@
 import { METRICS_PORT } from "../../../config";
 import type { MemberStorage, MemberVersions, PodAddress, Vitals } from "../../ports";
-import { type Transport, TransportError } from "../transport";
 import { EtcdError } from "./error";
-import { tryGet } from "./http";
 
 /** The label of this metric is the member's ID. */
 const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
@@ -16,23 +14,6 @@ const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const DEFRAGMENTATIONS = /^etcd_disk_backend_defrag_duration_seconds_count (\d+)$/m;
 /** The answer of /health while an alarm is raised, with or without quorum. */
 const ALARM = /"reason":"ALARM (\w+)"/;
-
-/** Reads a page of a member's metrics port. The port answers without TLS, even before the member knows a leader. */
-export async function readPage(
-  transport: Transport,
-  pod: PodAddress,
-  path: string,
-  deadlineMs: number,
-): Promise<string> {
-  const fail = (detail: string, cause?: unknown): EtcdError =>
-    new EtcdError({ member: pod.pod, call: `GET ${path}`, code: "UNAVAILABLE", detail, deadlineMs }, { cause });
-  const connection = await transport.connect(pod, METRICS_PORT, deadlineMs).catch((error: Error) => {
-    throw error instanceof TransportError ? fail(error.message, error) : error;
-  });
-  const answer = await tryGet(connection, pod.host, path, deadlineMs);
-  if (answer === undefined) throw fail(`port ${METRICS_PORT} does not answer`, connection.errored);
-  return answer.body;
-}
 
 /** The ID of the member, in hexadecimal. */
 export function idIn(metrics: string, { pod }: PodAddress, deadlineMs: number): string {

@@ -56,6 +56,16 @@ describeWithEtcd("connections to a member", () => {
     expect((await etcd.status(pod, 1500)).id).toBe(id);
   });
 
+  test("metrics share one, too, until it breaks", async () => {
+    const id = await etcd.identity(pod, 5000);
+    await etcd.identity(pod, 5000);
+    expect(opened).toHaveLength(1);
+    opened[0].destroy();
+    expect(await etcd.identity(pod, 5000)).toBe(id);
+    await etcd.identity({ ...pod, uid: "second" }, 5000);
+    expect(opened).toHaveLength(3);
+  });
+
   test("deadlines grow with the round trip", async () => {
     transport.before = () => sleep(600);
     await expect(etcd.status(pod, 200)).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });

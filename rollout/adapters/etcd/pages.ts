@@ -1,0 +1,52 @@
+import type { Duplex } from "node:stream";
+import { METRICS_PORT } from "../../../config";
+import type { PodAddress } from "../../ports";
+import { type Transport, TransportError } from "../transport";
+import { EtcdError } from "./error";
+import { get } from "./http";
+
+const IDLE_MS = 20_000;
+
+/** The members' metrics ports. They answer without TLS, even before a member knows a leader. */
+export class Pages {
+  readonly #idle = new Map<string, { stream: Duplex; timer: NodeJS.Timeout }>();
+
+  constructor(private readonly transport: Transport) {}
+
+  /** @throws EtcdError with code `UNAVAILABLE` */
+  async read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
+    const key = `${pod.namespace}/${pod.pod}/${pod.uid}`;
+    const ask = async (stream: Duplex): Promise<string> => {
+      try {
+        if (!stream.writable) throw new Error("the connection was closed");
+        const { body } = await get(stream, pod.host, path, AbortSignal.timeout(deadlineMs), true);
+        // Without the pod's uid, a kept connection could answer for a pod that was replaced.
+        if (pod.uid) this.#keep(key, stream);
+        else stream.destroy();
+        return body;
+      } catch (error) {
+        stream.destroy();
+        throw stream.errored ?? error;
+      }
+    };
+    const anew = async (): Promise<string> =>
+      ask((await this.transport.connect(pod, METRICS_PORT, deadlineMs)).on("error", () => {}));
+    const kept = this.#take(key);
+    return (kept ? ask(kept).catch(anew) : anew()).catch((cause: Error) => {
+      const detail = cause instanceof TransportError ? cause.message : `port ${METRICS_PORT} does not answer`;
+      throw new EtcdError({ member: pod.pod, call: `GET ${path}`, code: "UNAVAILABLE", detail, deadlineMs }, { cause });
+    });
+  }
+
+  #take(key: string): Duplex | undefined {
+    const kept = this.#idle.get(key);
+    this.#idle.delete(key);
+    clearTimeout(kept?.timer);
+    return kept?.stream;
+  }
+
+  #keep(key: string, stream: Duplex): void {
+    this.#take(key)?.destroy();
+    this.#idle.set(key, { stream, timer: setTimeout(() => this.#take(key)?.destroy(), IDLE_MS).unref() });
+  }
+}

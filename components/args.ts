@@ -32,7 +32,7 @@ export interface EtcdClusterArgs {
   networkPolicy?: NetworkPolicyArgs | undefined;
   /** Makes a monitoring system read the members' metrics, and alert. Only `tls` restarts the members. */
   monitoring?: MonitoringArgs | undefined;
-  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume. Changing it restarts nothing. */
+  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume or an S3 bucket. Changing it restarts nothing. */
   backup?: BackupArgs | undefined;
   /** DNS domain of the Kubernetes cluster. Cannot be changed once the cluster runs, because it is part of the members' addresses. Default: `"cluster.local"`. */
   clusterDomain?: pulumi.Input<string> | undefined;
@@ -500,7 +500,7 @@ export interface StorageArgs {
   size?: pulumi.Input<string> | undefined;
   /** StorageClass of the members' volumes. Default: the default class of the Kubernetes cluster. `""` means no class. If it changes, one member after the other gets a new volume and copies the data of the others. */
   class?: pulumi.Input<string> | undefined;
-  /** Additional labels of the members' PersistentVolumeClaims, for example for reports of costs. Changing them restarts nothing. */
+  /** Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts nothing. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
   /** Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts nothing. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;

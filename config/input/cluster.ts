@@ -197,7 +197,7 @@ export const clusterConfig = z.strictObject({
     labels: labels()
       .optional()
       .describe(
-        "Additional labels of the members' PersistentVolumeClaims, for example for reports of costs. Changing them restarts nothing.",
+        "Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts nothing.",
       ),
     annotations: annotations()
       .optional()
@@ -232,7 +232,7 @@ export const clusterConfig = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume. Changing it restarts nothing.",
+      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume or an S3 bucket. Changing it restarts nothing.",
     ),
   clusterDomain: text({
     test: (v) => isDnsSubdomain(v),

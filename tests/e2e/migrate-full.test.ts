@@ -85,7 +85,7 @@ function describeMigration(step: Step, current: () => Scenario, scheme: Scheme):
       const seen = await underLoad(scenario, "join", { from: scheme, to: scheme }, () =>
         stack.up({ skipPreview: true }),
       );
-      reportUpdate(scenario, "migrate", seen.durationMs, seen);
+      reportUpdate(scenario, "migrate", seen);
       checkWrites(seen);
       await etcdctl(scenario, scheme, "put", "order/1", "paid");
       useMembers(scenario, own);
@@ -106,7 +106,7 @@ function describeMigration(step: Step, current: () => Scenario, scheme: Scheme):
       const seen = await underLoad(scenario, "leave", { from: scheme, to: scheme }, () =>
         stack.up({ skipPreview: true }),
       );
-      reportUpdate(scenario, "migrate.removeOld", seen.durationMs, seen);
+      reportUpdate(scenario, "migrate.removeOld", seen);
       checkWrites(seen);
       expect(seen.inspection.members.map(({ name }) => name).sort()).toEqual(scenario.members.map(({ name }) => name));
       expect(await kube.get("apps/v1", "StatefulSet", OLD, namespace)).toMatchObject({ spec: { replicas: 0 } });

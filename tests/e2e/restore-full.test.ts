@@ -64,11 +64,9 @@ function describeRestores() {
       expect(plan.at(-1)).toBe("grow: promote etcd-2 to a voter");
       // Its writes fail while the members are stopped, and those before are gone.
       const seen = await underLoad(scenario, "restore", { from: "https", to: "https" }, async () => {
-        const started = Date.now();
-        await stack.up({ skipPreview: true });
-        return { durationMs: Date.now() - started };
+        return stack.up({ skipPreview: true });
       });
-      reportUpdate(scenario, "backup.restore", seen.durationMs, seen);
+      reportUpdate(scenario, "backup.restore", seen);
       for (const { acknowledgedKeys } of seen.writers) expect(seen.lost).not.toContain(acknowledgedKeys.at(-1));
       expect(await valueIn(scenario)).toBe("paid\n");
       expect(await etcdctl(scenario, "https", "endpoint", "health")).not.toContain("unhealthy");

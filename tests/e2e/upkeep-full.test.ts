@@ -34,14 +34,13 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(planned[0]).toBe("maintenance: compact the whole history");
       expect(planned.filter((line) => /^maintenance: defragment etcd-\d$/.test(line))).toHaveLength(3);
       const seen = await underLoad(scenario, "defragment", { from: "https", to: "https" }, async () => {
-        const { stdout, durationMs } = await stack.up({ skipPreview: true });
+        const { stdout } = await stack.up({ skipPreview: true });
         return {
-          durationMs,
           printed: stdout,
           recorded: recordedBetween(before.records, recordsIn(await stack.exportState())),
         };
       });
-      reportUpdate(scenario, "defragment", seen.durationMs, seen);
+      reportUpdate(scenario, "defragment", seen);
       expect(seen.recorded.steps.filter(isOrdered)).toEqual(planned.filter(isOrdered));
       expect([...seen.recorded.steps].filter(isNoMove).sort()).toEqual(planned.filter(isNoMove).sort());
       expect(seen.recorded.restarts).toEqual([]);

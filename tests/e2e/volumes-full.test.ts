@@ -56,10 +56,10 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       expect(planLines(printed)).toEqual(["volumes: grow to 512Mi: etcd-0, etcd-1, etcd-2"]);
       expect(printed).not.toMatch(/replace/);
       const seen = await underLoad(scenario, "grow", { from: "https", to: "https" }, async () => {
-        const { durationMs } = await whileResizing(scenario, () => stack.up({ skipPreview: true }));
-        return { durationMs, ...recordedBetween(before.records, recordsIn(await stack.exportState())) };
+        await whileResizing(scenario, () => stack.up({ skipPreview: true }));
+        return recordedBetween(before.records, recordsIn(await stack.exportState()));
       });
-      reportUpdate(scenario, "storage.size", seen.durationMs, seen);
+      reportUpdate(scenario, "storage.size", seen);
       expect(seen.steps).toEqual(planLines(printed));
       expect(await identities()).toEqual(before.found);
       expect((await claimsOf(scenario)).map(({ status }) => status.capacity.storage)).toEqual(Array(3).fill("512Mi"));
@@ -142,10 +142,10 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       expect(planned.filter((line) => line.includes(`create a volume of StorageClass ${OTHER}`))).toHaveLength(3);
       expect(planned.filter((line) => line.endsWith("can get a new volume"))).toHaveLength(3);
       const seen = await underLoad(scenario, "move", { from: "https", to: "https" }, async () => {
-        const { durationMs } = await stack.up({ skipPreview: true });
-        return { durationMs, ...recordedBetween(before.records, recordsIn(await stack.exportState())) };
+        await stack.up({ skipPreview: true });
+        return recordedBetween(before.records, recordsIn(await stack.exportState()));
       });
-      reportUpdate(scenario, "storage.class", seen.durationMs, seen);
+      reportUpdate(scenario, "storage.class", seen);
       // The workload's controller may make the next volume before the update does: that one is deleted as well.
       expect(seen.steps.filter((step, index) => step !== seen.steps[index - 1])).toEqual(planned);
       expect((await claimsOf(scenario)).map(({ spec }) => spec.storageClassName)).toEqual(Array(3).fill(OTHER));

@@ -3,10 +3,6 @@ import { markdown, type ReportRow, rowsOfOthers } from "../../e2e/harness/report
 const row: ReportRow = {
   case: "three",
   operation: "add",
-  updateMs: 30_000,
-  idleMs: 6_500,
-
-  floorMs: 18_500,
   passes: 2,
   restarts: 6,
   writers: [
@@ -15,10 +11,9 @@ const row: ReportRow = {
   ],
 };
 
-const LINE =
-  "| three members | add TLS | 2 | 6 | 30.0 s | 6.5 s | 18.5 s | 1.20 | go 1200, node 1180 | go 0, node 1 | go 0.2 s, node 1.1 s | abc1234 |";
+const LINE = "| three members | add TLS | 2 | 6 | go 1200, node 1180 | go 0, node 1 | go 0.2 s, node 1.1 s | abc1234 |";
 
-test("a row has the duration of an operation, and what clients noticed", () => {
+test("a row has the restarts of an operation, and what clients noticed", () => {
   expect(markdown([row], [], "abc1234").split("\n")[2]).toBe(LINE);
 });
 

@@ -20,7 +20,7 @@ describe("steps", () => {
     ["grow", 0],
     ["shrink", 1],
   ])("%s without a restart", (operation, restarts) => {
-    reportRow({ case: "size", operation, restarts, passes: 0, updateMs: 1, idleMs: 1, floorMs: 1, writers: [] });
+    reportRow({ case: "size", operation, restarts, passes: 0, writers: [] });
     expect(restarts).toBe(0);
   });
 });

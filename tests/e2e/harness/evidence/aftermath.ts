@@ -14,8 +14,6 @@ export interface Aftermath {
   previewTrouble?: string;
   /** The same for further updates. */
   updateTrouble?: string;
-  /** Duration of an update that has nothing to do; undefined if there was none. */
-  idleMs: number | undefined;
   /** The exported state of the stack. */
   state: string;
   /** Source of the certificates. */
@@ -41,19 +39,16 @@ export async function lookAfterwards(scenario: Scenario, idleUpdates: number): P
   const identities = async () => (await scenario.pods()).map(({ name, uid }) => `${name} ${uid}`).sort();
   const before = await identities();
   const previewTrouble = await trouble(() => stack.preview({ expectNoChanges: true }));
-  const started = Date.now();
   const updateTrouble = await trouble(async () => {
     // The preview above was empty.
     for (let i = 0; i < idleUpdates; i++) await stack.up({ skipPreview: true, expectNoChanges: true });
   });
-  const idleMs = idleUpdates > 0 ? (Date.now() - started) / idleUpdates : undefined;
   const after = await identities();
   const secrets = await scenario.secrets();
   const state = await stack.exportState();
   return {
     ...(previewTrouble && { previewTrouble }),
     ...(updateTrouble && { updateTrouble }),
-    idleMs,
     state,
     source: scenario.source,
     uids: { before, after },

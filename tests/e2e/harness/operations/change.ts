@@ -72,7 +72,7 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
   const differences = change.differs && (await stack.preview({ diff: true })).stdout;
   if (change.document && process.env.UPDATE_DOCS) await documentPreview(scenario, change.document);
 
-  const { updateMs, ...observed } = await underLoad(scenario, change.name, change, async (folder) => {
+  const observed = await underLoad(scenario, change.name, change, async (folder) => {
     writeFileSync(join(folder, "preview.txt"), preview);
     const startedAt = Date.now();
     const update = await stack.up({ skipPreview: true });
@@ -80,7 +80,7 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
     // The clients keep writing: the next preview and idle updates must not disturb them.
     const aftermath = await lookAfterwards(scenario, IDLE_UPDATES);
     const recorded = recordedBetween(before.records, recordsIn(aftermath.state));
-    return { startedAt, updateMs: update.durationMs, recorded, aftermath };
+    return { startedAt, recorded, aftermath };
   });
   const evidence = {
     ...observed,
@@ -94,8 +94,6 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
       expected: change.trusts && fingerprints(await change.trusts(scenario)),
     },
   };
-  const { aftermath, recorded } = evidence;
-  const restartsMs = recorded.restarts.map(({ durationMs }) => durationMs);
-  reportUpdate(scenario, change.name, updateMs, evidence, { idleMs: aftermath.idleMs, restartsMs });
+  reportUpdate(scenario, change.name, evidence);
   return evidence;
 }

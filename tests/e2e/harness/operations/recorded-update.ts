@@ -19,6 +19,6 @@ export async function updateUnderLoad(
     const result = await update();
     return { ...result, recorded: recordedBetween(before, recordsIn(await stack.exportState())) };
   });
-  reportUpdate(scenario, operation, seen.durationMs, seen);
+  reportUpdate(scenario, operation, seen);
   return seen;
 }

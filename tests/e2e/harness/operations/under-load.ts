@@ -74,27 +74,18 @@ export async function underLoad<T>(
   }
 }
 
-/**
- * Adds an update to the report. `idleMs`: duration of one that has nothing to do. `restartsMs`: as the update recorded them, if it
- * did.
- */
+/** Adds an update to the report. */
 export function reportUpdate(
   { options }: Scenario,
   operation: string,
-  updateMs: number,
   { writers, pods }: Pick<Observed, "writers" | "pods">,
-  { idleMs, restartsMs }: { idleMs?: number; restartsMs?: number[] } = {},
 ): void {
   const replaced = restarts(pods);
-  const durations = restartsMs ?? replaced.map(({ downAt, readyAt = downAt }) => readyAt - downAt);
   reportRow({
     case: onPetSets ? `${options.name} (PetSet)` : options.name,
     operation,
-    updateMs,
-    idleMs,
-    floorMs: durations.reduce((sum, duration) => sum + duration, 0),
     passes: passes(replaced).length,
-    restarts: durations.length,
+    restarts: replaced.length,
     writers: writers.map(({ name, acknowledged, failed, longestMs }) => ({ name, acknowledged, failed, longestMs })),
   });
 }

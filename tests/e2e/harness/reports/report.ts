@@ -7,16 +7,10 @@ import { caseName, operationName } from "./case-names";
 import { seconds, tableHead, tableLine } from "./rows";
 import { type Judged, JudgedRows, marked } from "./verdicts";
 
-/** Duration of one operation, and what clients noticed. */
+/** One operation, and what clients noticed. */
 export interface ReportRow extends Judged {
   case: string;
   operation: string;
-  /** Duration of `pulumi up --skip-preview`. */
-  updateMs: number;
-  /** The same for an update that has nothing to do; undefined if there was none. */
-  idleMs: number | undefined;
-  /** Sum of the members' restarts. */
-  floorMs: number;
   passes: number;
   restarts: number;
   writers: { name: string; acknowledged: number; failed: number; longestMs: number }[];
@@ -49,19 +43,17 @@ export function rowsOfOthers(report: string, rows: ReportRow[]): string[] {
 }
 
 function introduction(): string {
-  return `# What operations take
+  return `# What clients notice of operations
 
 Made by \`make test-full\` on the local Kubernetes, while two clients write 40 times a second each. Kubernetes, etcd,
-cert-manager, Pulumi and the clients share ${cpus().length} cores. Each row is one run.
+cert-manager, Pulumi and the clients share ${cpus().length} cores. Each row is one run. [Speed](speed.md) has the durations.
 
 [Stand-ins](../reference/support.md#stand-ins): one node, cert-manager without its webhook, folders as volumes that the test
 resizes itself, and local builds of Pulumi and the images.
 
 - **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
 - *(PetSet)*: made by \`make test-petsets\`, with a stand-in for KubeDB's controller.
-- *restarts*: pods that replaced others. Those of a restore overlap, so their sum exceeds the update's time.
-- *ratio*: \`pulumi up\` divided by *nothing to do* plus *sum of restarts*. The update that has nothing to do is timed
-  separately, and its time varies, so a ratio can be below 1.
+- *restarts*: pods that replaced others.
 - *writes*, *failed*, *longest write*: \`go\` is Go's clientv3 without retries, \`node\` is etcd3 and tries for ten
   seconds in total. \`go\` may fail writes when leadership moves, a member is replaced or defragmented, or the only member
   restarts. Only a restore may fail writes of \`node\`, or lose acknowledged ones.
@@ -71,20 +63,7 @@ resizes itself, and local builds of Pulumi and the images.
 `;
 }
 
-const HEADINGS = [
-  "case",
-  "operation",
-  "passes",
-  "restarts",
-  "`pulumi up`",
-  "nothing to do",
-  "sum of restarts",
-  "ratio",
-  "writes",
-  "failed",
-  "longest write",
-  "code",
-];
+const HEADINGS = ["case", "operation", "passes", "restarts", "writes", "failed", "longest write", "code"];
 
 export function markdown(rows: ReportRow[], others: string[] = [], code: string = measuredCommit(repository)): string {
   const cells = rows.map((row) => [
@@ -92,10 +71,6 @@ export function markdown(rows: ReportRow[], others: string[] = [], code: string 
     marked(operationName(row.operation), row),
     String(row.passes),
     String(row.restarts),
-    seconds(row.updateMs),
-    row.idleMs === undefined ? "-" : seconds(row.idleMs),
-    seconds(row.floorMs),
-    row.idleMs === undefined ? "-" : (row.updateMs / (row.idleMs + row.floorMs)).toFixed(2),
     perWriter(row, (writer) => String(writer.acknowledged)),
     perWriter(row, (writer) => String(writer.failed)),
     perWriter(row, (writer) => seconds(writer.longestMs)),

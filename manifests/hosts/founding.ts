@@ -2,7 +2,7 @@ import type { EtcdSpec, HostsSpec } from "../../config";
 import { closedBootstrap, openBootstrap } from "../bootstrap";
 import { finalStage } from "../stages";
 import { bootstrapFile, type HostFile, layoutOf } from "./layout";
-import { PUT, putFile, quote, shellScript } from "./script";
+import { PUT, putFileUntil, quote, shellScript } from "./script";
 import { hostFlags } from "./unit";
 
 /** The service with which an install script waits until it is known that the cluster does not exist yet. */
@@ -62,7 +62,7 @@ function foundingScript(spec: EtcdSpec, ordinal: number, trustRevision: string |
   const service = quote(`${hosts.service}.service`);
   const closed = bootstrapFile(hosts, closedBootstrap(spec));
   // This script is a here-document itself.
-  const write = (file: HostFile): string[] => putFile(file, "BOOTSTRAP_END");
+  const write = (file: HostFile): string[] => putFileUntil("BOOTSTRAP_END", file);
   return shellScript([
     ...PUT,
     `has_data() { ls ${quote(log)}/*.wal >/dev/null 2>&1; }`,

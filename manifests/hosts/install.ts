@@ -80,7 +80,7 @@ export function installScript(
     ...makeUser(hosts),
     ...foldersOf(hosts).flatMap(makeFolder),
     ...folders.flatMap((name) => makeFolder(leafFolder(hosts, name))),
-    ...files.flatMap((file) => putFile(file)),
+    ...files.flatMap(putFile),
     ...(rollCall && spec.replicas > 1
       ? startAfterRollCall(spec, ordinal, material)
       : [...putBootstrap(spec), ...start(service, spec.replicas === 1 ? "restart" : "start")]),
@@ -102,7 +102,7 @@ function startAfterRollCall(spec: EtcdSpec, ordinal: number, material: HostMater
     `if [ -e ${quote(layoutOf(hosts).bootstrap)} ]; then`,
     ...start(`${hosts.service}.service`),
     "else",
-    ...foundingFiles(spec, ordinal, material && trustRevision(material.ca)).flatMap((file) => putFile(file)),
+    ...foundingFiles(spec, ordinal, material && trustRevision(material.ca)).flatMap(putFile),
     ...start(foundingService(hosts)),
     `echo ${quote(`the member starts when all hosts have run their scripts, unless one has data: journalctl -u ${foundingService(hosts)}`)}`,
     "fi",

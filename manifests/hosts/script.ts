@@ -25,7 +25,11 @@ export const PUT = [
   "}",
 ];
 
-export function putFile({ path, mode, owner, content }: HostFile, end = END): string[] {
+export function putFile(file: HostFile): string[] {
+  return putFileUntil(END, file);
+}
+
+export function putFileUntil(end: string, { path, mode, owner, content }: HostFile): string[] {
   const text = content.endsWith("\n") ? content : `${content}\n`;
   if (text.split("\n").includes(end)) throw new Error(`${path}: must not contain a line ${end}`);
   return [`put ${quote(path)} ${mode} ${quote(owner)} <<'${end}'`, text + end];

@@ -121,7 +121,7 @@ export function writeScript(hosts: HostsSpec, leaves: string[], files: HostFile[
     ...makeUser(hosts),
     ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder)),
     ...leaves.flatMap((name) => makeFolder(leafFolder(hosts, name))),
-    ...files.flatMap((file) => putFile(file)),
+    ...files.flatMap(putFile),
   ]);
 }
 

@@ -1,0 +1,32 @@
+import type { Load } from "../e2e/harness/operations/under-load";
+import { type Args, tlsFrom } from "./programs";
+
+/** Every scenario has it. */
+export const FIRST_ISSUER = "etcd-ca";
+export const SECOND_ISSUER = "second-ca";
+
+export interface Change extends Load {
+  name: string;
+  title: string;
+  /** The issuers; absent without TLS. */
+  before?: string;
+  after?: string;
+}
+
+export const NEW_ISSUER: Change = {
+  name: "issuer",
+  title: "change the issuer",
+  from: "https",
+  to: "https",
+  before: FIRST_ISSUER,
+  after: SECOND_ISSUER,
+};
+
+/** Each starts where the one before it ends. */
+export const CHANGES: Change[] = [
+  { name: "add", title: "add TLS", from: "http", to: "https", after: FIRST_ISSUER },
+  NEW_ISSUER,
+  { name: "remove", title: "remove TLS", from: "https", to: "http", before: SECOND_ISSUER },
+];
+
+export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);

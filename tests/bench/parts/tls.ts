@@ -1,0 +1,73 @@
+import { makeIssuer } from "../../e2e/harness/certificates/issuers";
+import { passes, restarts } from "../../e2e/harness/evidence/timeline";
+import { OVER_TLS } from "../../e2e/harness/operations/change";
+import { type Observed, underLoad } from "../../e2e/harness/operations/under-load";
+import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } from "../changes";
+import { harmOf, type Seen, sum } from "../harm";
+import { type Lab, repeat } from "../lab";
+import { applyPlainSet, restartPlainSet } from "../plain-set";
+import { clusterArgs, etcdProgram } from "../programs";
+import { farChangeRow, medianMs, nearChangeRow, safeWritesRow } from "../report/goals";
+import type { WritesRow } from "../report/results";
+import type { Sample, Stack } from "../stack";
+
+type Changed = Sample & Observed & Seen;
+
+export async function tls(lab: Lab): Promise<void> {
+  const floor = await lab.floor();
+  const floorMs = medianMs(await repeat(lab.settings.runs, () => floor.up()));
+  const passMs = await plainPassMs(lab);
+  const scenario = await lab.open("tls");
+  await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
+  const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
+  const series = CHANGES.map((change) => ({ change, near: [] as Changed[], distant: [] as Changed[] }));
+  for (let round = 0; round < lab.settings.rounds; round++) {
+    for (const { change, near } of series) {
+      const changed = await carryOut(stack, change, 0, round);
+      near.push(changed);
+      lab.record(nearChangeRow(change.title, near, { passes: passes(restarts(changed.pods)).length, passMs, floorMs }));
+      lab.record(writesRow(change, 0, near));
+    }
+    for (const { change, near, distant } of series) {
+      distant.push(await carryOut(stack, change, 100, round));
+      lab.record(farChangeRow(change.title, distant, near));
+      lab.record(writesRow(change, 100, distant));
+    }
+  }
+  await lab.close(scenario);
+}
+
+export async function far(lab: Lab): Promise<void> {
+  const stack = await lab.cluster();
+  await makeIssuer(stack.scenario.kube, stack.scenario.namespace, SECOND_ISSUER);
+  const changed = await carryOut(stack, NEW_ISSUER, 300, 0);
+  const failed = sum(changed.writers.map((writer) => writer.failed));
+  lab.record(safeWritesRow(NEW_ISSUER.title, changed, changed.lost.length, failed));
+  lab.record(writesRow(NEW_ISSUER, 300, [changed]));
+}
+
+async function plainPassMs(lab: Lab): Promise<number> {
+  const scenario = await lab.open("restart");
+  await applyPlainSet(scenario, FIRST_ISSUER);
+  await scenario.membersUp();
+  const { samples } = await underLoad(scenario, "restart", OVER_TLS, async () => ({
+    samples: await repeat(lab.settings.runs, () => restartPlainSet(scenario)),
+  }));
+  await lab.close(scenario);
+  return medianMs(samples);
+}
+
+async function carryOut(stack: Stack, change: Change, roundTripMs: number, round: number): Promise<Changed> {
+  stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(change.after)));
+  const changed = await underLoad(stack.scenario, `${change.name}-${roundTripMs}-${round}`, change, async () => ({
+    ...(await stack.upBesideClients(roundTripMs)),
+    endedAt: Date.now(),
+  }));
+  if (changed.gap) throw new Error(`events of pods may be missing: ${changed.gap}`);
+  return changed;
+}
+
+function writesRow({ title }: Change, roundTripMs: number, all: Changed[]): WritesRow {
+  const outcome = `done, ${sum(all.map(({ lost }) => lost.length))} writes lost`;
+  return { what: `${title}: pulumi-etcd, ${roundTripMs} ms`, outcome, harm: harmOf(all) };
+}

@@ -1,0 +1,46 @@
+import { parseSpec } from "../../config";
+import * as manifests from "../../manifests";
+import { caOf } from "../e2e/harness/certificates/issuers";
+import type { ObjectSpec } from "../e2e/harness/cluster/kube";
+import { eventually } from "../e2e/harness/eventually";
+import { runCommand } from "../e2e/harness/program/command";
+import { CLUSTER, type Scenario } from "../e2e/harness/scenario";
+import { tlsOf } from "./changes";
+import { clusterArgs } from "./programs";
+
+/** Applies the product's final manifests, with a StatefulSet that Kubernetes rolls by itself. */
+export async function applyPlainSet(scenario: Scenario, issuer: string | undefined): Promise<void> {
+  const { kube, namespace } = scenario;
+  const { spec } = parseSpec(clusterArgs(scenario, tlsOf(issuer)));
+  const stage = manifests.finalStage(spec);
+  const ca = issuer && (await caOf(kube, issuer, namespace));
+  const certificates = manifests.renderCertificates(spec);
+  for (const certificate of certificates) await kube.apply(certificate as ObjectSpec);
+  for (const { metadata } of certificates) {
+    await eventually(`${metadata.name} from ${issuer}`, 120_000, async () => {
+      const secret = await kube.get("v1", "Secret", metadata.name, namespace);
+      return secret?.metadata.annotations?.["cert-manager.io/issuer-name"] === issuer;
+    });
+  }
+  const earlier = await kube.get("v1", "ConfigMap", `${CLUSTER}-trust-bundle`, namespace);
+  const set = manifests.renderWorkload(spec, { stage, trustRevision: ca && manifests.trustRevision(ca) });
+  const objects = [
+    ...manifests.renderServices(spec),
+    manifests.renderBootstrap(spec, manifests.openBootstrap(spec, stage.peer)),
+    ...(ca ? [manifests.renderTrustBundle(spec, ca, earlier?.data ?? {})] : []),
+    { ...set, spec: { ...(set.spec as object), updateStrategy: { type: "RollingUpdate" } } },
+  ];
+  for (const object of objects) await kube.apply(object as ObjectSpec);
+}
+
+/** One pass of `kubectl rollout restart`, until every new pod is ready. */
+export async function restartPlainSet({ environment, namespace }: Scenario): Promise<{ ms: number }> {
+  let ms = 0;
+  for (const verb of ["restart", "status"]) {
+    const command = ["kubectl", "--namespace", namespace, "rollout", verb, `statefulset/${CLUSTER}`];
+    const result = await runCommand(command, { env: environment.variables, timeoutMs: 180_000 });
+    if (result.code !== 0) throw new Error(`${command.join(" ")} failed: ${result.stderr}`);
+    ms += result.durationMs;
+  }
+  return { ms };
+}

@@ -1,6 +1,7 @@
 /** `make bench`. Jest runs it for the end-to-end harness. A part fails if it cannot measure, not if it misses a goal. */
 import { availableParallelism, cpus, loadavg, totalmem } from "node:os";
 import { join } from "node:path";
+import { measuredCommit } from "../../tools/commit";
 import { describeOnCluster } from "../e2e/harness";
 import { repository } from "../e2e/harness/cluster/environment";
 import { lockedVersion } from "../e2e/harness/program/locked";
@@ -21,6 +22,7 @@ const NO_LIMIT_MS = 24 * 3_600_000;
 const folder = process.env.PULUMI_ETCD_BENCH_REPORTS ?? join(repository, "docs", "reports");
 const run = [
   `${new Date().toISOString().slice(0, 16).replace("T", " ")} UTC`,
+  `commit ${measuredCommit(repository)}`,
   `${availableParallelism()} cores (${cpus()[0]?.model})`,
   `${Math.round(totalmem() / 2 ** 30)} GiB`,
   `load ${loadavg()[0]?.toFixed(1)} at the start`,

@@ -10,7 +10,7 @@ ifeq ($(origin KUBECONFIG),command line)
 export PULUMI_ETCD_KUBECONFIG := $(abspath $(KUBECONFIG))
 endif
 
-.PHONY: architecture help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets
+.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -66,6 +66,9 @@ simulate: build ## Run the simulation with coverage, and write docs/reports/simu
 
 test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.
 	@node tools/test.ts e2e $(FILE)
+
+bench: build ## Time previews and TLS changes at 0 to 300 ms; some with PARTS=preview,clusters; updates docs/reports/speed.md.
+	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) PULUMI_ETCD_BENCH_ROUNDS=$(ROUNDS) node tools/test.ts bench
 
 cluster: ## Start the local Kubernetes cluster.
 	@node tools/cli.ts cluster up

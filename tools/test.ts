@@ -288,6 +288,7 @@ const onDemand: typeof parts = {
   // A given cluster must enforce NetworkPolicies by itself.
   network: () => endToEnd(["tests/e2e/network/policies.test.ts"], [], { networkPolicies: true }),
   petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
+  bench: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"]),
   states: () => endToEnd(["tests/e2e/states/"]),
 };
 

@@ -65,7 +65,8 @@ export class Tunnel {
 
   async #carry(socket: Socket): Promise<void> {
     socket.on("error", () => {});
-    this.#track(socket);
+    // Calls have timers of their own, so a kept connection need not keep the process alive.
+    this.#track(socket.unref());
     this.#stopListening();
     let far: Duplex;
     try {

@@ -10,5 +10,11 @@ export function declareAuthentication(
   membership: Membership,
 ): pulumi.Resource[] {
   if (!maintainsUsers(cluster.shape)) return [];
-  return [new Authentication(name, { spec: cluster.spec }, { parent, connection, dependsOn: [membership] })];
+  return [
+    new Authentication(
+      name,
+      { spec: cluster.spec, awaits: cluster.awaits },
+      { parent, connection, dependsOn: [membership] },
+    ),
+  ];
 }

@@ -1,11 +1,16 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec } from "../config";
 import type { KubeObject } from "../manifests";
 import { isDeferred, mapInput } from "./inputs";
+import { filledIn } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
+import { blurred, NOT_KNOWN, type Sketch, sketchOf } from "./sketch";
 
 /** Adds a check to the object. It is not applied to an outline with placeholder values. */
 export type Guard = (object: KubeObject, spec: EtcdSpec) => KubeObject;
+
+/** The keys on which the values of `from` depend: the names of objects, and those in certificates. */
+const IN_NAMES = ["tls", "clusterDomain", "workload"];
 
 /** The validated arguments of a cluster. */
 export class ClusterArgs {
@@ -20,6 +25,8 @@ export class ClusterArgs {
     readonly adopt: string | undefined,
     /** See `ReadArgs`. */
     readonly awaits: true | undefined,
+    /** Only in a preview with Outputs. */
+    private readonly sketch: pulumi.Output<Sketch | undefined> | undefined,
   ) {}
 
   /** Validates as `readArgs`. `component`: its name; `opts`: its options. */
@@ -34,12 +41,17 @@ export class ClusterArgs {
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);
-    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits);
+    const sketch = isDeferred(real) && pulumi.runtime.isDryRun() ? sketchOf(whole, decidingOnly(whole)) : undefined;
+    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, sketch);
   }
 
   /** With a spec that declares the same resources. */
-  withSpec(spec: pulumi.Input<EtcdSpec>): ClusterArgs {
-    return new ClusterArgs(this.shape, spec, this.protect, this.adopt, this.awaits);
+  withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
+    const changed = (sketch: Sketch) => change(sketch.args, sketch.spec).apply((spec) => ({ ...sketch, spec }));
+    const sketch = this.sketch?.apply(
+      (found) => (found?.lacks.length === 0 ? changed(found) : found) as Sketch | undefined,
+    );
+    return new ClusterArgs(this.shape, change(args, this.spec), this.protect, this.adopt, this.awaits, sketch);
   }
 
   /** Renders an object. Its fields are Outputs if the spec is one. */
@@ -47,7 +59,10 @@ export class ClusterArgs {
     const outline = render(this.shape);
     if (!isDeferred(this.spec)) return guard(outline, this.shape);
     const { apiVersion, kind, ...fields } = outline;
-    const real = mapInput(this.spec, (spec) => guard(render(spec), spec)) as pulumi.Output<KubeObject>;
+    const real = this.orSketched(
+      mapInput(this.spec, (spec) => guard(render(spec), spec)),
+      ({ spec, lacks }) => (lacks.length > 0 ? blurred(render(spec)) : render(spec)),
+    ) as pulumi.Output<KubeObject>;
     // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
     const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
     return { apiVersion, kind, ...Object.fromEntries(opened) } as KubeObject;
@@ -55,7 +70,14 @@ export class ClusterArgs {
 
   /** Derives a value from the spec. */
   from<T>(map: (spec: EtcdSpec) => T): pulumi.Input<T> {
-    return mapInput(this.spec, map);
+    const real = mapInput(this.spec, map);
+    return this.orSketched(real, ({ spec, lacks }) => (lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec)));
+  }
+
+  private orSketched<T>(real: pulumi.Input<T>, draw: (sketch: Sketch) => unknown): pulumi.Input<T> {
+    if (!this.sketch) return real;
+    const unknown = pulumi.output(this.spec).apply(() => "");
+    return this.sketch.apply((sketch) => (sketch ? filledIn(draw(sketch), NOT_KNOWN, unknown) : real) as T);
   }
 }
 

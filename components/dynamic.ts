@@ -212,7 +212,11 @@ export class Membership extends EtcdDynamicResource {
 
 /** etcd's users and roles, and whether authentication is on. Pulumi changes nothing in etcd if it deletes this resource. */
 export class Authentication extends EtcdDynamicResource {
-  constructor(name: string, args: { spec: pulumi.Input<EtcdSpec> }, opts: DynamicOptions) {
+  constructor(
+    name: string,
+    args: { spec: pulumi.Input<EtcdSpec>; awaits?: boolean | undefined },
+    opts: DynamicOptions,
+  ) {
     super("authentication", "Authentication", name, { ...args }, opts);
   }
 }

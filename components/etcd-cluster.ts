@@ -125,7 +125,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     const place = { name, parent: this, connection: connectionOf(this, name) };
     const offered = offeredVersion(args);
     const identity = this.declareIdentity(place, given, offered);
-    const cluster = offered ? given.withSpec(atVersion(name, args, given.spec, identity.defaultVersion)) : given;
+    const cluster = offered
+      ? given.withSpec(args, (each, spec) => atVersion(name, each, spec, identity.defaultVersion))
+      : given;
     const { namespace, services, objects } = this.declareSurroundings(place, given, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;

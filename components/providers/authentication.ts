@@ -1,4 +1,3 @@
-import type { EtcdSpec } from "../../config";
 import {
   accountStepText,
   droppedUsers,
@@ -7,11 +6,10 @@ import {
   type SecretVersions,
   settleAccounts,
 } from "../../rollout";
-import type { CommonInputs, Methods } from "./base";
+import type { AwaitingInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 
-interface AuthenticationInputs extends CommonInputs {
-  spec: EtcdSpec;
+interface AuthenticationInputs extends AwaitingInputs {
   /** Found by `check`: the steps that are left. */
   plan?: string[];
   /** The versions of the Secrets from which the passwords were set. */
@@ -27,7 +25,7 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   async check(ports, olds, news) {
     const planned = planAccounts(ports, news.spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
-    const found = await (news.dryRun ? planned.catch(unlessRefused) : planned);
+    const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_STEPS] };
     const plan = found.steps.map(accountStepText);
     if (news.dryRun) ports.report.plan([...plan, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
@@ -45,8 +43,11 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   }),
 };
 
-function unlessRefused(error: unknown): undefined {
-  if (error instanceof Refusal) throw error;
+function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {
+  if (!(error instanceof Refusal)) return;
+  // The program may create the Secret of a user.
+  if (!awaits || !error.problems.every(({ missing }) => missing)) throw error;
+  report.plan(error.problems.map(({ path, rule }) => `${path}: ${rule}. It must exist when the update needs it`));
 }
 
 const UNKNOWN_STEPS = "users: the steps are known when the members answer";

@@ -44,8 +44,8 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (news.dryRun) await reportHorizon(ports, news.spec);
     const cluster = new Cluster(ports, news.spec);
     const reasons = await findDrift(cluster);
-    // Pulumi cuts long values off.
-    for (const reason of reasons) ports.report.warn(reason);
+    // Pulumi cuts long values off. The plan explains a missing workload.
+    if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
     return {
       drift: [...reasons, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
     };

@@ -33,7 +33,31 @@ export async function checkPrerequisites(cluster: Cluster, previous?: EtcdSpec):
 export async function missingPrerequisites(cluster: Cluster): Promise<ConfigProblem[]> {
   if (cluster.spec.hosts) return unreadyHosts(cluster);
   const problems = await checkPrerequisites(cluster);
-  return problems.every(({ missing }) => missing) ? problems : [];
+  return problems.every(({ missing }) => missing) ? [...problems, ...(await missingObjects(cluster))] : [];
+}
+
+/** The further objects that the config names, and that a plan must read. */
+async function missingObjects(cluster: Cluster): Promise<ConfigProblem[]> {
+  const { auth, tls, namespace } = cluster.spec;
+  const named = (tls?.trustedCAs ?? []).flatMap((ca, index) => {
+    const path = `etcd:tls.trustedCAs[${index}]`;
+    if ("pem" in ca) return [];
+    return [
+      "secret" in ca
+        ? { path, kind: "Secret", name: ca.secret.name }
+        : { path, kind: "ConfigMap", name: ca.configMap.name },
+    ];
+  });
+  if (auth) named.push({ path: "etcd:auth.secretName", kind: "Secret", name: auth.secretName });
+  const found = await Promise.all(named.map(({ kind, name }) => cluster.get("v1", kind, name)));
+  return named
+    .filter((_, index) => !found[index])
+    .map(({ path, kind, name }) => ({
+      path,
+      rule: `${kind} ${namespace}/${name} does not exist`,
+      fix: "Create it",
+      missing: true,
+    }));
 }
 
 /** A new host has neither its SSH server nor its etcd binary before its first start has ended. */

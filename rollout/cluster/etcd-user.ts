@@ -37,6 +37,7 @@ export async function readVersionedUser(
         ...found,
         rule: `Secret ${namespace}/${secretName} does not exist`,
         fix: `Create it (${MAKE_SECRET}), or remove the key until it exists`,
+        missing: true,
       },
     ]);
   }

@@ -109,7 +109,10 @@ describe("an operation of an earlier release", () => {
   });
 });
 
-test.each(recordedStates())("%s: the creation of a recorded stack has no restarts", (_, { resources }) => {
+// The states in folders were recorded after later operations, or with other outputs.
+const CREATED = recordedStates().filter(([file]) => !file.includes("/"));
+
+test.each(CREATED)("%s: the creation of a recorded stack has no restarts", (_, { resources }) => {
   const outputs = resources.find(({ type }) => type === "pulumi:pulumi:Stack")!.outputs as unknown as {
     lastOperation: LastOperation;
     members: { name: string }[];

@@ -25,6 +25,7 @@ spec:
   privateKey:
     algorithm: ECDSA
     size: 256
+    rotationPolicy: Never
     rotationPolicy: Always
   issuerRef:
     name: self-signed

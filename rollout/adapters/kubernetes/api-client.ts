@@ -115,6 +115,7 @@ export class ApiClient {
   }
 
   #networkOutcome(request: ApiRequest, error: Error, timeoutMs: number): Outcome {
+    if (error instanceof KubeError) return { error, retry: false };
     if (error.name === "TimeoutError" || error.name === "AbortError") {
       return { error: this.#error(request, "Timeout", `no answer within ${timeoutMs} ms`), retry: true };
     }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { User } from "@kubernetes/client-node";
 import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
-import type { ExecPlugin, KubeCluster, KubeUser } from "./kubeconfig-file";
+import { type ExecPlugin, invalid, type KubeCluster, type KubeUser } from "./kubeconfig-file";
 
 export interface TlsSettings {
   ca?: string | undefined;
@@ -103,7 +103,7 @@ function tokenOf({ token, tokenFile, "token-file": former }: KubeUser): string |
     return read;
   } catch (error) {
     if (token) return token;
-    throw new Error(`the kubeconfig's tokenFile ${path} has no token: ${(error as Error).message}`);
+    throw invalid(`the kubeconfig's tokenFile ${path} has no token: ${(error as Error).message}`);
   }
 }
 

@@ -26,7 +26,7 @@ export class Channels {
   }
 
   /** Without the pod's uid, a kept connection could answer for a pod that was replaced. */
-  async read<T>(member: MemberAddress, call: MemberCall<T>): Promise<T> {
+  async read<T>(member: MemberAddress, call: MemberCall<T>, mayRepeat = true): Promise<T> {
     if (!member.uid) return this.once(member, call);
     const key = createHash("sha256")
       .update(JSON.stringify({ ...member, user: undefined }))
@@ -40,7 +40,7 @@ export class Channels {
       if (!(error instanceof EtcdError) || !UNANSWERED.includes(error.code)) throw error;
       channel.close();
       // Only a new connection tells whether the member is to blame.
-      if (isOld) return this.once(member, call);
+      if (isOld && mayRepeat) return this.read(member, call, false);
       throw error;
     }
   }

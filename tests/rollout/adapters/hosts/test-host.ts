@@ -106,7 +106,12 @@ export class TestHost {
   async stop(): Promise<void> {
     const child = this.#process;
     this.#process = undefined;
+    const init = child && this.#init(child);
     await kill(child);
+    // The first process ends a moment after its parent, and only when all others have.
+    await eventually(async () => {
+      if (init && /^State:\s+[^Z\s]/m.test(statusOf(init))) throw new Error(`${this.name} still runs`);
+    });
   }
 
   async remove(): Promise<void> {
@@ -116,9 +121,12 @@ export class TestHost {
 
   /** Runs a command on the host and returns its output. */
   inside(command: string): string {
-    const pid = String(this.#process?.pid);
-    const [init = ""] = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim().split(" ");
+    const init = this.#init(this.#process!);
     return execFileSync("nsenter", ["--mount", "--pid", "--target", init, "sh", "-c", command], { encoding: "utf8" });
+  }
+
+  #init({ pid }: ChildProcess): string {
+    return statusOf(`${pid}/task/${pid}`, "children").trim().split(" ")[0]!;
   }
 
   #answers(): Promise<void> {
@@ -147,6 +155,15 @@ export class TestHost {
       ...this.sshd,
       "",
     ].join("\n");
+  }
+}
+
+/** Empty if the process is gone. */
+function statusOf(process: string, file = "status"): string {
+  try {
+    return readFileSync(`/proc/${process}/${file}`, "utf8");
+  } catch {
+    return "";
   }
 }
 

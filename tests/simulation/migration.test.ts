@@ -123,7 +123,7 @@ describe("the preview refuses", () => {
     const scenario = running(moving(), 3);
     await scenario.until(moving());
     await expect(scenario.once(plainSpec())).rejects.toThrow(
-      /etcd:migrate = "absent": the members of StatefulSet old are still in the cluster: old-0, old-1, old-2/,
+      /etcd:migrate: is absent, but the members of StatefulSet old are still in the cluster: old-0, old-1, old-2/,
     );
     await expect(scenario.once(tlsSpec(3, { migrate: { statefulSet: "old" } }))).rejects.toThrow(
       /etcd:tls = "set": the members of StatefulSet old are still in the cluster/,

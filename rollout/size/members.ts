@@ -42,8 +42,8 @@ export function memberAt(cluster: Cluster, ordinal: number, members: Member[]): 
 }
 
 /** Why the gate is shut; undefined if it is open. `exempt`: name of the member that it does not check. */
-export async function shutGate(cluster: Cluster, exempt?: string): Promise<string | undefined> {
-  const { open, reasons } = await evaluateGate(cluster, exempt);
+export async function shutGate(cluster: Cluster, exempt?: string, removed?: string[]): Promise<string | undefined> {
+  const { open, reasons } = await evaluateGate(cluster, exempt, [], removed);
   return open ? undefined : reasons.join("; ");
 }
 
@@ -52,8 +52,7 @@ export async function shutWithout(cluster: Cluster, replaced: string, members: M
   const ordinals = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => ordinal);
   const removed = ordinals.filter((ordinal) => !memberAt(cluster, ordinal, members));
   const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
-  const { open, reasons } = await evaluateGate(cluster, replaced, [], names);
-  return open ? undefined : reasons.join("; ");
+  return shutGate(cluster, replaced, names);
 }
 
 /** Lets the process of a new member join the cluster. Returns why it has not joined yet. */

@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
@@ -107,11 +108,11 @@ export class TestHost {
     const child = this.#process;
     this.#process = undefined;
     const init = child && this.#init(child);
-    await kill(child);
-    // The first process ends a moment after its parent, and only when all others have.
-    await eventually(async () => {
-      if (init && /^State:\s+[^Z\s]/m.test(statusOf(init))) throw new Error(`${this.name} still runs`);
-    });
+    if (!init) return kill(child);
+    // The first process can be reaped, and its parent ends, only when all other processes of the host have.
+    const ended = once(child, "exit");
+    process.kill(Number(init), "SIGKILL");
+    await ended;
   }
 
   async remove(): Promise<void> {
@@ -126,7 +127,7 @@ export class TestHost {
   }
 
   #init({ pid }: ChildProcess): string {
-    return statusOf(`${pid}/task/${pid}`, "children").trim().split(" ")[0]!;
+    return childrenOf(pid).trim().split(" ")[0]!;
   }
 
   #answers(): Promise<void> {
@@ -159,9 +160,9 @@ export class TestHost {
 }
 
 /** Empty if the process is gone. */
-function statusOf(process: string, file = "status"): string {
+function childrenOf(pid: number | undefined): string {
   try {
-    return readFileSync(`/proc/${process}/${file}`, "utf8");
+    return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   } catch {
     return "";
   }

@@ -124,6 +124,8 @@ export interface EtcdPort {
    * succeeded), `refused` (the member refused the handshake or the call), `unreachable`.
    */
   probe(member: MemberAddress, deadlineMs: number): Promise<"accepted" | "refused" | "unreachable">;
+  /** A hint that this member will be asked soon. It has no effect on the member, and never fails. */
+  expect?(member: MemberAddress, deadlineMs: number): Promise<void>;
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** As `identity`, with more facts that a member reports even if it refuses every client. */

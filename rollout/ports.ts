@@ -209,6 +209,7 @@ export const PLAIN_READS = {
     "storage",
     "authentication",
     "probe",
+    "expect",
     "identity",
     "vitals",
     "servedCertificate",

@@ -78,7 +78,7 @@ async function open(connection: Connection | undefined): Promise<Opened> {
   const viewing = (memory: Memory): OwnPorts => {
     const cutOff: Error[] = [];
     return {
-      kube: new KubeAdapter(server, { memory }),
+      kube: kube.remembering(memory),
       etcd: etcd.remembering({ memory, cutOff: (error) => cutOff.push(error) }),
       // Who waits wants to see what has changed.
       clock: new SystemClock(

@@ -80,8 +80,7 @@ export async function awaitCertificate(
     await throwIfFailed(ports, object, before);
     const waiting = notIssued(object);
     if (waiting) return await explain(ports, namespace, name, waiting);
-    const secret = await cluster.get("v1", "Secret", secretName);
-    const material = secret && (await cluster.secret(secretName));
+    const [secret, material] = await Promise.all([cluster.get("v1", "Secret", secretName), cluster.secret(secretName)]);
     if (!secret || !material) return `Secret ${secretName} does not exist yet`;
     const wrong = wrongIssuer(secret, issuerRef) ?? check(material);
     return wrong ? `Secret ${secretName}: ${wrong}` : { done: material };

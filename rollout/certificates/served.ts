@@ -27,14 +27,14 @@ export async function awaitServing(cluster: Cluster): Promise<void> {
 export async function refreshMounts({ ports, spec }: Cluster, pods: LivePod[]): Promise<void> {
   const { clock, kube } = ports;
   const annotation = { [REFRESHED]: new Date(clock.now()).toISOString() };
-  for (const { name } of pods) await kube.annotatePod(spec.namespace, name, annotation);
+  await Promise.all(pods.map(({ name }) => kube.annotatePod(spec.namespace, name, annotation)));
 }
 
 /** One line for each port on which a member does not serve the leaf of the Secret that it mounts. */
 export async function notServing(cluster: Cluster): Promise<string[]> {
-  const wanted = { server: await leafOf(cluster, "server"), peer: await leafOf(cluster, "peer") };
-  const shown = await credentialsFor(cluster, wanted.peer);
-  const pods = await cluster.pods();
+  const [server, peer, pods] = await Promise.all([leafOf(cluster, "server"), leafOf(cluster, "peer"), cluster.pods()]);
+  const wanted = { server, peer };
+  const shown = await credentialsFor(cluster, peer);
   const lines = await Promise.all(
     pods.flatMap((pod) =>
       tlsPorts(pod).map((port) => compare(cluster, pod, port, wanted[port.alias], shown[port.alias])),

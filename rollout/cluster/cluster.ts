@@ -33,7 +33,7 @@ const MOVE_LEADER_DEADLINE_MS = 4000;
  * of a walk, members are on different stages.
  */
 export class Cluster {
-  private credentials: ClientCredentials | undefined;
+  private credentials: Promise<ClientCredentials> | undefined;
   private user: EtcdUser | undefined;
 
   constructor(
@@ -116,6 +116,11 @@ export class Cluster {
     return { namespace: this.spec.namespace, pod: name, uid, host };
   }
 
+  /** Lets the port connect to a member that is starting, so that the first question after its start does not wait for that. */
+  async expect(pod: LivePod): Promise<void> {
+    await this.ports.etcd.expect?.(await this.address(pod), CALL_DEADLINE_MS);
+  }
+
   /** Asks the leader to hand over to another voter. A proposal in flight may be dropped. */
   async moveLeader(leader: LivePod, heirId: string): Promise<void> {
     return this.ports.etcd.moveLeader(await this.address(leader), heirId, MOVE_LEADER_DEADLINE_MS);
@@ -138,8 +143,11 @@ export class Cluster {
 
   /** The client certificate and the trust bundle. They are read from the cluster once, and kept in memory only. */
   async loadCredentials(): Promise<ClientCredentials> {
-    this.credentials ??= await readCredentials(this, this.tls, this.bundle);
-    return this.credentials;
+    this.credentials ??= readCredentials(this, this.tls, this.bundle);
+    return this.credentials.catch((error: Error) => {
+      this.forgetCredentials();
+      throw error;
+    });
   }
 
   /** Makes the next call read the credentials again, for example after certificates were reissued. */

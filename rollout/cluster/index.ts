@@ -31,4 +31,4 @@ export {
   writeBundle,
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
-export { DeadlineError, FatalError, lastingProblem, waitFor } from "./wait";
+export { DeadlineError, early, FatalError, lastingProblem, waitFor } from "./wait";

@@ -42,6 +42,8 @@ export async function withLease<T, P extends Ports>(
 class Lease {
   private renewed = { at: Number.NEGATIVE_INFINITY, wall: 0 };
   private holding: Promise<void> | undefined;
+  /** As the last write has left it. */
+  private written: LeaseObject | undefined;
 
   constructor(
     private readonly ports: Ports,
@@ -81,11 +83,14 @@ class Lease {
 
   private async renew(): Promise<void> {
     if (!this.isDue()) return;
-    // If the answer to a write is lost, the repeated write fails with a conflict, although nobody else has written.
-    await this.write(await this.readOwn()).catch(async (error: Error) => {
+    const again = async (error: Error): Promise<void> => {
       if (error instanceof FatalError) throw error;
       await this.write(await this.readOwn());
-    });
+    };
+    // The first write fails if anybody has changed the Lease, which includes this update's annotations. If the answer to
+    // a write is lost, the repeated write fails with a conflict, although nobody else has written.
+    if (this.written?.metadata.resourceVersion) await this.write(this.written).catch(again).catch(again);
+    else await this.write(await this.readOwn()).catch(again);
   }
 
   private async readOwn(): Promise<LeaseObject> {
@@ -135,8 +140,9 @@ class Lease {
     const renewTime = new Date(clock.now()).toISOString().replace("Z", "000Z");
     const spec = { holderIdentity: this.holder, leaseDurationSeconds: DURATION_SECONDS, renewTime };
     const metadata = { name: leaseName(this.target), namespace: this.target.namespace };
-    if (live) await this.ports.kube.replace({ ...live, spec });
-    else await this.ports.kube.create({ apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec });
+    const { kube } = this.ports;
+    const fresh = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
+    this.written = (await (live ? kube.replace({ ...live, spec }) : kube.create(fresh))) as LeaseObject;
     this.renewed = renewed;
   }
 }
@@ -152,6 +158,9 @@ function guard<P extends Ports>(ports: P, lease: Lease): P {
   };
 }
 
+/** These renew the Lease, but need not wait for that before they ask. */
+const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload"] satisfies (keyof Ports["kube"])[];
+
 /** The methods run on the original object, because they use its private fields. */
 function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease: Lease): T {
   return new Proxy(port, {
@@ -160,6 +169,7 @@ function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease
       if (typeof own !== "function") return own;
       if (reads.includes(name)) return own.bind(original);
       return async (...args: unknown[]) => {
+        if (POLLED_READS.includes(name)) return (await Promise.all([lease.hold(), own.apply(original, args)]))[1];
         await lease.hold();
         return own.apply(original, args);
       };

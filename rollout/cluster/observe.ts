@@ -7,6 +7,7 @@ import { type Corruption, corruptionText, readCorruption } from "./corruption";
 import { readWorkload } from "./deletion";
 import { readReplacement } from "./replacement";
 import { readSize, type Size } from "./size";
+import { early } from "./wait";
 
 /** The state of the cluster that decisions are based on, read at one moment. */
 export interface Observation {
@@ -35,11 +36,12 @@ export interface Observation {
  * this throws.
  */
 export async function observe(asked: Cluster): Promise<Observation> {
+  const listed = early(asked.allPods());
   const workload = await readWorkload(asked);
   const liveTls = workload && tlsOf(workload);
   const cluster = new Cluster(asked.ports, withTemplateStorage(asked.spec, workload), liveTls);
   if (!workload) return { cluster, pods: [] };
-  const all = await cluster.allPods();
+  const all = await listed;
   const answer = await askMembers(cluster, workload, all);
   const size = await readSize(cluster.ports, cluster.spec, workload, answer.members);
   const pods = all.filter(({ ordinal }) => ordinal < size.members).map((pod) => despiteAlarm(pod, answer));
@@ -50,8 +52,9 @@ type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;
 
 async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<Answer> {
   try {
+    const asked = early(cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
     const members = await cluster.members(pods);
-    const status = await cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS));
+    const status = await asked;
     const leader = members.find((member) => member.id === status.leader)?.name;
     return { members, ...(leader && { leader }) };
   } catch (error) {

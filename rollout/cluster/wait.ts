@@ -56,3 +56,9 @@ export async function lastingProblem<T>(
 export class FatalError extends Error {
   override readonly name: string = "FatalError";
 }
+
+/** A read that is begun before it is needed. It fails where it is awaited, and not at all if nobody awaits it. */
+export function early<T>(read: Promise<T>): Promise<T> {
+  read.catch(() => {});
+  return read;
+}

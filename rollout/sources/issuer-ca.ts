@@ -33,13 +33,14 @@ export async function learnCa(cluster: Cluster, ref: IssuerRef, further: string)
   const { ports, spec } = cluster;
   const probe = probeCertificate(spec, ref);
   const { name } = probe.metadata;
+  const peeked = peekIssuer(ports, spec.namespace, ref);
   await ports.kube.apply(probe);
   try {
     const awaited = { name, secretName: name, issuerRef: ref, failedBefore: NO_FAILURE };
     const material = await awaitCertificate(cluster, awaited, () => undefined);
     const terms = { now: ports.clock.now(), purposes: purposesOf(...certificatesFrom(spec, ref).map(aliasOf)) };
     const ca = checkedCa(material.certificate, material.ca ?? "", ref, further, terms);
-    return withRoot(ca, await peekIssuer(ports, spec.namespace, ref));
+    return withRoot(ca, await peeked);
   } finally {
     await ports.kube.delete(CERT_MANAGER, "Certificate", spec.namespace, name);
     await ports.kube.delete("v1", "Secret", spec.namespace, name);
@@ -64,15 +65,13 @@ export async function hasProbes(cluster: NamedCluster): Promise<boolean> {
  * needs no issuer any more. Returns whether there were any.
  */
 export async function deleteProbes(cluster: NamedCluster): Promise<boolean> {
-  if (!(await maySweep(cluster))) return false;
-  let found = false;
+  if (!(await hasProbes(cluster))) return false;
   for (const [apiVersion, kind] of PROBE_KINDS) {
     for (const { metadata } of await listProbes(cluster, apiVersion, kind)) {
       await cluster.ports.kube.delete(apiVersion, kind, cluster.spec.namespace, metadata.name);
-      found = true;
     }
   }
-  return found;
+  return true;
 }
 
 /** A user without these rights has never created a probe: a cluster without TLS does not need them. */

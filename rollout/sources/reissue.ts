@@ -85,15 +85,17 @@ export async function failedBefore(cluster: Cluster, certificate: CertificateSpe
   return object !== undefined && hasFailed(object);
 }
 
+/** `token`: that of a rotation. `because`: what is wrong with the leaf. */
+export interface ReissueCause {
+  token?: string | undefined;
+  because?: string | undefined;
+}
+
 /**
  * Makes cert-manager reissue a certificate, and waits until its revision has changed. As cert-manager's command line
  * tool does, this sets the condition `Issuing` with the reason `ManuallyTriggered`.
  */
-export async function reissue(
-  cluster: Cluster,
-  certificate: CertificateSpec,
-  { token, because }: { token?: string | undefined; because?: string | undefined } = {},
-) {
+export async function reissue(cluster: Cluster, certificate: CertificateSpec, { token, because }: ReissueCause = {}) {
   const { ports, spec } = cluster;
   const name = certificateName(spec, certificate.alias);
   const options = { deadlineMs: issueDeadlineMs(spec) };

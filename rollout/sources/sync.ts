@@ -10,7 +10,7 @@ import { type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificates, CERT_MANAGER, checkNames, lifetimeFault } from "../certificates";
 import { type Cluster, contains, type Journal, type PlanStep } from "../cluster";
 import { LeafGuard } from "./leaf-guard";
-import { failedBefore, reissue, rememberRotation, staleness, toRotate } from "./reissue";
+import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
 
 /** The steps for the certificates in addition to Pulumi's own resources. Changes nothing. */
@@ -56,29 +56,35 @@ export async function syncCertificates(
   const { spec } = cluster;
   const before = journal.record().steps.length;
   const guard = new LeafGuard(cluster);
-  for (const { certificate, rendered } of pairs(spec)) {
-    if (!(await isEdited(cluster, rendered))) continue;
+  const all = pairs(spec);
+  const edited = await Promise.all(all.map(({ rendered }) => isEdited(cluster, rendered)));
+  for (const { certificate, rendered } of all.filter((_, index) => edited[index])) {
     await guard.demand(certificate);
     await cluster.ports.kube.apply(rendered);
     journal.note(restoreStep(rendered), "", "CertificateSynced");
   }
-  for (const { certificate, rendered } of pairs(spec)) {
-    if (!(await failedBefore(cluster, certificate))) continue;
-    await guard.demand(certificate);
-    await reissue(cluster, certificate);
-    journal.note(reissueStep(rendered), "", "CertificateSynced");
-  }
+  /** Side by side, once the guard allows all of them. `why`: undefined if a certificate stays. */
+  const reissueAll = async (
+    why: (certificate: CertificateSpec) => Promise<ReissueCause | undefined>,
+  ): Promise<void> => {
+    const causes = await Promise.all(all.map(({ certificate }) => why(certificate)));
+    const due = all.flatMap((pair, index) => (causes[index] ? [{ ...pair, cause: causes[index] }] : []));
+    await Promise.all(due.map(({ certificate }) => guard.demand(certificate)));
+    const ends = await Promise.allSettled(due.map(({ certificate, cause }) => reissue(cluster, certificate, cause)));
+    for (const { rendered, cause } of due.filter((_, index) => ends[index]!.status === "fulfilled"))
+      journal.note(reissueStep(rendered), cause.because ?? "", "CertificateSynced");
+    const failed = ends.find((end) => end.status === "rejected");
+    if (failed) throw failed.reason;
+  };
+  await reissueAll(async (certificate) => ((await failedBefore(cluster, certificate)) ? {} : undefined));
   // Waits only for certificates that cert-manager is issuing now. The others are reissued below.
   await awaitCertificates(cluster, checkNames);
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
-  for (const { certificate, rendered } of pairs(spec)) {
-    const rotate = rotated.includes(certificate);
+  await reissueAll(async (certificate) => {
+    const token = rotated.includes(certificate) ? spec.tls?.rotate : undefined;
     const because = settled === undefined ? undefined : await stale(cluster, certificate, settled);
-    if (!rotate && because === undefined) continue;
-    await guard.demand(certificate);
-    await reissue(cluster, certificate, { because, ...(rotate && { token: spec.tls?.rotate }) });
-    journal.note(reissueStep(rendered), because ?? "", "CertificateSynced");
-  }
+    return token === undefined && because === undefined ? undefined : { token, because };
+  });
   if (!wereIssued(previous)) await rememberRotation(cluster);
   await awaitCertificates(cluster);
   journal.condition("CertificateSynced", "every certificate is issued");

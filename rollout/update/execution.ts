@@ -324,9 +324,8 @@ export class Execution implements Actions {
 
 /** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
 export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
-  const observed = await observe(cluster);
+  const [observed, live] = await Promise.all([observe(cluster), readBundle(cluster)]);
   const running = runningRelease(observed.workload, cluster.spec, previous);
-  const live = await readBundle(cluster);
   const lacksBundle = live === undefined && hasTlsMembers(observed);
   const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
   const bundle = pem === undefined ? undefined : { pem };

@@ -1,5 +1,5 @@
 import { memberName, peerUrl } from "../../config";
-import { type Cluster, corruptionText, ordinalOf, readCorruption } from "../cluster";
+import { type Cluster, corruptionText, early, ordinalOf, readCorruption } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, Member, MemberStatus } from "../ports";
 
@@ -90,6 +90,9 @@ async function checkVoters(
   const old = await cluster.oldPods();
   // If the cluster has one member and that is exempt, there is nobody to ask.
   if (reachable.length + old.length === 0) return { open: true, reasons: [], members: [] };
+  // The three questions share one round trip. An answer that turns out not to matter is not awaited.
+  const statuses = new Map([...old, ...reachable].map((pod) => [pod, early(cluster.status(pod))]));
+  const alarms = early(cluster.alarms(reachable));
   const members = await cluster.members(reachable);
   const voters = members.filter((member) => !member.isLearner);
   const named = voters.map((voter) => ({
@@ -100,13 +103,12 @@ async function checkVoters(
   const missing = named.filter(({ pod, voter }) => !pod && !leaves(voter));
   const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no pod`);
   const asked = named.flatMap(({ pod }) => (pod && pod.name !== exempt ? [pod] : []));
-  const first = await askStatuses(cluster, asked, reasons);
+  const first = await awaitStatuses(asked, statuses, reasons);
   const leader = agree(first, reasons, tolerated);
   if (reasons.length > 0 || !leader) return { open: false, reasons, members };
   const commit = first.find(({ status }) => status.id === leader)?.status.raftIndex ?? 0n;
   await checkCaughtUp(cluster, first, commit, reasons);
-  const alarms = await cluster.alarms(reachable);
-  reasons.push(...alarms.filter((alarm) => !tolerated.includes(alarm)).map(raised));
+  reasons.push(...(await alarms).filter((alarm) => !tolerated.includes(alarm)).map(raised));
   const leaderName = named.find(({ voter }) => voter.id === leader)?.pod?.name;
   return { open: reasons.length === 0, reasons, members, ...(leaderName && { leader: leaderName }) };
 }
@@ -130,11 +132,15 @@ interface Answer {
   status: MemberStatus;
 }
 
-async function askStatuses(cluster: Cluster, pods: LivePod[], reasons: string[]): Promise<Answer[]> {
+async function awaitStatuses(
+  pods: LivePod[],
+  statuses: Map<LivePod, Promise<MemberStatus>>,
+  reasons: string[],
+): Promise<Answer[]> {
   const answers = await Promise.all(
     pods.map(async (pod) => {
       try {
-        return { pod, status: await cluster.status(pod) };
+        return { pod, status: await statuses.get(pod)! };
       } catch (error) {
         reasons.push(`${pod.name}: does not answer on its client port (${(error as Error).message})`);
         return undefined;

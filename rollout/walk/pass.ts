@@ -4,6 +4,7 @@ import {
   CALL_DEADLINE_MS,
   type Cluster,
   DeadlineError,
+  early,
   FatalError,
   type Journal,
   type RestartRecord,
@@ -25,6 +26,9 @@ import { startProblem } from "./versions";
  * asked again.
  */
 const GATE_HOLDS_MS = 2000;
+
+/** A member that takes longer than this to return is not dialled before it is ready: it would save next to nothing. */
+const EXPECTED_MS = 30_000;
 
 /** The members at one moment. */
 interface Look {
@@ -187,8 +191,9 @@ export class PassWalker {
     const member = look.members.find(({ name }) => name === step.member)!;
     const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(this.pass.to)];
     const urls = schemes.map((scheme) => this.target.peerUrl(ordinal, scheme));
+    const seen = [look.pods];
     await this.cluster.wait(`the peer URLs of ${step.member} to be registered`, async () => {
-      await this.cluster.askAny(await this.cluster.pods(), (address) =>
+      await this.cluster.askAny(seen.pop() ?? (await this.cluster.pods()), (address) =>
         this.cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
       );
       return { done: undefined };
@@ -207,11 +212,15 @@ export class PassWalker {
     const leaderPod = pods.find((pod) => pod.name === name);
     if (!heirId || !leaderPod) throw new FatalError(`${name} leads, and ${heir} cannot take over`);
     await this.cluster.wait(`leadership to move from ${name} to ${heir}`, async () => {
-      this.opened = undefined;
-      const opening = await this.openGate(undefined);
+      let opening = await this.openGate(undefined);
+      if (typeof opening !== "string" && opening.verdict.leader === name) {
+        this.opened = undefined;
+        await this.cluster.moveLeader(leaderPod, heirId);
+        opening = await this.openGate(undefined);
+      }
       if (typeof opening === "string") return opening;
       if (opening.verdict.leader !== name) return { done: undefined };
-      await this.cluster.moveLeader(leaderPod, heirId);
+      this.opened = undefined;
       return `${name} still leads`;
     });
     this.formerLeader = name;
@@ -269,6 +278,8 @@ export class PassWalker {
   }
 
   private async waitForPod(name: string, oldUid: string | undefined, revision: string): Promise<void> {
+    const { clock } = this.cluster.ports;
+    const expectedUntil = clock.monotonic() + EXPECTED_MS;
     const ready = this.cluster.wait(`${name} to be ready`, async () => {
       const pod = (await this.cluster.pods()).find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
@@ -277,6 +288,7 @@ export class PassWalker {
         throw new FatalError(
           `${name} came back on revision ${pod.revision} instead of ${revision}: somebody else has changed the workload; run the update again`,
         );
+      if (clock.monotonic() < expectedUntil) void early(this.cluster.expect(pod));
       // Somebody may have deleted it since the pass began.
       if (await waitsForConfigMap(this.cluster, [pod])) {
         await guardBootstrap(this.cluster, this.pass.to.peer);

@@ -10,7 +10,10 @@ const KEPT_MS = 20_000;
 /** The codes of calls that have got no answer. */
 const UNANSWERED = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
 
-/** The connections to the members: reads share one for each pod, and each change has its own. */
+/** A connection that has answered so recently is as likely to work as a new one. */
+const ALIVE_MS = 2000;
+
+/** The connections to the members: one for each pod. */
 export class Channels {
   readonly #kept = new Map<string, Channel>();
 
@@ -21,6 +24,8 @@ export class Channels {
 
   /** For a call that must not be repeated, and so cannot risk a connection that has died unnoticed. */
   async once<T>(member: MemberAddress, call: MemberCall<T>): Promise<T> {
+    const kept = this.#kept.get(keyOf(member));
+    if (kept?.isUsable && performance.now() - kept.answeredAt < ALIVE_MS) return closingIfSilent(kept, call);
     const channel = new Channel(this.transport, member, this.port);
     return channel.call(call).finally(() => channel.close());
   }
@@ -28,21 +33,15 @@ export class Channels {
   /** Without the pod's uid, a kept connection could answer for a pod that was replaced. */
   async read<T>(member: MemberAddress, call: MemberCall<T>, mayRepeat = true): Promise<T> {
     if (!member.uid) return this.once(member, call);
-    const key = createHash("sha256")
-      .update(JSON.stringify({ ...member, user: undefined }))
-      .digest("hex");
+    const key = keyOf(member);
     const found = this.#kept.get(key);
     const channel = found?.isUsable ? found : this.#open(key, member);
     const isOld = channel.wasUsed;
-    try {
-      return await channel.call(call);
-    } catch (error) {
-      if (!(error instanceof EtcdError) || !UNANSWERED.includes(error.code)) throw error;
-      channel.close();
+    return closingIfSilent(channel, call).catch((error: Error) => {
       // Only a new connection tells whether the member is to blame.
-      if (isOld && mayRepeat) return this.read(member, call, false);
+      if (isUnanswered(error) && isOld && mayRepeat) return this.read(member, call, false);
       throw error;
-    }
+    });
   }
 
   #open(key: string, member: MemberAddress): Channel {
@@ -54,4 +53,21 @@ export class Channels {
     }, KEPT_MS).unref();
     return channel;
   }
+}
+
+function keyOf(member: MemberAddress): string {
+  return createHash("sha256")
+    .update(JSON.stringify({ ...member, user: undefined }))
+    .digest("hex");
+}
+
+function isUnanswered(error: Error): boolean {
+  return error instanceof EtcdError && UNANSWERED.includes(error.code);
+}
+
+function closingIfSilent<T>(channel: Channel, call: MemberCall<T>): Promise<T> {
+  return channel.call(call).catch((error: Error) => {
+    if (isUnanswered(error)) channel.close();
+    throw error;
+  });
 }

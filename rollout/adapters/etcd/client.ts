@@ -46,6 +46,8 @@ export interface MemberCall<T> {
 export class Channel {
   /** Whether a call on it has ended. */
   wasUsed = false;
+  /** When a call on it has last succeeded, by `performance.now()`. */
+  answeredAt = Number.NEGATIVE_INFINITY;
   #listening: Promise<Tunnel> | undefined;
   #tunnel: Tunnel | undefined;
   #client: Etcd3 | undefined;
@@ -76,7 +78,9 @@ export class Channel {
     };
     this.#calls += 1;
     try {
-      return await within(deadlineMs + graceMs, attempt(), () => new DeadlineError("no answer in time"));
+      const answer = await within(deadlineMs + graceMs, attempt(), () => new DeadlineError("no answer in time"));
+      this.answeredAt = performance.now();
+      return answer;
     } catch (error) {
       const { code, detail } = grpcStatus(error as Error);
       const far = this.#tunnel?.farError;

@@ -45,6 +45,9 @@ type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 /** How often a read is tried while the way to the cluster fails. */
 const ATTEMPTS = 3;
 
+/** With a smaller allowance for the distance, a connection is there before anybody would miss it. */
+const FAR_MS = 400;
+
 /**
  * etcd through its gRPC API. Each call goes to the given member only. A change runs once; a read is repeated if its
  * connection is to blame. Deadlines grow with the distance to the cluster. With https
@@ -57,6 +60,8 @@ export class EtcdAdapter implements EtcdPort {
   #channels: Channels;
   #pages: Pages;
   #view: View | undefined;
+  /** Uids of the pods that `expect` dials, or has reached. */
+  readonly #expected = new Set<string>();
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
     this.#transport = transport;
@@ -201,6 +206,14 @@ export class EtcdAdapter implements EtcdPort {
       if (error instanceof EtcdError && isDenial(error.detail)) return { on: true, denied: error.detail };
       throw error;
     }
+  }
+
+  /** Opens the connections to both ports of the member. */
+  async expect(member: MemberAddress, deadlineMs: number): Promise<void> {
+    const { uid } = member;
+    if (!uid || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
+    this.#expected.add(uid);
+    await this.versions(member, deadlineMs).catch(() => this.#expected.delete(uid));
   }
 
   /** See `probeMember`. */

@@ -40,7 +40,8 @@ export class LeaseFile {
     const content = `${JSON.stringify({ ...object, metadata })}\n`;
     const file = { path: this.#path, mode: "0644", owner: "root:root", content };
     const output = await this.host.ssh.run(exchangeScript(this.host.layout().state, file, expected));
-    if (output.trim().endsWith("written")) return object;
+    if (output.trim().endsWith("written"))
+      return { ...object, metadata: { ...metadata, resourceVersion: digest(content) } };
     throw new HostError("Conflict", this.host.name, "another update has taken the Lease of this cluster");
   }
 }

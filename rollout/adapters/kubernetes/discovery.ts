@@ -24,10 +24,11 @@ const BUILT_IN: Record<string, string[]> = {
 /** The kinds that the API server serves. Found kinds are remembered; missing ones are looked up again at every call. */
 export class Discovery {
   readonly #api: ApiClient;
-  readonly #known = new Map<string, Resource>();
+  readonly #known: Map<string, Resource>;
 
-  constructor(api: ApiClient) {
+  constructor(api: ApiClient, known = new Map<string, Resource>()) {
     this.#api = api;
+    this.#known = known;
   }
 
   /** Undefined if the API server does not serve the kind: its CustomResourceDefinition is not installed. */

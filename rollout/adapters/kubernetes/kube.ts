@@ -10,9 +10,10 @@ import type {
   SecretMaterial,
   WorkloadPlace,
 } from "../../ports";
+import type { Memory } from "../memory";
 import { ApiClient, type ApiClientOptions, type ApiRequest } from "./api-client";
 import type { ApiServer } from "./api-server";
-import { Discovery, resourcePath } from "./discovery";
+import { Discovery, type Resource, resourcePath } from "./discovery";
 import { KubeError } from "./error";
 import { type ClusterAccess, serverFor } from "./kubeconfig";
 import { isHeldUp, livePod, type PodObject } from "./pod";
@@ -28,6 +29,14 @@ interface Target {
   name?: string | undefined;
 }
 
+/** What holds for a whole command once it is found. What is missing is asked for again: the program may create it. */
+interface Lasting {
+  kinds: Map<string, Resource>;
+  granted: Set<string>;
+  /** With the last selector of a workload, its pods can be asked for in the same round trip. */
+  selectors: Map<string, string>;
+}
+
 /**
  * Kubernetes through its API server.
  *
@@ -37,14 +46,21 @@ interface Target {
  */
 export class KubeAdapter implements KubePort {
   readonly #api: ApiClient;
+  readonly #server: ApiServer;
   readonly #discovery: Discovery;
-  /** With the last selector of a workload, its pods can be asked for in the same round trip. */
-  readonly #selectors = new Map<string, string>();
+  readonly #lasting: Lasting;
 
   /** @throws KubeError with reason `Kubeconfig` if the kubeconfig cannot be read. */
-  constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}) {
-    this.#api = new ApiClient(serverFor(access), options);
-    this.#discovery = new Discovery(this.#api);
+  constructor(access: ClusterAccess | ApiServer, options: ApiClientOptions = {}, lasting?: Lasting) {
+    this.#server = serverFor(access);
+    this.#api = new ApiClient(this.#server, options);
+    this.#lasting = lasting ?? { kinds: new Map(), granted: new Set(), selectors: new Map() };
+    this.#discovery = new Discovery(this.#api, this.#lasting.kinds);
+  }
+
+  /** An adapter on the same connections that asks each question once. */
+  remembering(memory: Memory): KubeAdapter {
+    return new KubeAdapter(this.#server, { memory }, this.#lasting);
   }
 
   /** The API server's present time, in milliseconds since 1970; undefined before its first answer. */
@@ -65,8 +81,13 @@ export class KubeAdapter implements KubePort {
     }
   }
 
-  missingRights(rights: Right[]): Promise<Right[]> {
-    return missingRights(this.#api, rights);
+  async missingRights(rights: Right[]): Promise<Right[]> {
+    const { granted } = this.#lasting;
+    const keyOf = ({ group, resource, verb, namespace }: Right): string => [group, resource, verb, namespace].join();
+    const open = rights.filter((right) => !granted.has(keyOf(right)));
+    const missing = await missingRights(this.#api, open);
+    for (const right of open) if (!missing.includes(right)) granted.add(keyOf(right));
+    return missing;
   }
 
   async serves(apiVersion: string, kind: string): Promise<boolean> {
@@ -81,11 +102,11 @@ export class KubeAdapter implements KubePort {
   async pods(spec: EtcdSpec): Promise<LivePod[]> {
     const place = `${spec.namespace}/${spec.name}`;
     const list = (selector: string) => this.list("v1", "Pod", spec.namespace, selector);
-    const last = this.#selectors.get(place);
+    const last = this.#lasting.selectors.get(place);
     const [workload, listed] = await Promise.all([this.workload(spec), last === undefined ? [] : list(last)]);
     if (!workload) return [];
     const selector = podSelector(workload.object);
-    this.#selectors.set(place, selector);
+    this.#lasting.selectors.set(place, selector);
     const candidates = selector === last ? listed : await list(selector);
     const owned = (candidates as unknown as PodObject[]).filter(({ metadata }) =>
       metadata.ownerReferences?.some(({ uid }) => uid === workload.uid),

@@ -83,7 +83,7 @@ class Server {
     this.#version += 1;
     const metadata = { ...object.metadata, resourceVersion: String(this.#version) };
     Object.defineProperty(this, "object", { value: { ...object, metadata }, writable: true, configurable: true });
-    return object;
+    return { ...object, metadata };
   }
 }
 
@@ -162,6 +162,22 @@ test.each<[string, (kube: Ports["kube"]) => Promise<unknown>]>([
     server.now += 6000;
     await poll(guarded.kube);
     expect(specOf(server).renewTime).not.toBe(first);
+  });
+});
+
+test("a renewal reads the Lease only if somebody has changed it, and keeps that change", async () => {
+  const server = new Server();
+  const ports = server.ports();
+  const get = jest.spyOn(ports.kube, "get");
+  await withLease(ports, target, "me", async ({ kube }) => {
+    get.mockClear();
+    server.now += 6000;
+    await kube.evict("data", "db-0", "uid");
+    expect([server.renewals, get.mock.calls.length]).toEqual([1, 0]);
+    await kube.replace({ ...server.object, metadata: { ...server.object.metadata, annotations: { a: "b" } } });
+    server.now += 6000;
+    await kube.evict("data", "db-1", "uid");
+    expect([server.renewals, server.object.metadata.annotations]).toEqual([3, { a: "b" }]);
   });
 });
 

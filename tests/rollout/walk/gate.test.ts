@@ -42,6 +42,24 @@ test("the gate is open for a healthy cluster, and names the leader", async () =>
   expect(verdict.members).toHaveLength(3);
 });
 
+test("the member list, all statuses and the alarms are asked for before the first of them answers", async () => {
+  let [waiting, most] = [0, 0];
+  const slow =
+    (ask) =>
+    async (...args) => {
+      most = Math.max(most, ++waiting);
+      await new Promise(setImmediate);
+      waiting -= 1;
+      return ask(...args);
+    };
+  const ports = (real) => {
+    const slowed = ["memberList", "status", "alarms"].map((name) => [name, slow(real.etcd[name])]);
+    return { ...real, etcd: override(real.etcd, Object.fromEntries(slowed)) };
+  };
+  expect((await gate(undefined, { ports })).open).toBe(true);
+  expect(most).toBe(5);
+});
+
 test.each<[string, (scenario: Scenario) => void, string]>([
   ["no workload", ({ world }) => void Object.assign(world, { workload: undefined }), "StatefulSet db does not exist"],
   [

@@ -38,13 +38,31 @@ describeWithEtcd("connections to a member", () => {
     etcd = new EtcdAdapter(transport);
   });
 
-  test("reads share one; a change and another pod of the same name do not", async () => {
+  test("calls share one; a change after a pause and another pod of the same name do not", async () => {
     await Promise.all([etcd.status(pod, 5000), etcd.memberList(pod, 5000)]);
     await etcd.authentication(pod, 5000);
+    await etcd.disarm(pod, "NOSPACE", 5000);
     expect(opened).toHaveLength(1);
+    await sleep(2100);
     await etcd.disarm(pod, "NOSPACE", 5000);
     await etcd.status({ ...pod, uid: "second" }, 5000);
     expect(opened).toHaveLength(3);
+  });
+
+  test("a member that is expected is dialled once, and only from a distance", async () => {
+    await etcd.expect(pod, 5000);
+    expect(opened).toHaveLength(0);
+    transport.allowanceMs = 1600;
+    transport.before = async () => {
+      throw new TransportError("nothing listens yet");
+    };
+    await etcd.expect(pod, 5000);
+    // The other port's attempt ends a moment later.
+    await sleep(200);
+    transport.before = async () => {};
+    await Promise.all([etcd.expect(pod, 5000), etcd.expect(pod, 5000)]);
+    await Promise.all([etcd.status(pod, 5000), etcd.identity(pod, 5000)]);
+    expect(opened).toHaveLength(2);
   });
 
   test.each([

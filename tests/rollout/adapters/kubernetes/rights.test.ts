@@ -1,5 +1,5 @@
 import type { Right } from "../../../../rollout";
-import { KubeAdapter } from "../../../../rollout/adapters";
+import { KubeAdapter, Memory } from "../../../../rollout/adapters";
 import { FakeApiServer, failure, type SeenRequest } from "./fake-api-server";
 
 const RULES = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
@@ -40,6 +40,16 @@ test("one request covers all rights that the namespace's rules list", async () =
   expect(await kube.missingRights(rights)).toEqual([]);
   expect(api.asked("POST", RULES)).toHaveLength(1);
   expect(api.asked("POST", ACCESS)).toEqual([]);
+});
+
+test("a right that was granted is not asked for again, also by another view; a missing one is", async () => {
+  allow([{ verbs: ["get"], apiGroups: [""], resources: ["pods"] }]);
+  const [granted, missing] = [right("get", "pods"), right("get", "secrets")];
+  expect(await kube.missingRights([granted, missing])).toEqual([missing]);
+  expect(await kube.remembering(new Memory()).missingRights([granted])).toEqual([]);
+  expect(api.asked("POST", RULES)).toHaveLength(1);
+  allow([{ verbs: ["get"], apiGroups: [""], resources: ["secrets"] }]);
+  expect(await kube.missingRights([missing])).toEqual([]);
 });
 
 test.each([

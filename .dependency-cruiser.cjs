@@ -81,7 +81,9 @@ const MAY_USE = {
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   command: ["config"],
-  synth: ["config", "manifests", "rollout", "command"],
+  // Of components, only the types of the arguments.
+  construct: ["config", "manifests", "rollout", "components"],
+  synth: ["config", "manifests", "rollout", "construct", "command"],
   timeline: ["components", "command"],
 };
 
@@ -113,7 +115,7 @@ const DOORS = [
   "command",
 ];
 
-const ROOMS = "^(config|manifests|rollout|components|command|synth|timeline|index[.]ts)";
+const ROOMS = "^(config|manifests|rollout|components|construct|command|synth|timeline|index[.]ts)";
 
 /** `rollout/ports.ts` is what every room of the engine speaks to the world by. */
 function direction([room, uses]) {
@@ -145,7 +147,7 @@ module.exports = {
     {
       name: "what decides knows neither Pulumi nor the network",
       severity: "error",
-      from: { path: "^(config|manifests|rollout|command|synth|timeline)/", pathNot: "^rollout/adapters/" },
+      from: { path: "^(config|manifests|rollout|construct|command|synth|timeline)/", pathNot: "^rollout/adapters/" },
       to: {
         path: "node_modules/(@pulumi|@kubernetes|@grpc|etcd3|ssh2)|^(node:)?(https?|tls|dgram|child_process)$",
         // Types load nothing at run time.

@@ -9,6 +9,7 @@ export = {
   endpoints,
   members,
   ...(config.tls && { clientSecretName, caBundle, trustHoldsUntil }),
+  ...(config.tls?.clients && { clientSecretNames: cluster.clientSecretNames }),
   trust,
   ...(config.backup && { lastBackup: cluster.lastBackup.apply((time) => time ?? null) }),
   conditions,

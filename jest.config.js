@@ -6,7 +6,7 @@ module.exports = {
   setupFiles: ["<rootDir>/tests/same-examples.js"],
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
   // Examples import the package by its name.
-  moduleNameMapper: { "^pulumi-etcd$": "<rootDir>/components" },
+  moduleNameMapper: { "^pulumi-etcd$": "<rootDir>/components", "^pulumi-etcd/cdk8s$": "<rootDir>/construct" },
   transform: {
     "^.+\\.ts$": [
       "@swc/jest",

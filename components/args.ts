@@ -115,7 +115,9 @@ export interface PermissionArgs {
 }
 
 export interface TlsArgs {
-  /** The cert-manager issuer of the cluster's certificates. Changing it reissues all of them. `tls` needs exactly one of issuerRef, ca and secrets. */
+  /** Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of issuer, issuerRef, ca and secrets. */
+  issuer?: IssuerArgs | undefined;
+  /** An existing cert-manager issuer of the cluster's certificates. Changing it reissues all of them. */
   issuerRef?: IssuerRefArgs | undefined;
   /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates. */
   ca?: CaArgs | undefined;
@@ -123,12 +125,16 @@ export interface TlsArgs {
   secrets?: SecretsArgs | undefined;
   /** Settings of single certificates, each alias once. Certificates that are not listed use the defaults. */
   certificates?: CertificateArgs[] | undefined;
+  /** A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`. */
+  clients?: ClientCertificateArgs[] | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
   /** `IfRequired`: members load new certificates without a restart, and restart only if the set of trusted CAs changes. `Always`: members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
   restartPolicy?: pulumi.Input<"IfRequired" | "Always"> | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: ClientArgs | undefined;
+  /** Whom members admit on port 2380. */
+  peer?: PeerArgs | undefined;
   /** Additional CAs that members accept, each from one source: PEM, a ConfigMap or a Secret. The trust bundle contains them in addition to the issuers' CAs. */
   trustedCAs?: TrustedCAArgs[] | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
@@ -160,11 +166,35 @@ export interface ConfigMapArgs {
   key?: pulumi.Input<string> | undefined;
 }
 
+export interface PeerArgs {
+  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA. */
+  membersOnly?: pulumi.Input<boolean> | undefined;
+}
+
 export interface ClientArgs {
   /** `required`: clients need a certificate of a trusted CA. `none`: only the server shows a certificate, and any client can connect. Default: `"required"`. */
   auth?: pulumi.Input<"required" | "none"> | undefined;
   /** Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
+  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA. */
+  allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+}
+
+export interface ClientCertificateArgs {
+  /** Name of the application: the key of its Secret in the output `clientSecretNames`. */
+  name: string;
+  /** Secret for the certificate. Default: `<name>-client-<application>-cert`; with `tls.ca`, `<name>-client-<application>-own-cert`. */
+  secretName?: pulumi.Input<string> | undefined;
+  /** CN of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: `name`. */
+  commonName?: pulumi.Input<string> | undefined;
+  /** Fields of the subject other than the common name. */
+  subject?: CertificateSubjectArgs | undefined;
+  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates. */
+  duration?: pulumi.Input<string> | undefined;
+  /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
+  renewBefore?: pulumi.Input<string> | undefined;
+  /** The certificate's key. */
+  privateKey?: CertificatePrivateKeyArgs | undefined;
 }
 
 export interface CertificateArgs {
@@ -280,6 +310,21 @@ export interface SubjectArgs {
   serialNumber?: string | number | undefined;
 }
 
+export interface IssuerArgs {
+  /** CN of the CA's subject, at most 64 bytes. Default: the issuer's name and `CA`; from generation 2 on, also the generation. */
+  commonName?: pulumi.Input<string> | undefined;
+  /** Fields of the CA's subject other than the common name. */
+  subject?: IssuerSubjectArgs | undefined;
+  /** The CA's key, which cert-manager keeps in a Secret and never replaces. */
+  privateKey?: IssuerPrivateKeyArgs | undefined;
+  /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
+  duration?: pulumi.Input<string> | undefined;
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  generation?: number | undefined;
+  /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
+  issuerRef?: IssuerRefArgs | undefined;
+}
+
 export interface IssuerRefArgs {
   /** API group of the issuer. Any other group than cert-manager's names an external issuer. Default: `"cert-manager.io"`. */
   apiGroup?: pulumi.Input<string> | undefined;
@@ -287,6 +332,32 @@ export interface IssuerRefArgs {
   kind?: pulumi.Input<string> | undefined;
   /** Name of the issuer. It must exist and be Ready before TLS is added. */
   name: pulumi.Input<string>;
+}
+
+export interface IssuerPrivateKeyArgs {
+  /** Algorithm of the key. Default: `"ECDSA"`. */
+  algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
+  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  size?: pulumi.Input<number> | undefined;
+}
+
+export interface IssuerSubjectArgs {
+  /** O of the certificate's subject. */
+  organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** C of the certificate's subject, two letters each. */
+  countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** OU of the certificate's subject. */
+  organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** L of the certificate's subject. */
+  localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** ST of the certificate's subject. */
+  provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** STREET of the certificate's subject. */
+  streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** Postal codes of the certificate's subject. */
+  postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
+  /** serialNumber of the subject (not of the certificate). */
+  serialNumber?: pulumi.Input<string | number> | undefined;
 }
 
 export interface ExtraEnvArgs {

@@ -1,12 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Alias, certificateName, certificateOf, ownCertificates } from "../config";
+import { certificateName, certificateOf, type LeafAlias, ownCertificates } from "../config";
 import { renderCertificates } from "../manifests";
 import type { ClusterArgs } from "./cluster-args";
 import { CertificateSecret, CopiedSecret, type DynamicOptions, LeafSecret, type Place, TrustBundle } from "./dynamic";
 import { fingerprint } from "./fingerprint";
+import { declareOwnIssuer } from "./issuer";
 import { declareObject } from "./kubernetes-resource";
 import { onlyTrusted } from "./only-trusted";
 import { OwnCa } from "./own-ca";
+import { Part } from "./parts";
 
 /** The resources that must exist before Rollout, and its inputs from them. */
 export interface DeclaredTls {
@@ -29,16 +31,18 @@ export function declareTls(
   const { tls } = cluster.shape;
   if (!tls) return { certificates: [] };
   const { name, parent, connection } = place;
+  const issuer = declareOwnIssuer(place, cluster, prerequisites);
+  const { within } = new Part("EtcdCertificates", place);
   const own =
-    tls.ca && new OwnCa(name, tls, tls.ca, parent, (alias) => cluster.from((spec) => certificateOf(spec.tls, alias)!));
+    tls.ca && new OwnCa(name, tls, tls.ca, within, (alias) => cluster.from((spec) => certificateOf(spec.tls, alias)!));
   const { certificate: ca, keyId: caKey } = own ?? {};
   const { spec, awaits } = cluster;
   const bundle = new TrustBundle(
     name,
     { spec, owner, awaits, ca, caKey },
-    { parent, connection, dependsOn: prerequisites },
+    { parent, connection, dependsOn: [...prerequisites, ...issuer] },
   );
-  const declared = { name, cluster, opts: { parent, connection, dependsOn: [bundle] } };
+  const declared = { name, cluster, opts: { ...within, connection, dependsOn: [bundle] } };
   if (own) return { bundle, ca, caKey, ...ownLeaves(declared, own) };
   if (tls.secrets) return { bundle, ...copies(declared) };
   return { bundle, certificates: issued(declared, bundle) };
@@ -60,7 +64,7 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle): pulumi.
       `${name}-${alias}`,
       cluster,
       (spec) => renderCertificates(spec)[index]!,
-      { parent: opts.parent, dependsOn: [bundle, ...secrets] },
+      { parent: opts.parent, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
       (certificate, spec) => onlyTrusted(certificate, bundle.spec, spec),
     ),
   );
@@ -85,7 +89,7 @@ function copies({ name, cluster, opts }: Declared) {
   return { certificates, leaves: Object.fromEntries(leaves) };
 }
 
-function secretArgs(cluster: ClusterArgs, alias: Alias) {
+function secretArgs(cluster: ClusterArgs, alias: LeafAlias) {
   return {
     namespace: cluster.from(({ namespace }) => namespace),
     secretName: cluster.from((spec) => certificateOf(spec.tls, alias)!.secretName),

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec, HostsAccess } from "../config";
+import type { EtcdSpec, HostsAccess, IssuerSpec } from "../config";
 import { ownerText } from "../manifests";
 import { loader, type ProviderName } from "./loader";
 import type { Condition, LastOperation, Member } from "./outputs";
@@ -231,6 +231,20 @@ export interface CertificateSecretArgs {
 export class CertificateSecret extends EtcdDynamicResource {
   constructor(name: string, args: CertificateSecretArgs, opts: DynamicOptions) {
     super("certificateSecret", "CertificateSecret", name, { ...args }, opts);
+  }
+}
+
+export interface IssuerSecretArgs extends CertificateSecretArgs {
+  issuer: pulumi.Input<IssuerSpec>;
+  path: string;
+  stack?: string | undefined;
+  awaits?: boolean | undefined;
+}
+
+/** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
+export class IssuerSecret extends EtcdDynamicResource {
+  constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
+    super("issuerSecret", "IssuerSecret", name, { ...args }, opts);
   }
 }
 

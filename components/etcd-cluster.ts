@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { describeProblem, type EtcdSpec, trustBundleName } from "../config";
+import { applicationSecrets, describeProblem, type EtcdSpec, trustBundleName } from "../config";
 import {
   CLIENT_STAGE,
   finalStage,
@@ -24,7 +24,9 @@ import { Identity, Membership, type Place, Rollout } from "./dynamic";
 import { declareObject, kubernetesResource } from "./kubernetes-resource";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
+import { onceThere } from "./once-there";
 import type { Condition, LastOperation, Member } from "./outputs";
+import { Part } from "./parts";
 import { Protection } from "./protection";
 import { lastOperation, stackName } from "./rollout-outputs";
 import type { Inferring, TlsOutput } from "./tls-types";
@@ -37,6 +39,7 @@ const OUTPUTS = [
   "serviceName",
   "workloadName",
   "clientSecretName",
+  "clientSecretNames",
   "trustBundleName",
   "caBundle",
   "trustHoldsUntil",
@@ -84,6 +87,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   readonly workloadName: pulumi.Output<string>;
   /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
   readonly clientSecretName: TlsOutput<Given>;
+  /** Names of the Secrets of `tls.clients`, by the names of the applications. */
+  readonly clientSecretNames: pulumi.Output<Record<string, string>>;
   /**
    * Name of the ConfigMap whose key `ca.crt` has the CA certificates that clients must trust. Undefined without TLS.
    */
@@ -158,6 +163,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     this.members = membership.members;
     const { tls, backup } = cluster.shape;
     this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
+    this.clientSecretNames = tls?.clients
+      ? onceThere(cluster.from(applicationSecrets), [rollout])
+      : pulumi.output<Record<string, string>>({});
     this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
     this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
     this.trust = membership.trust.apply((lines) => lines ?? []);
@@ -220,7 +228,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   }
 
   private declareWorkload(
-    { name }: Place,
+    place: Place,
     cluster: ClusterArgs,
     rollout: Rollout,
     owner: pulumi.Output<string>,
@@ -233,11 +241,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       return withOwner(workloadArgs(rendered, revision), owner);
     };
     return declareObject(
-      name,
+      place.name,
       cluster,
       render,
       {
-        parent: this,
+        ...new Part("EtcdWorkload", place).within,
         dependsOn: [rollout],
         hideDiffs: FOLLOWING,
         ignoreChanges: KEPT,
@@ -252,11 +260,6 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
 /** `protect: false` would override the option of a protected component, so it is left out. */
 function protection(protect: boolean): pulumi.CustomResourceOptions {
   return protect ? { protect } : {};
-}
-
-/** Pulumi creates a resource that uses this name after the objects that have it. */
-function onceThere(name: pulumi.Output<string>, objects: pulumi.Resource[]): pulumi.Output<string> {
-  return pulumi.all([name, ...objects.map(({ urn }) => urn)]).apply(([known]) => known!);
 }
 
 /** An output of Membership that only some clusters have: previews of the others do not show it as unknown. */

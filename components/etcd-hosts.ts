@@ -1,5 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Alias, certificateOf, describeProblem, type EtcdSpec, type ParsedHosts, type TrustedCa } from "../config";
+import {
+  certificateOf,
+  describeProblem,
+  type EtcdSpec,
+  type LeafAlias,
+  type ParsedHosts,
+  type TrustedCa,
+} from "../config";
 import { cloudInit, type HostMaterial, installScript } from "../manifests";
 import { offeredVersion } from "./default-version";
 import { HostRollout, Identity } from "./dynamic";
@@ -90,8 +97,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   private declareTls(name: string, { certificates, ca }: EtcdHostsArgs, { shape, real }: ReadArgs<ParsedHosts>): Tls {
     const { spec, own } = shape;
     if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
-    const leafOf = (alias: Alias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
-    const made = own?.ca && new OwnCa(name, own, own.ca, this, leafOf);
+    const leafOf = (alias: LeafAlias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
+    const made = own?.ca && new OwnCa(name, own, own.ca, { parent: this }, leafOf);
     const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
     const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
     return {

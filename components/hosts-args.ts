@@ -52,6 +52,8 @@ export interface HostTlsArgs {
   rotate?: string | number | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: HostClientArgs | undefined;
+  /** Whom members admit on port 2380. */
+  peer?: HostPeerArgs | undefined;
   /** Additional CAs that members accept, such as the previous one of `tls.ca` until every client has the new one. */
   trustedCAs?: HostTrustedCAArgs[] | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
@@ -65,11 +67,18 @@ export interface HostTrustedCAArgs {
   pem: pulumi.Input<string>;
 }
 
+export interface HostPeerArgs {
+  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA. */
+  membersOnly?: pulumi.Input<boolean> | undefined;
+}
+
 export interface HostClientArgs {
   /** `required`: clients need a certificate of a trusted CA. `none`: only the server shows a certificate, and any client can connect. Default: `"required"`. */
   auth?: pulumi.Input<"required" | "none"> | undefined;
   /** Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
+  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA. */
+  allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
 }
 
 export interface HostCertificateArgs {

@@ -14,7 +14,10 @@ export function declareObject(
 ): pulumi.CustomResource {
   // Releases before 0.1.0 named the resource like its Kubernetes object.
   const formerName = render(cluster.shape).metadata.name;
-  const aliases = formerName === name ? [] : [{ name: formerName }];
+  const former = (opts.aliases ?? []) as pulumi.Alias[];
+  const renamed =
+    formerName === name ? [] : (former.length > 0 ? former : [{}]).map((alias) => ({ ...alias, name: formerName }));
+  const aliases = [...former, ...renamed];
   return kubernetesResource(name, cluster.object(render, guard), { ...opts, aliases });
 }
 

@@ -7,6 +7,7 @@ export type ProviderName =
   | "migration"
   | "authentication"
   | "certificateSecret"
+  | "issuerSecret"
   | "leafSecret"
   | "copiedSecret"
   | "hosts";

@@ -3,6 +3,13 @@
  * reads every file that they would reach.
  */
 
+/** Names a cert-manager issuer. */
+export interface IssuerReference {
+  apiGroup: string;
+  kind: string;
+  name: string;
+}
+
 /** A raft member, with the URLs that it is registered under. */
 export interface Member {
   name: string;

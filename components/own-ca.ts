@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import {
-  type Alias,
   type CaSpec,
-  type CertificateSpec,
   hoursOf,
   type KeySpec,
+  type LeafAlias,
+  type LeafSpec,
   ownCertificates,
   type SubjectSpec,
   type TlsSpec,
@@ -17,7 +17,7 @@ const NEVER_ROTATED = "";
 
 /** A leaf certificate of the cluster's own CA. The key is a Pulumi secret. */
 export interface OwnLeaf {
-  alias: Alias;
+  alias: LeafAlias;
   certificate: pulumi.Output<string>;
   key: pulumi.Output<string>;
 }
@@ -43,12 +43,12 @@ export class OwnCa {
    */
   constructor(
     name: string,
-    made: Pick<TlsSpec, "certificates" | "rotate">,
+    made: Pick<TlsSpec, "certificates" | "clients" | "rotate">,
     ca: CaSpec,
-    parent: pulumi.Resource,
-    leaf: (alias: Alias) => pulumi.Input<CertificateSpec>,
+    opts: pulumi.CustomResourceOptions,
+    leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
   ) {
-    this.#opts = { parent };
+    this.#opts = opts;
     const title = `${name}-ca-${ca.generation}`;
     this.#key = new tls.PrivateKey(title, keyArgs(ca.privateKey), this.#opts);
     const signed = new tls.SelfSignedCert(
@@ -71,8 +71,8 @@ export class OwnCa {
     );
   }
 
-  #leaf(title: string, alias: Alias, spec: pulumi.Input<CertificateSpec>, rotate: string | undefined): OwnLeaf {
-    const of = <T>(map: (leaf: CertificateSpec) => T) => mapInput(spec, map);
+  #leaf(title: string, alias: LeafAlias, spec: pulumi.Input<LeafSpec>, rotate: string | undefined): OwnLeaf {
+    const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
     // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
     // set, because Pulumi ignores a change from no trigger to a first one.
     const key = new tls.PrivateKey(title, fieldsOf(of((leaf) => keyArgs(leaf.privateKey))), {
@@ -140,7 +140,7 @@ function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
 
 function subjectArgs(commonName: string, subject: SubjectSpec) {
   return {
-    commonName,
+    commonName: commonName || undefined,
     country: subject.countries?.[0],
     organization: subject.organizations?.[0],
     organizationalUnit: subject.organizationalUnits?.[0],

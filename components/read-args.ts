@@ -14,6 +14,8 @@ export interface Reader<T> {
   parse(args: Args): T;
   /** The arguments that decide which resources exist, with placeholders for the other required arguments. */
   decidingOnly(args: Args): Args;
+  /** Whether the value at a path decides that. Default: as for the keys of a cluster. */
+  isDeciding?(path: string): boolean;
   /** Why a secret is refused as an argument, and what to do instead. */
   secretRule: string;
   warn(problem: ParsedConfig["warnings"][number]): void;
@@ -39,7 +41,7 @@ export interface ReadArgs<T> {
 export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
   args: Args,
   opts: pulumi.ComponentResourceOptions | undefined,
-  { component, parse, decidingOnly, secretRule, warn }: Reader<T>,
+  { component, parse, decidingOnly, isDeciding: decides, secretRule, warn }: Reader<T>,
 ): ReadArgs<T> {
   const read = (known: Args) => {
     const parsed = readingArgsOf(component, () => parse(known));
@@ -51,7 +53,7 @@ export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
     const parsed = read(args);
     return { shape: parsed, real: parsed, awaits: hasDependencies(opts) || undefined };
   }
-  refuseDeciding(component, deferred);
+  refuseDeciding(component, deferred, decides);
   const shape = readingArgsOf(component, () => parse(decidingOnly(args)));
   const refuseAll = (problems: string[]) => readingArgsOf(component, () => refuse(problems));
   const real = pulumi
@@ -61,17 +63,21 @@ export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
 }
 
 /** Throws `RunError` with every Output that decides which resources exist. */
-export function refuseDeciding(component: string, deferred: [path: string, value: unknown][]): void {
+export function refuseDeciding(
+  component: string,
+  deferred: [path: string, value: unknown][],
+  decides: (path: string) => boolean = isDeciding,
+): void {
   const rule = "must be known when the program runs, because it decides which resources exist. Use a plain value";
   const paths = deferred.map(([path]) => path);
-  const problems = paths.filter(isDeciding).map((path) => `etcd:${path} = an Output: ${rule}`);
+  const problems = paths.filter((path) => decides(path)).map((path) => `etcd:${path} = an Output: ${rule}`);
   readingArgsOf(component, () => refuse(problems));
 }
 
 /** The part of `tls` that decides which resources exist, for `Reader.decidingOnly`. */
 export function decidingTls({ tls }: Args): Args {
   if (tls === undefined || tls === null) return {};
-  const { ca, secrets, issuerRef, certificates, rotate } = tls as Args;
+  const { ca, secrets, issuer, issuerRef, certificates, clients, rotate } = tls as Args;
   const made = (certificates ?? []) as Args[];
   return {
     tls: {
@@ -82,12 +88,22 @@ export function decidingTls({ tls }: Args): Args {
           Object.entries(secrets as Args).map(([alias, name]) => [alias, name == null ? name : "secret"]),
         ),
       }),
+      ...(issuer !== undefined && { issuer: decidingIssuer(issuer) }),
       ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }),
+      ...(clients !== undefined && {
+        clients: Array.isArray(clients) ? clients.map(({ name }: Args) => ({ name })) : clients,
+      }),
       ...(certificates !== undefined && {
         certificates: made.map(({ alias, sameAs }) => ({ alias, ...(sameAs !== undefined && { sameAs }) })),
       }),
     },
   };
+}
+
+function decidingIssuer(issuer: unknown): unknown {
+  if (typeof issuer !== "object" || issuer === null) return issuer;
+  const { generation, issuerRef } = issuer as Args;
+  return { generation, ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }) };
 }
 
 function hasDependencies(opts: pulumi.ComponentResourceOptions | undefined): boolean {

@@ -1,7 +1,7 @@
-export { changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
+export { accessAfter, changedCaProblems, changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
 export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
-export { DEFAULT_VERSION, hostsSchema, isDeciding, jsonSchema } from "./input";
+export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema } from "./input";
 export * from "./names";
 export {
   containsCertificate,
@@ -16,12 +16,31 @@ export {
   samePem,
   unusableKey,
 } from "./pem";
-export { ConfigError, describeProblem, problem, type RuleAndFix } from "./problems";
+export { ConfigError, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
 export { isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
-export { certificateOf, certificateSource, ownCertificates } from "./source";
-export { hostSans, type ParsedConfig, type ParsedHosts, parseHosts, parseSpec } from "./spec";
+export {
+  applicationOf,
+  applicationSecrets,
+  certificateOf,
+  certificateSource,
+  leafPath,
+  ownCertificates,
+  roleOf,
+} from "./source";
+export {
+  CLUSTER_RESOURCE_NAMESPACE,
+  hostSans,
+  issuerRefOf,
+  ownIssuerOf,
+  type ParsedConfig,
+  type ParsedHosts,
+  type ParsedIssuer,
+  parseHosts,
+  parseIssuer,
+  parseSpec,
+} from "./spec";
 export * from "./types";
 export {
   isNewerMinor,

@@ -1,5 +1,5 @@
 import { canonicalIp } from "./formats";
-import type { Alias, CertificateSource, EtcdSpec, Scheme } from "./types";
+import type { CertificateSource, EtcdSpec, IssuerSpec, LeafAlias, Scheme } from "./types";
 
 /** The fields of the spec that determine names and addresses. */
 export type Identity = Pick<EtcdSpec, "name" | "namespace" | "clusterDomain" | "hosts">;
@@ -134,7 +134,7 @@ export function bundleCopyName(spec: Pick<EtcdSpec, "name">): string {
 }
 
 /** Name of the cert-manager Certificate, and the default name of its Secret (KubeDB's convention). */
-export function certificateName(spec: Pick<EtcdSpec, "name">, alias: Alias): string {
+export function certificateName(spec: Pick<EtcdSpec, "name">, alias: LeafAlias): string {
   return `${spec.name}-${alias}-cert`;
 }
 
@@ -144,6 +144,31 @@ const SECRET_SUFFIX: Record<CertificateSource, string> = { issuer: "cert", ca: "
  * Default name of the Secret that members mount. Each source has its own names, because cert-manager overwrites the
  * Secret of a Certificate for as long as the Certificate exists.
  */
-export function leafSecretName(spec: Pick<EtcdSpec, "name">, alias: Alias, source: CertificateSource): string {
+export function leafSecretName(spec: Pick<EtcdSpec, "name">, alias: LeafAlias, source: CertificateSource): string {
   return `${spec.name}-${alias}-${SECRET_SUFFIX[source]}`;
+}
+
+/** A DNS name in the cluster's client certificates, by which `tls.client.allowedNames` admits them. It resolves to nothing. */
+export function ownClientName(spec: Pick<EtcdSpec, "name" | "namespace">): string {
+  return `client.${headlessServiceName(spec)}.${spec.namespace}.svc`;
+}
+
+/** A name that every source of certificates must put into those of the members, whatever their number. */
+export function ownMemberName(spec: Identity): string {
+  return memberHost(spec, 0);
+}
+
+/** All names that the client port admits. `listed`: the value of `tls.client.allowedNames`. */
+export function admittedNames(spec: Identity, listed: string[]): string[] {
+  return [...new Set([ownClientName(spec), ownMemberName(spec), ...listed])];
+}
+
+/** An issuer that the program creates, the Certificate of its CA, and the Secret of that. */
+export function issuerName({ name, generation }: Pick<IssuerSpec, "name" | "generation">): string {
+  return `${name}-ca-${generation}`;
+}
+
+/** The self-signed Issuer that signs such a CA. */
+export function rootIssuerName({ name }: Pick<IssuerSpec, "name">): string {
+  return `${name}-root`;
 }

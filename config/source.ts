@@ -1,4 +1,4 @@
-import type { Alias, CertificateSource, CertificateSpec, TlsSpec } from "./types";
+import type { Alias, CertificateSource, LeafAlias, LeafSpec, TlsSpec } from "./types";
 
 /** In the order of `tls.certificates` in the spec. */
 export const ALIASES: readonly Alias[] = ["server", "peer", "client", "metrics-exporter"];
@@ -9,15 +9,45 @@ export function certificateSource(tls: { ca?: unknown; secrets?: unknown }): Cer
   return tls.secrets ? "secrets" : "issuer";
 }
 
-/** The certificates that exist separately, without those that are the same as another one (`sameAs`). */
-export function ownCertificates(tls: Pick<TlsSpec, "certificates"> | undefined): CertificateSpec[] {
-  return (tls?.certificates ?? []).filter(({ sameAs }) => sameAs === undefined);
+type WithLeaves = Pick<TlsSpec, "certificates" | "clients">;
+
+/** The certificates that exist separately, those of applications last. One that is the same as another is left out. */
+export function ownCertificates(tls: WithLeaves | undefined): LeafSpec[] {
+  return [...(tls?.certificates ?? []).filter(({ sameAs }) => sameAs === undefined), ...(tls?.clients ?? [])];
 }
 
 /** The certificate of an alias; undefined without TLS, or if there is none of that alias. */
-export function certificateOf<C extends { alias: Alias }>(
-  tls: { certificates: C[] } | undefined,
-  alias: Alias,
-): C | undefined {
-  return tls?.certificates.find((certificate) => certificate.alias === alias);
+export function certificateOf<C extends { alias: LeafAlias }, L extends { alias: LeafAlias } = never>(
+  tls: { certificates: C[]; clients?: L[] } | undefined,
+  alias: LeafAlias,
+): C | L | undefined {
+  return [...(tls?.certificates ?? []), ...(tls?.clients ?? [])].find((certificate) => certificate.alias === alias);
+}
+
+const APPLICATION = "client-";
+
+/** The alias of the entry of `tls.clients` with this name. */
+export function applicationAlias(name: string): LeafAlias {
+  return `${APPLICATION}${name}`;
+}
+
+/** The name in `tls.clients`; undefined for a certificate of the cluster itself. */
+export function applicationOf(alias: LeafAlias): string | undefined {
+  return alias.startsWith(APPLICATION) ? alias.slice(APPLICATION.length) : undefined;
+}
+
+/** Names of the Secrets of `tls.clients`, by the names of the applications. */
+export function applicationSecrets({ tls }: { tls?: WithLeaves }): Record<string, string> {
+  return Object.fromEntries((tls?.clients ?? []).map(({ alias, secretName }) => [applicationOf(alias), secretName]));
+}
+
+/** The alias whose usages a certificate has. */
+export function roleOf(alias: LeafAlias): Alias {
+  return applicationOf(alias) === undefined ? (alias as Alias) : "client";
+}
+
+/** Where the config has the settings of a certificate, for messages. */
+export function leafPath(alias: LeafAlias): string {
+  const application = applicationOf(alias);
+  return application === undefined ? `tls.certificates[${alias}]` : `tls.clients[${application}]`;
 }

@@ -8,19 +8,28 @@ export interface IssuerRef {
 /** The purpose of a certificate. `metrics-exporter` exists only if the user lists it. */
 export type Alias = "server" | "peer" | "client" | "metrics-exporter";
 
+/** Tells the certificates of a cluster apart: an alias, or `client-<name>` for an entry of `tls.clients`. */
+export type LeafAlias = Alias | `client-${string}`;
+
 /** The source of a cluster's certificates: cert-manager, the cluster's own CA, or Secrets that are maintained elsewhere. */
 export type CertificateSource = "issuer" | "ca" | "secrets";
 
 /** Exactly one of `issuerRef`, `ca` and `secrets` is present. */
 export interface TlsSpec {
   issuerRef?: IssuerRef;
+  /** The cluster's own issuer. `issuerRef` then names it. */
+  issuer?: IssuerSettings;
   ca?: CaSpec;
   secrets?: GivenSecrets;
   /** The certificates of the cluster, in the order server, peer, client, metrics-exporter. */
   certificates: CertificateSpec[];
+  /** The certificates of applications; absent if there are none. */
+  clients?: LeafSpec[];
   /** A token of the user's choice: each new value reissues every certificate once. */
   rotate?: string;
   client: ClientTlsSpec;
+  /** Absent: the peer port admits every certificate of a trusted CA. */
+  peer?: { membersOnly: true };
   /** CAs that members accept in addition to the issuers' CAs. They are part of the trust bundle. */
   trustedCAs: TrustedCa[];
   /** Absent: etcd's default. */
@@ -39,6 +48,30 @@ export interface ClientTlsSpec {
   auth: "required" | "none";
   /** Whether port 2379 serves plaintext in addition to TLS. While true, the client port stays at the stage `bridge`. */
   alsoPlaintext: boolean;
+  /** Names that are admitted besides those of the cluster's own certificates, sorted. Absent: every name. */
+  allowedNames?: string[];
+}
+
+/** What describes the CA of an issuer that the program creates in cert-manager. */
+export interface IssuerSettings {
+  commonName: string;
+  subject: SubjectSpec;
+  privateKey: KeySpec;
+  /** A Go duration. */
+  duration: string;
+  /** Each new number creates a new CA, and a new issuer. */
+  generation: number;
+  /** The issuer that signs the CA. Absent: it signs itself. */
+  issuerRef?: IssuerRef;
+}
+
+/** Such an issuer, and where it is. */
+export interface IssuerSpec extends IssuerSettings {
+  /** The names of its objects begin with this. */
+  name: string;
+  /** Of the CA, and of an Issuer. */
+  namespace: string;
+  kind: "Issuer" | "ClusterIssuer";
 }
 
 /** CA certificates, as PEM text or in an object of the cluster's namespace. */
@@ -69,13 +102,18 @@ export interface KeySpec {
 /** Names of Secrets in the cluster's namespace that are maintained elsewhere, with `tls.crt`, `tls.key` and `ca.crt`. */
 export type GivenSecrets = Partial<Record<Alias, string>>;
 
-export interface CertificateSpec {
+export interface CertificateSpec extends LeafSpec {
   alias: Alias;
+}
+
+export interface LeafSpec {
+  alias: LeafAlias;
   /** Only with the source `issuer`. */
   issuerRef?: IssuerRef;
   /** Set if this certificate is the same as another one: the client uses the server's. */
   sameAs?: "server";
   secretName: string;
+  /** Empty: the certificate has none. */
   commonName: string;
   subject: SubjectSpec;
   /**

@@ -1,5 +1,5 @@
 import type { HostsSpec } from "./types-hosts";
-import type { Alias, TlsSpec } from "./types-tls";
+import type { LeafAlias, TlsSpec } from "./types-tls";
 
 export type { HostAccess, HostSpec, HostsAccess, HostsSpec, SshAccess } from "./types-hosts";
 export type * from "./types-tls";
@@ -346,7 +346,7 @@ export interface Operation {
   /** Every field that differs; empty for `create`. */
   changes: FieldChange[];
   /** Certificates that are issued: all of them for `create`, `add` and `rotate`, the changed ones for `reissue` and `scale`. */
-  aliases: Alias[];
+  aliases: LeafAlias[];
   /** Whether a certificate gets another issuer, so that members may have to trust another CA first. Only with `reissue`. */
   issuerChanged: boolean;
   /** Whether the set of trusted CAs may change: another issuer, or other `trustedCAs`. Only with `reissue`. */

@@ -8,7 +8,11 @@ export type Minor = `${number}.${number}`;
 export const OLDEST_VERSION = "3.5.11";
 
 export function isSupported(version: string): boolean {
-  return compareVersions(semver(version)!, semver(OLDEST_VERSION)!) >= 0;
+  return isAtLeast(version, OLDEST_VERSION);
+}
+
+export function isAtLeast(version: string, floor: string): boolean {
+  return compareVersions(semver(version)!, semver(floor)!) >= 0;
 }
 
 /** The minor release of a version; `0.0` if the text is not a version. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { MemberSpec, MemberTemplate, MemberTls, WorkloadOptions } from "./types";
+import type { MemberSpec, MemberTemplate, MemberTls, Stage, WorkloadOptions } from "./types";
 
 /** Pod template: what the member speaks on the peer plane (`plain`, `bridge`, `tls`). */
 export const PEER_STAGE = "pulumi-etcd/peer-stage";
@@ -7,6 +7,8 @@ export const PEER_STAGE = "pulumi-etcd/peer-stage";
 export const CLIENT_STAGE = "pulumi-etcd/client-stage";
 /** Pod template: revision of the trust bundle that the member read when it started. */
 export const TRUST_REVISION = "pulumi-etcd/trust-revision";
+/** Pod template: the value of `tls.client.allowedNames` that the member was started with, as JSON. */
+const ALLOWED_NAMES = "pulumi-etcd/allowed-names";
 /** Pod template: a new value restarts the members without any other change. */
 export const RESTART_TOKEN = "pulumi-etcd/restart-token";
 /** Pod template: hash of the rest of the template. It shows from which template a pod was created. */
@@ -37,15 +39,29 @@ export const FIELD_MANAGER = "pulumi-etcd";
 export const FOR_PULUMI = { "pulumi.com/patchFieldManager": FIELD_MANAGER, "pulumi.com/skipAwait": "true" };
 
 export function templateAnnotations(
-  { restartToken }: MemberSpec,
+  spec: MemberSpec,
   { stage, trustRevision }: MemberTemplate,
 ): Record<string, string> {
+  const { restartToken } = spec;
+  const listed = allowedNames(spec, stage);
   return {
     [PEER_STAGE]: stage.peer,
     [CLIENT_STAGE]: stage.client,
     ...(trustRevision !== undefined && { [TRUST_REVISION]: trustRevision }),
     ...(restartToken !== undefined && { [RESTART_TOKEN]: restartToken }),
+    ...(listed && { [ALLOWED_NAMES]: JSON.stringify(listed) }),
   };
+}
+
+/** `tls.client.allowedNames`, on the stages that have TLS for clients. */
+export function allowedNames({ tls }: MemberSpec, { client }: Stage): string[] | undefined {
+  return client === "plain" ? undefined : tls?.client?.allowedNames;
+}
+
+/** The same, from the annotations of a pod or template. */
+export function allowedNamesOf(annotations: Record<string, string>): string[] | undefined {
+  const text = annotations[ALLOWED_NAMES];
+  return text === undefined ? undefined : (JSON.parse(text) as string[]);
 }
 
 export function templateHash(template: unknown): string {
@@ -64,10 +80,11 @@ export function workloadAnnotations(
   };
 }
 
-function recordedTls({ certificates, client, minVersion, cipherSuites }: MemberTls): MemberTls {
+function recordedTls({ certificates, client, peer, minVersion, cipherSuites }: MemberTls): MemberTls {
   return {
     certificates: certificates.map(({ alias, secretName }) => ({ alias, secretName })),
-    client: client && { auth: client.auth, alsoPlaintext: client.alsoPlaintext },
+    client: client && { auth: client.auth, alsoPlaintext: client.alsoPlaintext, allowedNames: client.allowedNames },
+    peer,
     minVersion,
     cipherSuites,
   };

@@ -1,26 +1,27 @@
+import type { ICertificate } from "@kubernetes-models/cert-manager/cert-manager.io/v1";
 import { ApiObject } from "cdk8s";
 import type { Construct } from "constructs";
-import { type CertificateSpec, certificateName, type EtcdSpec } from "../config";
-import { FIELD_MANAGER } from "./annotations";
+import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, type SubjectSpec } from "../config";
+import { FOR_PULUMI } from "./annotations";
 import { labels } from "./labels";
 
-/**
- * The engine restores an edited or deleted Certificate with the same manifest, and waits for the certificate itself.
- */
-const FOR_PULUMI = { "pulumi.com/patchFieldManager": FIELD_MANAGER, "pulumi.com/skipAwait": "true" };
+export const CERT_MANAGER = "cert-manager.io/v1";
+
+type Fields = NonNullable<ICertificate["spec"]>;
 
 /**
  * A cert-manager Certificate. It sets every field of `spec`, because cert-manager's defaults may change. It has no labels of
  * its own: `pulumi preview --diff` prints whole Certificates, and the Secret has the labels.
  */
 export class MemberCertificate extends ApiObject {
-  constructor(scope: Construct, id: string, spec: EtcdSpec, certificate: CertificateSpec) {
+  constructor(scope: Construct, id: string, spec: EtcdSpec, certificate: LeafSpec) {
     super(scope, id, {
-      apiVersion: "cert-manager.io/v1",
+      apiVersion: CERT_MANAGER,
       kind: "Certificate",
       metadata: {
         name: certificateName(spec, certificate.alias),
         namespace: spec.namespace,
+        // The engine restores an edited or deleted Certificate with the same manifest, and waits for it itself.
         annotations: FOR_PULUMI,
       },
       spec: certificateSpec(spec, certificate),
@@ -28,16 +29,15 @@ export class MemberCertificate extends ApiObject {
   }
 }
 
-function certificateSpec(spec: EtcdSpec, certificate: CertificateSpec) {
+function certificateSpec(spec: EtcdSpec, certificate: LeafSpec): Fields {
   const { issuerRef } = certificate;
   if (!issuerRef) throw new Error(`${spec.name}: the ${certificate.alias} certificate has no issuerRef`);
-  const { apiGroup, kind, name } = issuerRef;
   return {
     secretName: certificate.secretName,
     secretTemplate: { labels: labels(spec, "certificate") },
-    issuerRef: { group: apiGroup, kind, name },
-    commonName: certificate.commonName,
-    subject: Object.keys(certificate.subject).length > 0 ? certificate.subject : undefined,
+    issuerRef: reference(issuerRef),
+    commonName: certificate.commonName || undefined,
+    subject: subjectField(certificate.subject),
     duration: certificate.duration,
     renewBefore: certificate.renewBefore,
     dnsNames: unlessEmpty(certificate.dnsNames),
@@ -45,8 +45,17 @@ function certificateSpec(spec: EtcdSpec, certificate: CertificateSpec) {
     uris: unlessEmpty(certificate.uris),
     emailAddresses: unlessEmpty(certificate.emailAddresses),
     privateKey: certificate.privateKey,
-    usages: certificate.usages,
+    // The config has checked them.
+    usages: certificate.usages as Fields["usages"],
   };
+}
+
+export function reference({ apiGroup, kind, name }: IssuerRef): { group: string; kind: string; name: string } {
+  return { group: apiGroup, kind, name };
+}
+
+export function subjectField(subject: SubjectSpec): SubjectSpec | undefined {
+  return Object.keys(subject).length > 0 ? subject : undefined;
 }
 
 function unlessEmpty(values: string[]): string[] | undefined {

@@ -1,4 +1,13 @@
-import { CLIENT_PORT, chosenFlags, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT } from "../config";
+import {
+  admittedNames,
+  CLIENT_PORT,
+  chosenFlags,
+  METRICS_PORT,
+  METRICS_TLS_PORT,
+  ownMemberName,
+  PEER_PORT,
+} from "../config";
+import { allowedNames } from "./annotations";
 import type { MemberPlace } from "./place";
 import { peerScheme } from "./stages";
 import type { MemberSpec, PlaneStage, Stage } from "./types";
@@ -20,6 +29,7 @@ export function flags(spec: MemberSpec, stage: Stage, place: MemberPlace): strin
     ...peerTlsFlags(place, stage.peer),
     ...clientTlsFlags(spec, place, stage.client),
     ...protocolFlags(spec, stage),
+    ...admissionFlags(spec, stage),
   ];
 }
 
@@ -86,6 +96,18 @@ function protocolFlags({ tls }: MemberSpec, stage: Stage): string[] {
   return [
     ...(minVersion === undefined ? [] : [`--tls-min-version=${minVersion}`]),
     ...(cipherSuites.length === 0 ? [] : [`--cipher-suites=${cipherSuites.join(",")}`]),
+  ];
+}
+
+/**
+ * Host names, because etcd has no flag for the common names of clients, and because a member's name has its namespace: the
+ * common name of the peer certificate is the same in every cluster of that name.
+ */
+function admissionFlags(spec: MemberSpec, stage: Stage): string[] {
+  const listed = allowedNames(spec, stage);
+  return [
+    ...(spec.tls?.peer && stage.peer !== "plain" ? [`--peer-cert-allowed-hostname=${ownMemberName(spec)}`] : []),
+    ...(listed ? [`--client-cert-allowed-hostname=${admittedNames(spec, listed).join(",")}`] : []),
   ];
 }
 

@@ -1,10 +1,11 @@
 import { App, Chart } from "cdk8s";
-import { type BackupSpec, type EtcdSpec, ownCertificates } from "../config";
+import { type BackupSpec, type EtcdSpec, type IssuerSpec, ownCertificates } from "../config";
 import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
 import { DisruptionBudget } from "./disruption-budget";
 import { renderHostSet } from "./hosts";
+import { CaIssuer } from "./issuer";
 import { EtcdNamespace } from "./namespace";
 import { MemberNetworkPolicy } from "./network-policy";
 import { MemberMonitor } from "./pod-monitor";
@@ -17,6 +18,7 @@ import type { KubeObject, MemberSpec, MemberTemplate, WorkloadOptions } from "./
 import { MemberSet } from "./workload";
 
 export {
+  allowedNamesOf,
   CLIENT_STAGE,
   FIELD_MANAGER,
   FOREIGN_TEMPLATE,
@@ -40,6 +42,7 @@ export {
   openBootstrap,
   settlesMember,
 } from "./bootstrap";
+export { CERT_MANAGER } from "./certificate";
 export * from "./hosts";
 export { labels, memberSelector } from "./labels";
 export { SERVER_PATH, TRUST_PATH } from "./place";
@@ -132,6 +135,11 @@ export function renderCertificates(spec: EtcdSpec): KubeObject[] {
   return synthesize((scope) => {
     for (const certificate of certificates) new MemberCertificate(scope, certificate.alias, spec, certificate);
   });
+}
+
+/** The objects of an issuer that the program creates, each after the one that it needs; none without an issuer. */
+export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
+  return issuer ? synthesize((scope) => new CaIssuer(scope, "issuer", issuer)) : [];
 }
 
 /** The ConfigMap with the CA certificates in `pem`. Throws if there is none. */

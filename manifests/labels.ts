@@ -5,6 +5,7 @@ export type Component =
   | "member"
   | "namespace"
   | "certificate"
+  | "issuer"
   | "seed"
   | "trust-bundle"
   | "bootstrap"

@@ -1,3 +1,4 @@
+import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1";
 import { ApiObject } from "cdk8s";
 import type { Construct } from "constructs";
 import { certificateOf, type EtcdSpec, memberHost, type PodMonitorSpec, trustBundleName } from "../config";
@@ -7,17 +8,19 @@ import { TRUST_BUNDLE_KEY } from "./trust-bundle";
 
 export const POD_MONITOR = { apiVersion: "monitoring.coreos.com/v1", kind: "PodMonitor" } as const;
 
+type Endpoint = NonNullable<IPodMonitor["spec"]["podMetricsEndpoints"]>[number];
+
 /** Makes the Prometheus Operator read the metrics of every member. */
 export class MemberMonitor extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, { labels: added, interval }: PodMonitorSpec) {
-    const overTls = { port: METRICS_TLS, scheme: "https", tlsConfig: tlsConfig(spec) };
+    const overTls = { port: METRICS_TLS, scheme: "https", tlsConfig: tlsConfig(spec) } satisfies Endpoint;
     super(scope, id, {
       ...POD_MONITOR,
       metadata: { name: spec.name, namespace: spec.namespace, labels: { ...added, ...labels(spec, "member") } },
       spec: {
         selector: { matchLabels: memberSelector(spec) },
         podMetricsEndpoints: [{ ...(spec.monitoring?.tls ? overTls : { port: "metrics" }), interval }],
-      },
+      } satisfies IPodMonitor["spec"],
     });
   }
 }
@@ -27,7 +30,7 @@ export function jobOf({ namespace, name }: Pick<EtcdSpec, "namespace" | "name">)
   return `${namespace}/${name}`;
 }
 
-function tlsConfig(spec: EtcdSpec) {
+function tlsConfig(spec: EtcdSpec): Endpoint["tlsConfig"] {
   const name = certificateOf(spec.tls, "metrics-exporter")?.secretName;
   return {
     ca: { configMap: { name: trustBundleName(spec), key: TRUST_BUNDLE_KEY } },

@@ -1,3 +1,4 @@
+import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1";
 import { ApiObject } from "cdk8s";
 import type { Construct } from "constructs";
 import type { EtcdSpec, RulesSpec } from "../config";
@@ -24,7 +25,7 @@ export class MemberRules extends ApiObject {
           { name: "etcd", rules: memberAlerts(spec) },
           { name: "pulumi-etcd", rules: clusterAlerts(spec, trustHoldsUntil) },
         ],
-      },
+      } satisfies IPrometheusRule["spec"],
     });
   }
 }

@@ -13,7 +13,7 @@ export interface Stage {
  * The TLS settings that affect the members' pods: the names of their Secrets, and their flags. They contain no secrets.
  * An absent setting has its default; records of earlier releases lack some settings.
  */
-export interface MemberTls extends Partial<Pick<TlsSpec, "client" | "minVersion" | "cipherSuites">> {
+export interface MemberTls extends Partial<Pick<TlsSpec, "client" | "peer" | "minVersion" | "cipherSuites">> {
   certificates: Pick<CertificateSpec, "alias" | "secretName">[];
 }
 

@@ -1,10 +1,8 @@
 # yaml-language-server: $schema=../config/schema.json
-# The cluster that `make demo` starts on this machine: three members, with TLS from a CA in cert-manager.
+# The cluster that `make demo` starts on this machine: three members, with mTLS from an issuer of their own.
 config:
   etcd:name: etcd
   etcd:namespace: etcd
-  # The demo creates the namespace, because it needs it for the issuer.
-  etcd:createNamespace: "false"
   etcd:replicas: "3"
   # So that `make demo-down` can destroy the cluster.
   etcd:protect: "false"
@@ -13,8 +11,6 @@ config:
   etcd:storage:
     size: 1Gi
   etcd:tls:
-    issuerRef:
-      kind: Issuer
-      name: etcd-ca
+    issuer: {}
 # For the passphrase of the local stack, which contains no secrets.
 encryptionsalt: v1:eQupUz1L31c=:v1:Q/8rtu229/GyTw4F:8CHvQ+wxgKyU4KHVjcCan7w157E8Vw==

@@ -25,9 +25,11 @@ config:
       initial: true
       compactHashInterval: 1m
   etcd:tls:
-    issuerRef:
-      kind: ClusterIssuer
-      name: production-ca
+    # A CA for this cluster alone: with a shared issuer, every certificate of that issuer could read the data.
+    issuer: {}
+    # A certificate for each application, in the Secret etcd-client-orders-cert.
+    clients:
+      - name: orders
     certificates:
       - alias: server
         subject:

@@ -21,9 +21,7 @@ config:
       initial: true
       compactHashInterval: 1m
   etcd:tls:
-    issuerRef:
-      kind: ClusterIssuer
-      name: staging-ca
+    issuer: {}
     certificates:
       - alias: server
         duration: 168h

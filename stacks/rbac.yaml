@@ -109,6 +109,10 @@ rules:
   - apiGroups: [cert-manager.io]
     resources: [issuers]
     verbs: [get]
+  # Only for `etcd:tls.issuer` and the component `EtcdIssuer`.
+  - apiGroups: [cert-manager.io]
+    resources: [issuers]
+    verbs: [list, watch, create, patch, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

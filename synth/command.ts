@@ -1,9 +1,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { App, Chart } from "cdk8s";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../command";
 import { bootstrapName, classify, type EtcdSpec } from "../config";
+import { foreignDataKey, missingObjects } from "../construct/objects";
+import { SettledCluster } from "../construct/settled-cluster";
+import type { KubeObject } from "../manifests";
 import { stageText, walkText } from "./instructions";
-import { allObjects, missingObjects, settledObjects } from "./objects";
 import { readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
 import { planWalk, type Walk } from "./walk";
@@ -49,9 +52,8 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   writeSettled(spec, trusted, { isNew: values.new === true, folder: output }, streams);
 }
 
-/** The members of such a cluster would begin without the data. */
-function demandOwnData({ migrate, backup }: EtcdSpec): void {
-  const key = migrate ? "migrate" : backup?.restore && "backup.restore";
+function demandOwnData(spec: EtcdSpec): void {
+  const key = foreignDataKey(spec);
   if (key)
     throw new UserError(
       `--new does not go with etcd:${key}: only \`pulumi up\` brings the data to the new members. Leave the key out to begin without data`,
@@ -73,8 +75,9 @@ function writeSettled(
   { isNew, folder }: { isNew: boolean; folder: string | undefined },
   streams: Streams,
 ): void {
-  const objects = allObjects(spec, settledObjects(spec, trusted), isNew);
-  const missing = missingObjects(spec, trusted);
+  const chart = new Chart(new App(), "etcd");
+  const { missing } = new SettledCluster(chart, "cluster", { spec, trusted, isNew });
+  const objects = chart.toJson() as KubeObject[];
   if (folder === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(writeYaml(folder, objects, missing), streams);
   const bootstrap = `ConfigMap ${bootstrapName(spec)}`;

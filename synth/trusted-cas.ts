@@ -1,15 +1,11 @@
 import { readFileSync } from "node:fs";
 import { UserError } from "../command";
 import { type EtcdSpec, PemError, readCas } from "../config";
-import { normalizeTrust } from "../manifests";
+import { trustOf } from "../construct/objects";
 
-/**
- * The trust bundle of a spec, PEM: the CAs in a file, and those that the config contains. Undefined without TLS, or if
- * there is no file.
- */
-export function trustedCas({ tls }: EtcdSpec, path: string | undefined): string | undefined {
-  if (!tls || path === undefined) return undefined;
-  return normalizeTrust([casIn(path), ...tls.trustedCAs.flatMap((ca) => ("pem" in ca ? [ca.pem] : []))].join("\n"));
+/** As `trustOf`, with the CAs in a file. */
+export function trustedCas(spec: EtcdSpec, path: string | undefined): string | undefined {
+  return spec.tls && path !== undefined ? trustOf(spec, casIn(path)) : undefined;
 }
 
 function casIn(path: string): string {

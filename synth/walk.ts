@@ -1,7 +1,7 @@
 import { ConfigError, classify, type EtcdSpec } from "../config";
+import { allObjects, settledObjects } from "../construct/objects";
 import type { KubeObject } from "../manifests";
 import { outlineUpdate, type PlanStep } from "../rollout";
-import { allObjects, settledObjects } from "./objects";
 
 /** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
 export interface WalkStage {
@@ -35,7 +35,10 @@ export interface Walk {
 export async function planWalk(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
   demandCas(from, to, cas);
   const outline = await outlineUpdate({ from, to, cas });
-  const stages = outline.stages.map(({ objects, ...stage }) => ({ ...stage, objects: allObjects(to, objects) }));
+  const stages = outline.stages.map(({ objects, ...stage }) => ({
+    ...stage,
+    objects: allObjects(to, objects, false, to.tls ? to : from),
+  }));
   const settled = allObjects(to, settledObjects(to, cas.to));
   const last = stages.at(-1)?.objects ?? allObjects(from, settledObjects(from, cas.from));
   if (JSON.stringify(last) !== JSON.stringify(settled))

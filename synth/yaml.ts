@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiObject, App, Chart, YamlOutputType } from "cdk8s";
+import type { MissingObject } from "../construct/objects";
 import type { KubeObject } from "../manifests";
-import type { MissingObject } from "./objects";
 
 const EXTENSION = ".k8s.yaml";
 

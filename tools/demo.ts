@@ -8,18 +8,17 @@ import { describeLacks, up } from "./cluster/up.ts";
 import { onPath, output, succeeds } from "./command.ts";
 import { environment, givenKubeconfig } from "./environment.ts";
 import { runMain, UserError } from "./errors.ts";
-import { report, step } from "./progress.ts";
+import { report } from "./progress.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
 import { clusterTools, ensureTools, pulumiTools } from "./tools.ts";
 
 const stack = "local";
 
-/** Starts a cluster, creates an issuer, and runs `pulumi up` for the stack `local`. */
+/** Starts a cluster, and runs `pulumi up` for the stack `local`. */
 async function demoUp(): Promise<void> {
   await provideCluster();
   const env = { ...process.env, ...(await environment()) };
   await registerPlugins(env);
-  await step("cert-manager issuer etcd-ca", () => applyIssuer(env));
   const config = configFile();
   if (!succeeds("pulumi", ["stack", "select", stack], env)) {
     await output("pulumi", ["stack", "init", stack], { cwd: repository, env });
@@ -70,11 +69,6 @@ function configFile(): string[] {
   return ["--config-file", file];
 }
 
-async function applyIssuer(env: NodeJS.ProcessEnv): Promise<void> {
-  await output("kubectl", ["apply", "-f", join(repository, "tools", "demo", "issuer.yaml")], { env });
-  await output("kubectl", ["-n", "etcd", "wait", "--for=condition=Ready", "issuer/etcd-ca", "--timeout=60s"], { env });
-}
-
 function pulumi(env: NodeJS.ProcessEnv, args: string[]): void {
   const { status } = spawnSync("pulumi", args, { cwd: repository, env, stdio: "inherit" });
   if (status !== 0)
@@ -122,9 +116,9 @@ async function demoDown(): Promise<void> {
   const env = { ...process.env, ...(await environment()) };
   await registerPlugins(env);
   pulumi(env, ["destroy", "--stack", stack, ...configFile(), "--yes"]);
-  await output("kubectl", ["delete", "--ignore-not-found", "-f", join(repository, "tools", "demo", "issuer.yaml")], {
-    env,
-  });
+  // A destroy keeps the namespace, with the volumes. The label shows that the stack has created it.
+  const own = ["--selector=app.kubernetes.io/managed-by=pulumi-etcd", "--field-selector=metadata.name=etcd"];
+  await output("kubectl", ["delete", "namespace", ...own], { env });
 }
 
 await runMain(process.argv[2] === "down" ? demoDown : demoUp);

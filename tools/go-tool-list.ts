@@ -134,8 +134,8 @@ export const goTools: GoTool[] = [
   { name: "etcd-3.5", packages: etcdPackages("-3.5"), seconds: 60 },
   // Only for the end-to-end test of snapshots in a bucket.
   { name: "rclone", packages: { ".": "rclone" }, seconds: 120 },
-  // Only for `make test-petsets`.
-  { name: "petset-controller", packages: { ".": "petset-controller" }, seconds: 200 },
+  // Only for tests. It shares most packages with the programs of the cluster.
+  { name: "petset-controller", packages: { ".": "petset-controller" }, seconds: 20 },
   // Only for `make test-network`.
   {
     name: "kube-router",

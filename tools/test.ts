@@ -268,7 +268,7 @@ const parts: Record<string, () => Promise<Tally>> = {
   typecheck: () => check("type check", ["npm", "run", "--silent", "typecheck"]),
   unit,
   together: fetchAndHosts,
-  e2e: () => endToEnd(files),
+  e2e: () => endToEnd(files, [], { petSets: true }),
 };
 
 /** Parts that run only on demand. */

@@ -23,7 +23,7 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
-import { pageLines, warnOf } from "./page";
+import { pageLines, warnOf, withAccess } from "./page";
 import { EngineReport } from "./report";
 
 interface HostsInputs extends AwaitingInputs, VersionInputs {
@@ -63,7 +63,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       ? await previewHostsEarly(ports, requestOf(olds, news), earlierOf(olds))
       : await previewHosts(ports, requestOf(olds, news), earlierOf(olds));
     const cost = unknown && !discards ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
-    const page = { ...found, cost };
+    const page = withAccess({ ...found, cost }, olds.spec, news.spec);
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
     return {

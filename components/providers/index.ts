@@ -8,6 +8,7 @@ export const {
   certificateSecret,
   copiedSecret,
   identity,
+  issuerSecret,
   leafSecret,
   membership,
   migration,

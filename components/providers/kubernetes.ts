@@ -3,6 +3,7 @@ import { type CommonInputs, provider } from "./base";
 import { certificateSecret } from "./certificate-secret";
 import { copiedSecret } from "./copied-secret";
 import { identity } from "./identity";
+import { issuerSecret } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";
@@ -17,6 +18,7 @@ export function kubernetesProviders(open: (inputs: CommonInputs) => ProviderPort
     identity: provider((inputs) => (inputs.place ? open(inputs) : undefined), identity),
     trustBundle: provider(open, trustBundle),
     certificateSecret: provider(open, certificateSecret),
+    issuerSecret: provider(open, issuerSecret),
     leafSecret: provider(open, leafSecret),
     copiedSecret: provider(open, copiedSecret),
     migration: provider(open, migration),

@@ -1,4 +1,4 @@
-import { changeLines, type EtcdSpec } from "../../config";
+import { accessAfter, changeLines, type EtcdSpec } from "../../config";
 import {
   type Cost,
   costLine,
@@ -42,7 +42,14 @@ export function pageOf(spec: EtcdSpec, rollout: Findings): Page {
   const later = first.leaderNote === undefined ? rollout.notes : notesWithoutLeader(rollout);
   const notes = [...new Set([...first.notes, ...later])];
   const warnings = [...(first.warnings ?? []), ...(rollout.warnings ?? [])];
-  return { steps, notes, warnings, cost: costOf(steps) };
+  const leaderNote = first.leaderNote ?? rollout.leaderNote;
+  return { steps, notes, warnings, cost: costOf(steps), ...(leaderNote && { leaderNote }) };
+}
+
+/** With what the update means for who can connect. */
+export function withAccess(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): Page {
+  const { notes, warnings } = accessAfter(previous, spec);
+  return { ...page, notes: [...notes, ...page.notes], warnings: [...(page.warnings ?? []), ...warnings] };
 }
 
 /** Prints the warnings, loss of data first. */
@@ -55,12 +62,13 @@ export function warnOf(
 
 /** The lines of the preview: changes of the config, plan, cost and notes. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
-  const cost = costLine(page.steps);
+  // Both are about the restarts, and the longest previews have no line to spare.
+  const cost = [costLine(page.steps), page.leaderNote].filter(Boolean).join(". ");
   return [
     ...(previous ? changeLines(previous, spec) : []),
     ...planLines(page.steps),
     ...(cost ? [cost] : []),
-    ...page.notes,
+    ...notesWithoutLeader(page),
   ];
 }
 

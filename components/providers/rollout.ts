@@ -14,7 +14,7 @@ import type { LastOperation } from "../outputs";
 import { same } from "../same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf } from "./page";
+import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
@@ -56,7 +56,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     }
     const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
-    const page = pageOf(news.spec, found);
+    const page = withAccess(pageOf(news.spec, found), olds.spec, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
     // An update reports its steps one by one, so only a preview prints the plan.

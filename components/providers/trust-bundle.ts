@@ -1,6 +1,8 @@
 import { trustBundleName } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
+  awaitOwnIssuer,
+  Cluster,
   markInstance,
   previewTrust,
   readBundle,
@@ -41,6 +43,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   async check(ports, olds, news) {
     // The row of Rollout reports what is missing.
     if ((await notYet(ports, news)).length > 0) return { present: false };
+    if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     const { plan, settled, unfinished, ...part } = await previewTrust(ports, requestOf(olds, news));
     const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };

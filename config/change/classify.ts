@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { refuse } from "../problems";
 import { chosenFlags } from "../setting-flags";
-import type { Alias, EtcdSpec, FieldChange, Operation, OperationKind } from "../types";
-import { diffSpecs } from "./diff";
+import { leafPath } from "../source";
+import type { EtcdSpec, FieldChange, LeafAlias, Operation, OperationKind } from "../types";
+import { configKey, diffSpecs } from "./diff";
 import {
+  isAdmissionChange,
   isCertificateChange,
   isDefragmentation,
   isGrowth,
@@ -54,23 +56,25 @@ function kindOf(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[], templateC
 function changesTemplate(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): boolean {
   const keepsTls = old.tls !== undefined && next.tls !== undefined;
   return (
-    changes.some((change) => isTemplateChange(change) || (keepsTls && isProtocolChange(change))) ||
+    changes.some(
+      (change) => isTemplateChange(change) || (keepsTls && (isProtocolChange(change) || isAdmissionChange(change))),
+    ) ||
     !isDeepStrictEqual(chosenFlags(old), chosenFlags(next)) ||
     old.restartToken !== next.restartToken
   );
 }
 
-function aliasesOf(spec: EtcdSpec): Alias[] {
-  return (spec.tls?.certificates ?? []).map(({ alias }) => alias);
+function aliasesOf(spec: EtcdSpec): LeafAlias[] {
+  return [...(spec.tls?.certificates ?? []), ...(spec.tls?.clients ?? [])].map(({ alias }) => alias);
 }
 
 /** The certificates that the operation issues. */
-function issued(kind: OperationKind, next: EtcdSpec, changes: FieldChange[]): Alias[] {
+function issued(kind: OperationKind, next: EtcdSpec, changes: FieldChange[]): LeafAlias[] {
   if (kind === "add" || kind === "rotate") return aliasesOf(next);
   if (kind !== "reissue" && kind !== "scale") return [];
   // A new CA reissues every certificate. Another `renewBefore` alone creates no new CA.
   if (changes.some(({ path }) => /^tls\.ca\b(?!\.renewBefore$)/.test(path))) return aliasesOf(next);
   return aliasesOf(next).filter((alias) =>
-    changes.some(({ path }) => path.startsWith(`tls.certificates[${alias}]`) || path === `tls.secrets.${alias}`),
+    changes.some(({ path }) => configKey(path).startsWith(leafPath(alias)) || path === `tls.secrets.${alias}`),
   );
 }

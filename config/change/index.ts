@@ -1,5 +1,7 @@
+export { type Access, accessAfter } from "./access";
 export { classify } from "./classify";
 export { diffSpecs } from "./diff";
+export { changedCaProblems } from "./issuer";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";
 export { fixedProblems } from "./refusals";

@@ -38,12 +38,17 @@ export function isRestore(old: EtcdSpec, next: EtcdSpec): boolean {
 
 /** With TLS on in both specs: whether certificates or trusted CAs change. */
 export function isCertificateChange({ path }: FieldChange): boolean {
-  return /^tls\.(issuerRef|ca|secrets|certificates|trustedCAs)\b/.test(path);
+  return /^tls\.(issuer|issuerRef|ca|secrets|certificates|clients|trustedCAs)\b/.test(path);
 }
 
 /** With TLS on in both specs: whether settings of the TLS protocol change. */
 export function isProtocolChange({ path }: FieldChange): boolean {
-  return /^tls\.(client|minVersion|cipherSuites)\b/.test(path);
+  return /^tls\.(client(?!\.allowedNames)|minVersion|cipherSuites)\b/.test(path);
+}
+
+/** With TLS on in both specs: whether the ports admit other names. That goes together with every other change of TLS. */
+export function isAdmissionChange({ path }: FieldChange): boolean {
+  return /^tls\.(peer|client\.allowedNames)\b/.test(path);
 }
 
 /** Whether certificates are signed by another issuer: another issuerRef, own CA, Secret, or source. */

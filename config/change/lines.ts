@@ -1,5 +1,5 @@
-import { certificateSource, ownCertificates } from "../source";
-import type { EtcdSpec, FieldChange, TlsSpec } from "../types";
+import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
+import type { EtcdSpec, FieldChange, LeafAlias, TlsSpec } from "../types";
 import { configKey, diffSpecs } from "./diff";
 
 /** Limits for a readable preview: characters of a value, and number of lines. */
@@ -16,11 +16,27 @@ export function changeLines(old: EtcdSpec, next: EtcdSpec): string[] {
   if (!old.tls !== !next.tls) {
     return [`tls: ${summary(old.tls)} => ${summary(next.tls)}`, ...linesWithout(/^tls(\.|$)/)];
   }
-  if (old.tls && next.tls && certificateSource(old.tls) !== certificateSource(next.tls)) {
+  const applications = applicationLines(old, next);
+  if (old.tls && next.tls && isOtherSource(old.tls, next.tls)) {
     const change = `tls: ${source(old.tls)} => ${source(next.tls)}`;
-    return [change, ...linesWithout(/^tls\.(ca|secrets|issuerRef|certificates)\b/)];
+    return [change, ...applications, ...linesWithout(/^tls\.(ca|secrets|issuer|issuerRef|certificates|clients)\b/)];
   }
-  return lines(fields.filter((field) => !followsIssuer(field, fields)));
+  const isKept = ({ path }: FieldChange): boolean => {
+    const alias = /^tls\.clients\[(.*?)\]/.exec(path)?.[1] as LeafAlias | undefined;
+    return alias === undefined || [old, next].every(({ tls }) => certificateOf(tls, alias));
+  };
+  return [...applications, ...lines(fields.filter((field) => isKept(field) && !followsIssuer(field, fields, next)))];
+}
+
+function isOtherSource(old: TlsSpec, next: TlsSpec): boolean {
+  return certificateSource(old) !== certificateSource(next) || !old.issuer !== !next.issuer;
+}
+
+/** One line for the entries of `tls.clients` that come or go. */
+function applicationLines(old: EtcdSpec, next: EtcdSpec): string[] {
+  const [before, after] = [old, next].map(({ tls }) => (tls?.clients ?? []).map(({ alias }) => applicationOf(alias)!));
+  const isSame = before!.length === after!.length && before!.every((name) => after!.includes(name));
+  return isSame ? [] : [`tls.clients: ${change(before, after)}`];
 }
 
 function lines(fields: FieldChange[]): string[] {
@@ -30,9 +46,10 @@ function lines(fields: FieldChange[]): string[] {
   return [...all.slice(0, MAX_LINES), `and ${more} more fields (pulumi preview --json shows the whole spec)`];
 }
 
-/** Whether a certificate's issuer changes only because `tls.issuerRef` does. */
-function followsIssuer({ path, old, new: next }: FieldChange, fields: FieldChange[]): boolean {
-  const field = /^tls\.certificates\[.*\]\.issuerRef\.(\w+)$/.exec(path)?.[1];
+/** Whether a reference to an issuer changes only because `tls.issuer` or `tls.issuerRef` does. */
+function followsIssuer({ path, old, new: next }: FieldChange, fields: FieldChange[], { tls }: EtcdSpec): boolean {
+  if (tls?.issuer && path.startsWith("tls.issuerRef.")) return true;
+  const field = /^tls\.(?:certificates|clients)\[.*\]\.issuerRef\.(\w+)$/.exec(path)?.[1];
   return fields.some((each) => each.path === `tls.issuerRef.${field}` && each.old === old && each.new === next);
 }
 
@@ -48,10 +65,11 @@ function summary(tls: TlsSpec | undefined): string {
   return `${source(tls)}; certificates: ${aliases.join(", ")}; clients ${clients}`;
 }
 
-function source({ ca, secrets, issuerRef }: TlsSpec): string {
+/** Where the certificates come from. */
+export function source({ ca, secrets, issuer, issuerRef }: TlsSpec): string {
   if (ca) return `own CA ${ca.commonName}`;
   if (secrets) return `Secrets ${Object.values(secrets).join(", ")}`;
-  return issuerRef ? `${issuerRef.kind} ${issuerRef.name}` : "files on the hosts";
+  return issuerRef ? `${issuer ? "own " : ""}${issuerRef.kind} ${issuerRef.name}` : "files on the hosts";
 }
 
 function change(old: unknown, next: unknown): string {

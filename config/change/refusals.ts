@@ -1,7 +1,7 @@
 import { problem } from "../problems";
 import { allowedNameProblems, electionKey, electionTimes } from "../rules";
-import { certificateOf, certificateSource, ownCertificates } from "../source";
-import type { CertificateSource, ConfigProblem, EtcdSpec, FieldChange } from "../types";
+import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
+import type { ConfigProblem, EtcdSpec, FieldChange } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
 import { isCertificateChange, isProtocolChange, isRotation } from "./kinds";
@@ -105,10 +105,15 @@ function* severalOperations(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[
   const protocol = changes.find(isProtocolChange);
   const other = reissue ?? protocol;
   if (isRotation(old, next)) {
-    const fix = `Rotate in one update and change etcd:${other?.path} in another`;
+    const fix = `Rotate in one update and change etcd:${configKey(other?.path ?? "")} in another`;
     if (other) yield problem("tls.rotate", next.tls?.rotate, rule, fix);
   } else if (reissue && protocol) {
-    yield problem(protocol.path, protocol.new, rule, `Change it in one update and etcd:${reissue.path} in another`);
+    yield problem(
+      protocol.path,
+      protocol.new,
+      rule,
+      `Change it in one update and etcd:${configKey(reissue.path)} in another`,
+    );
   }
 }
 
@@ -152,32 +157,29 @@ function* mixedAllowedNames(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProbl
 
 /** With rotationPolicy Never, cert-manager cannot change the key, and never issues the certificate. */
 function* keptKeys(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
-  for (const { alias, privateKey: key, secretName } of next.tls!.certificates) {
+  for (const { alias, privateKey: key, secretName } of ownCertificates(next.tls)) {
     const before = certificateOf(old.tls, alias);
     if (!before || key.rotationPolicy !== "Never" || before.secretName !== secretName) continue;
     const field = (["algorithm", "size"] as const).find((name) => before.privateKey[name] !== key[name]);
     if (!field) continue;
     const rule = "cannot be changed while rotationPolicy is Never, because the key is kept";
     const fix = `Set rotationPolicy to Always, or ${field} back to ${JSON.stringify(before.privateKey[field])}`;
-    yield problem(`tls.certificates[${alias}].privateKey.${field}`, key[field], rule, fix);
+    yield problem(`${leafPath(alias)}.privateKey.${field}`, key[field], rule, fix);
   }
 }
 
-const KEY_OF: Record<CertificateSource, string> = { issuer: "issuerRef", ca: "ca", secrets: "secrets" };
+function sourceKey({ tls }: EtcdSpec): string {
+  return tls!.issuerRef && !tls!.issuer ? "issuerRef" : certificateSource(tls!);
+}
 
 /** Until the update ends, the old source still writes to its Secrets; then they are deleted. */
 function* keptSecrets(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
   const [from, to] = [certificateSource(old.tls!), certificateSource(next.tls!)];
   if (from === to) return;
-  const taken = old.tls!.certificates.map(({ secretName }) => secretName);
+  const taken = ownCertificates(old.tls).map(({ secretName }) => secretName);
   for (const { alias, secretName } of ownCertificates(next.tls)) {
     if (!taken.includes(secretName)) continue;
-    const rule = `must change together with the source of certificates (etcd:tls.${KEY_OF[from]} before, etcd:tls.${KEY_OF[to]} now), because the old source writes to this Secret until the update ends`;
-    yield problem(
-      `tls.certificates[${alias}].secretName`,
-      secretName,
-      rule,
-      "Choose another name, or leave the key out",
-    );
+    const rule = `must change together with the source of certificates (etcd:tls.${sourceKey(old)} before, etcd:tls.${sourceKey(next)} now), because the old source writes to this Secret until the update ends`;
+    yield problem(`${leafPath(alias)}.secretName`, secretName, rule, "Choose another name, or leave the key out");
   }
 }

@@ -2,7 +2,7 @@ import { memberDnsNames } from "../names";
 import { problem } from "../problems";
 import type { ConfigProblem, EtcdSpec, FieldChange } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
-import { diffSpecs } from "./diff";
+import { configKey, diffSpecs } from "./diff";
 import { isRotation } from "./kinds";
 
 /** Whether members are added or removed. On hosts this is refused. */
@@ -47,5 +47,5 @@ export function* sizeProblems(old: EtcdSpec, next: EtcdSpec, others: FieldChange
 }
 
 function operationIn(changes: FieldChange[]): string | undefined {
-  return changes.find(({ path }) => path === "version" || path.startsWith("tls."))?.path;
+  return changes.map(({ path }) => configKey(path)).find((path) => path === "version" || path.startsWith("tls."));
 }

@@ -1,4 +1,4 @@
-import { clusterConfig, hostsSchema, isDeciding, schemaOf } from "../input";
+import { clusterConfig, hostsSchema, isDeciding, isDecidingForIssuer, issuerConfig, schemaOf } from "../input";
 import { argsTypes } from "./args-types";
 
 /** Content of `components/args.ts`. */
@@ -17,5 +17,15 @@ export function hostArgsTypes(): string {
     description: "The arguments of `EtcdHosts`, apart from the certificates that the program provides.",
     prefix: "Host",
     isPlain: isDeciding,
+  });
+}
+
+/** Content of `components/issuer-args.ts`. */
+export function issuerArgsTypes(): string {
+  return argsTypes(schemaOf(issuerConfig), {
+    name: "EtcdIssuerArgs",
+    description: "The arguments of `EtcdIssuer`.",
+    prefix: "EtcdIssuer",
+    isPlain: isDecidingForIssuer,
   });
 }

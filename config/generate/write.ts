@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jsonSchema } from "../input";
-import { clusterArgsTypes, hostArgsTypes } from "./args";
+import { clusterArgsTypes, hostArgsTypes, issuerArgsTypes } from "./args";
 import { hostsKeysTable, keysTable } from "./keys";
 
 /** Writes what is made from the config schema: `make schema`. */
@@ -13,6 +13,7 @@ function main(repository: string | undefined): void {
   write("docs/reference/hosts-keys.md", hostsKeysTable());
   write("components/args.ts", clusterArgsTypes());
   write("components/hosts-args.ts", hostArgsTypes());
+  write("components/issuer-args.ts", issuerArgsTypes());
 }
 
 main(process.argv[2]);

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text } from "../fields";
-import { NOT_EMPTY, OBJECT_NAME } from "./tls";
+import { NOT_EMPTY, OBJECT_NAME } from "./certificate";
 
 /** Keys of other characters are possible in etcd, but nobody writes them into a config. */
 const PRINTABLE: Check<string> = {

@@ -2,9 +2,9 @@ import { longestPause } from "../cron";
 import { type Check, flag, section, text, wholeNumber } from "../fields";
 import { durationSeconds, isDnsSubdomain } from "../formats";
 import { bucket } from "./bucket";
+import { GO_DURATION, OBJECT_NAME } from "./certificate";
 import { IMAGE } from "./image";
 import { POSITIVE, QUANTITY } from "./quantity";
-import { GO_DURATION, OBJECT_NAME } from "./tls";
 
 /** Defaults that depend on other keys of the section. */
 export const DEFAULT_BACKUP = {

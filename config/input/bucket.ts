@@ -1,6 +1,6 @@
 import { type Check, section, text } from "../fields";
 import { isUri } from "../formats";
-import { NOT_EMPTY, OBJECT_NAME } from "./tls";
+import { NOT_EMPTY, OBJECT_NAME } from "./certificate";
 
 /** The rules of S3 for new buckets, apart from rare ones. */
 const BUCKET: Check<string> = {

@@ -4,6 +4,7 @@ import { durationSeconds, isDnsLabel, isDnsSubdomain, isServiceName, semver } fr
 import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
 import { backup } from "./backup";
+import { GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 import { IMAGE } from "./image";
 import { maintenance } from "./maintenance";
 import { monitoring } from "./monitoring";
@@ -13,7 +14,7 @@ import { POSITIVE, QUANTITY } from "./quantity";
 import { NOT_RESERVED } from "./reserved-flags";
 import { service } from "./service";
 import { settings } from "./settings";
-import { GO_DURATION, NOT_EMPTY, OBJECT_NAME, tls } from "./tls";
+import { tls } from "./tls";
 
 export const DEFAULT_VERSION = "3.7.3";
 

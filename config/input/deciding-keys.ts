@@ -11,9 +11,16 @@ const DECIDING = [
   /^certificates$/,
   /^tls$/,
   /^tls\.ca\b/,
-  /^tls\.(issuerRef|secrets|certificates|rotate)$/,
+  /^tls\.(secrets|certificates|rotate)$/,
+  /^tls\.issuer(\.generation)?$/,
+  /^tls\.clients(\[\d+\](\.name)?)?$/,
   /^tls\.certificates\[\d+\](\.(alias|sameAs))?$/,
 ];
+
+/** The same for the arguments of `EtcdIssuer`. */
+export function isDecidingForIssuer(path: string): boolean {
+  return /^(name|kind|generation)$/.test(path);
+}
 
 /** Whether the value at a path (`tls.certificates[0].alias`) must be plain. All other values may be Outputs. */
 export function isDeciding(path: string): boolean {

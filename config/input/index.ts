@@ -1,18 +1,13 @@
 export { DEFAULT_BACKUP } from "./backup";
+export { CERT_MANAGER_GROUP, type CertificateInput, type IssuerRefInput } from "./certificate";
 export { HTTP2_SUITES } from "./cipher-suites";
 export { type ClusterConfig, clusterConfig, DEFAULT_VERSION } from "./cluster";
-export { isDeciding } from "./deciding-keys";
+export { isDeciding, isDecidingForIssuer } from "./deciding-keys";
 export { type HostsConfig, hostsConfig } from "./hosts";
+export { type IssuerInput, issuerConfig } from "./issuer";
 export { hostsSchema, jsonSchema, type SchemaNode, schemaOf } from "./json-schema";
+export { type ListedLeaf, listedLeaves } from "./listed";
 export { KUBERNETES_TYPE } from "./pod";
 export { readConfig } from "./read";
 export { DEFAULT_SERVICE_TYPE } from "./service";
-export {
-  type CaInput,
-  CERT_MANAGER_GROUP,
-  type CertificateInput,
-  DEFAULT_CLIENT,
-  DEFAULT_RESTART,
-  type IssuerRefInput,
-  type TlsInput,
-} from "./tls";
+export { type CaInput, DEFAULT_CLIENT, DEFAULT_RESTART, type TlsInput } from "./tls";

@@ -1,5 +1,5 @@
 import { type Check, scalar, section, wholeNumber } from "../fields";
-import { NOT_EMPTY } from "./tls";
+import { NOT_EMPTY } from "./certificate";
 
 const NOT_NEGATIVE: Check<number> = {
   test: (v) => v >= 0,

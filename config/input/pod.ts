@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text } from "../fields";
-import { OBJECT_NAME } from "./tls";
+import { OBJECT_NAME } from "./certificate";
 
 /** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
 export const KUBERNETES_TYPE = "x-kubernetes-type";

@@ -6,6 +6,20 @@ import { suggestion } from "../suggestion";
 import type { ConfigProblem } from "../types";
 import { type SchemaNode, schemaOf } from "./json-schema";
 
+const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use one that exists, write etcd:tls.issuerRef instead";
+
+/** Keys that are no typing errors: fields of KubeDB's ReconfigureTLS request, and those of a section with a similar name. */
+const MISPLACED = new Map(
+  Object.entries({
+    "tls.rotateCertificates":
+      'It is KubeDB\'s request to rotate. Remove it, and run `pulumi config set --path tls.rotate "$(date +%F)"`: each new value rotates once',
+    "tls.issuer.name": TO_ISSUER_REF,
+    "tls.issuer.kind": TO_ISSUER_REF,
+    "tls.remove":
+      "It is KubeDB's request to remove TLS. Remove the whole section instead: `pulumi config rm tls`. To keep TLS, remove only this key",
+  }),
+);
+
 type Issue = z.core.$ZodIssue;
 
 /**
@@ -29,7 +43,8 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     const known = keysAt(schemaOf(schema), issue.path);
     return issue.keys.map((key) => {
       const path = [...issue.path, key];
-      return problem(keyPath(path), valueAt(raw, path), "is not a known config key", suggestion(key, known));
+      const fix = MISPLACED.get(keyPath(path)) ?? suggestion(key, known);
+      return problem(keyPath(path), valueAt(raw, path), "is not a known config key", fix);
     });
   }
   const value = valueAt(raw, issue.path);

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { isCidr } from "../formats";
+import { NOT_EMPTY } from "./certificate";
 import { annotations, labels } from "./pod";
-import { NOT_EMPTY } from "./tls";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";
 

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { type Check, flag, section, text, wholeNumber } from "../fields";
 import { durationSeconds, milliseconds } from "../formats";
+import { GO_DURATION } from "./certificate";
 import { atLeast, QUANTITY } from "./quantity";
-import { GO_DURATION } from "./tls";
 
 const POSITIVE_NUMBER: Check<number> = {
   test: (v) => v >= 1,

@@ -1,184 +1,25 @@
 import * as z from "zod";
-import { type Check, flag, list, scalar, section, text, wholeNumber } from "../fields";
-import { canonicalIp, durationSeconds, isCertificateDnsName, isDnsSubdomain, isEmail, isUri } from "../formats";
+import { type Check, flag, list, scalar, section, text } from "../fields";
+import { canonicalIp, isDnsSubdomain } from "../formats";
 import { containsCertificate, containsPrivateKey, orFault, PemError, readCas } from "../pem";
 import type { ClientTlsSpec, TlsSpec } from "../types";
+import {
+  application,
+  COMMON_NAME,
+  caKey,
+  certificate,
+  duration,
+  generation,
+  issuerRef,
+  NOT_EMPTY,
+  OBJECT_NAME,
+  subject,
+} from "./certificate";
 import { CIPHER_SUITE, CIPHER_SUITES } from "./cipher-suites";
+import { ownIssuer } from "./issuer";
 
-export const CERT_MANAGER_GROUP = "cert-manager.io";
 export const DEFAULT_CLIENT: ClientTlsSpec = { auth: "required", alsoPlaintext: false };
 export const DEFAULT_RESTART: TlsSpec["restartPolicy"] = "IfRequired";
-
-/** All values of cert-manager's KeyUsage. */
-const USAGES = [
-  "signing",
-  "digital signature",
-  "content commitment",
-  "key encipherment",
-  "key agreement",
-  "data encipherment",
-  "cert sign",
-  "crl sign",
-  "encipher only",
-  "decipher only",
-  "any",
-  "server auth",
-  "client auth",
-  "code signing",
-  "email protection",
-  "s/mime",
-  "ipsec end system",
-  "ipsec tunnel",
-  "ipsec user",
-  "timestamping",
-  "ocsp signing",
-  "microsoft sgc",
-  "netscape sgc",
-] as const;
-
-export const NOT_EMPTY: Check<string> = {
-  test: (v) => v.trim() !== "",
-  rule: "must not be empty",
-  fix: "Leave the key out",
-};
-
-export const OBJECT_NAME: Check<string> = {
-  test: isDnsSubdomain,
-  rule: "must be a DNS subdomain: lower-case letters, digits, `-` and `.`, at most 253 characters",
-  fix: "Write the name of the object as `kubectl get` prints it",
-};
-
-export const GO_DURATION: Check<string> = {
-  test: (v) => durationSeconds(v) !== undefined,
-  rule: "must be a Go duration: numbers with the units h, m, s, ms",
-  fix: "Write days as hours, such as `2160h` for 90 days",
-};
-
-/** A Go duration; `minimum` is one, too. */
-function duration(minimum: string) {
-  return text(GO_DURATION, {
-    test: (v) => durationSeconds(v)! >= durationSeconds(minimum)!,
-    rule: `must be at least ${minimum}`,
-    fix: `Write ${minimum} or more, such as \`2160h\``,
-  });
-}
-
-/** RFC 5280, ub-common-name. */
-const COMMON_NAME: Check<string> = {
-  test: (v) => v.trim() !== "" && Buffer.byteLength(v) <= 64,
-  rule: "must be 1 to 64 bytes long",
-  fix: "Shorten it; put additional names into dnsNames",
-};
-
-const issuerRef = section({
-  apiGroup: text(OBJECT_NAME)
-    .prefault(CERT_MANAGER_GROUP)
-    .describe("API group of the issuer. Any other group than cert-manager's names an external issuer."),
-  kind: text(NOT_EMPTY)
-    .prefault("Issuer")
-    .describe("`Issuer` (in the cluster's namespace) or `ClusterIssuer`. External issuers may be of any kind."),
-  name: text(OBJECT_NAME).describe("Name of the issuer. It must exist and be Ready before TLS is added."),
-});
-
-const texts = () => list(text(NOT_EMPTY)).optional();
-
-const subject = section({
-  organizations: texts().describe("O of the certificate's subject."),
-  countries: texts().describe("C of the certificate's subject, two letters each."),
-  organizationalUnits: texts().describe("OU of the certificate's subject."),
-  localities: texts().describe("L of the certificate's subject."),
-  provinces: texts().describe("ST of the certificate's subject."),
-  streetAddresses: texts().describe("STREET of the certificate's subject."),
-  postalCodes: list(scalar(NOT_EMPTY)).optional().describe("Postal codes of the certificate's subject."),
-  serialNumber: scalar(NOT_EMPTY).optional().describe("serialNumber of the subject (not of the certificate)."),
-});
-
-const algorithm = z.enum(["RSA", "ECDSA", "Ed25519"]);
-const keySize = wholeNumber()
-  .optional()
-  .describe("Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out.");
-
-const privateKey = section({
-  algorithm: algorithm.prefault("RSA").describe("Algorithm of the key. Changing it reissues the certificate."),
-  size: keySize,
-  encoding: z
-    .enum(["PKCS1", "PKCS8"])
-    .optional()
-    .describe("Format of the key in the Secret. Default: PKCS1; with Ed25519 always PKCS8."),
-  rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
-    description:
-      "`Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed.",
-    default: "Always",
-  }),
-});
-
-const certificate = section({
-  alias: z
-    .enum(["server", "peer", "client", "metrics-exporter"])
-    .describe(
-      "Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it).",
-    ),
-  issuerRef: issuerRef.optional().describe("Issuer of this certificate. Default: `tls.issuerRef`."),
-  sameAs: z
-    .enum(["server"])
-    .optional()
-    .describe(
-      "Only for the alias `client`: the administrator uses the server's certificate instead of a separate one.",
-    ),
-  secretName: text(OBJECT_NAME)
-    .optional()
-    .describe(
-      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`; with `tls.ca`, `<name>-<alias>-own-cert`.",
-    ),
-  commonName: text(COMMON_NAME)
-    .optional()
-    .describe(
-      "CN of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the Service; for `client`, `root`.",
-    ),
-  subject: subject.optional().describe("Fields of the subject other than the common name."),
-  duration: duration("1h")
-    .optional()
-    .describe(
-      "Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates.",
-    ),
-  renewBefore: duration("5m")
-    .optional()
-    .describe(
-      "How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime.",
-    ),
-  dnsNames: list(
-    text({
-      test: (v) => isCertificateDnsName(v.toLowerCase()),
-      rule: "must be a DNS name; only its first label may be `*`",
-      fix: "Write a name such as `etcd.example.org` or `*.example.org`; put IP addresses into ipAddresses",
-    }),
-  )
-    .optional()
-    .describe("Additional DNS names. The names that the cluster needs are always included."),
-  ipAddresses: list(
-    text({
-      test: (v) => canonicalIp(v) !== undefined,
-      rule: "must be an IP address",
-      fix: "Write an address such as `10.32.0.1` or `fd00::1`; put names into dnsNames",
-    }),
-  )
-    .optional()
-    .describe("Additional IP addresses. The loopback addresses are always included."),
-  uris: list(
-    text({ test: isUri, rule: "must be an absolute URI", fix: "Write a URI such as `spiffe://example.org/etcd`" }),
-  )
-    .optional()
-    .describe("URI names."),
-  emailAddresses: list(
-    text({ test: isEmail, rule: "must be an e-mail address", fix: "Write an address such as `etcd@example.org`" }),
-  )
-    .optional()
-    .describe("E-mail addresses."),
-  privateKey: privateKey.optional().describe("The certificate's key."),
-  usages: list(z.enum(USAGES))
-    .optional()
-    .describe("Additional key usages, in cert-manager's words. The usages that etcd needs are always included."),
-});
 
 const ca = section({
   commonName: text(COMMON_NAME)
@@ -187,24 +28,14 @@ const ca = section({
       "CN of the CA's subject, at most 64 bytes. Default: `<name> CA`; from generation 2 on, `<name> CA <generation>`.",
     ),
   subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
-  privateKey: section({ algorithm: algorithm.prefault("ECDSA").describe("Algorithm of the key."), size: keySize })
-    .prefault({})
-    .describe("The CA's key. It exists only in the Pulumi state, encrypted."),
+  privateKey: caKey.describe("The CA's key. It exists only in the Pulumi state, encrypted."),
   duration: duration("1h").prefault("87600h").describe("Lifetime of the CA as a Go duration in whole hours."),
   renewBefore: duration("1h")
     .optional()
     .describe(
       "How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime.",
     ),
-  generation: wholeNumber({
-    test: (v) => v >= 1,
-    rule: "must be 1 or more",
-    fix: "Count up from 1: each new number creates a new CA",
-  })
-    .prefault(1)
-    .describe(
-      "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
-    ),
+  generation,
 });
 
 const secretOf = (alias: string) =>
@@ -228,6 +59,25 @@ const client = section({
     .prefault(DEFAULT_CLIENT.alsoPlaintext)
     .describe(
       "Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change.",
+    ),
+  allowedNames: list(
+    text({
+      test: (v) => isDnsSubdomain(v.toLowerCase()) || canonicalIp(v) !== undefined,
+      rule: "must be a DNS name without `*`, or an IP address",
+      fix: "Write a name from the subject alternative names of the client's certificate. etcd cannot compare common names here",
+    }),
+  )
+    .optional()
+    .describe(
+      "Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA.",
+    ),
+});
+
+const peer = section({
+  membersOnly: flag()
+    .optional()
+    .describe(
+      "Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA.",
     ),
 });
 
@@ -276,12 +126,15 @@ const trustedCa = section({
 });
 
 export const tls = section({
-  // Optional here, because `tls` needs exactly one of issuerRef, ca and secrets.
-  issuerRef: issuerRef
+  // Optional here, because `tls` needs exactly one of issuer, issuerRef, ca and secrets.
+  issuer: ownIssuer
     .optional()
     .describe(
-      "The cert-manager issuer of the cluster's certificates. Changing it reissues all of them. `tls` needs exactly one of issuerRef, ca and secrets.",
+      "Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of issuer, issuerRef, ca and secrets.",
     ),
+  issuerRef: issuerRef
+    .optional()
+    .describe("An existing cert-manager issuer of the cluster's certificates. Changing it reissues all of them."),
   ca: ca
     .optional()
     .describe(
@@ -295,6 +148,11 @@ export const tls = section({
   certificates: list(certificate)
     .prefault([])
     .describe("Settings of single certificates, each alias once. Certificates that are not listed use the defaults."),
+  clients: list(application)
+    .optional()
+    .describe(
+      "A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`.",
+    ),
   rotate: scalar(NOT_EMPTY)
     .optional()
     .describe(
@@ -307,6 +165,7 @@ export const tls = section({
       "`IfRequired`: members load new certificates without a restart, and restart only if the set of trusted CAs changes. `Always`: members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once.",
     ),
   client: client.prefault({}).describe("How members serve clients on port 2379 while TLS is on."),
+  peer: peer.optional().describe("Whom members admit on port 2380."),
   trustedCAs: list(trustedCa)
     .prefault([])
     .describe(
@@ -326,6 +185,4 @@ export const tls = section({
 });
 
 export type TlsInput = z.output<typeof tls>;
-export type CertificateInput = z.output<typeof certificate>;
 export type CaInput = z.output<typeof ca>;
-export type IssuerRefInput = z.output<typeof issuerRef>;

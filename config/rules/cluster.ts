@@ -4,6 +4,7 @@ import { memberHost } from "../names";
 import { joinPath, problem } from "../problems";
 import type { ConfigProblem, EtcdSpec } from "../types";
 import { minorOf } from "../versions";
+import { admissionProblems, admissionWarnings } from "./admission";
 import { authProblems } from "./auth";
 import { backupProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
@@ -54,6 +55,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   yield* authProblems(spec);
   if (config.backup) yield* backupProblems(config.backup, spec);
   if (config.tls) yield* tlsProblems(config.tls, spec);
+  yield* admissionProblems(spec);
   yield* flagProblems(spec);
   yield* settingsProblems(config.settings, spec);
   yield* riskyFlagProblems(spec);
@@ -111,6 +113,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
   yield* settingsWarnings(spec);
   yield* riskyFlagWarnings(spec);
+  yield* admissionWarnings(spec);
   if (tls?.client.alsoPlaintext) {
     const rule = "plaintext clients on port 2379 are not encrypted and need no certificate";
     yield problem("tls.client.alsoPlaintext", true, rule, "Remove it as soon as every client uses TLS");

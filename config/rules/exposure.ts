@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE } from "../input";
 import { problem } from "../problems";
-import { certificateOf } from "../source";
 import type { ConfigProblem, ServiceSpec } from "../types";
 
 /** Fields that the API server accepts only with some types of Services. */
@@ -49,7 +48,7 @@ function* outsideWarnings({ service, tls }: ClusterConfig): Iterable<ConfigProbl
     yield problem("service.type", type, rule, "Add etcd:tls");
     return;
   }
-  const { dnsNames = [], ipAddresses = [] } = certificateOf(tls, "server") ?? {};
+  const { dnsNames = [], ipAddresses = [] } = tls.certificates.find(({ alias }) => alias === "server") ?? {};
   // The names in Secrets that are maintained elsewhere are not in the config.
   if (tls.secrets || dnsNames.length + ipAddresses.length > 0) return;
   const rule =

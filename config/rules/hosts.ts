@@ -1,6 +1,7 @@
 import { DEFAULT_RESTART, type HostsConfig } from "../input";
 import { problem } from "../problems";
 import type { Alias, ConfigProblem, EtcdSpec, TlsSpec } from "../types";
+import { admissionProblems } from "./admission";
 import { flagProblems } from "./etcd-flags";
 import { repeated } from "./repeated";
 import { riskyFlagProblems } from "./risky-flags";
@@ -26,6 +27,7 @@ export function* hostsProblems(
   yield* settingsProblems(settings, spec);
   yield* riskyFlagProblems(spec);
   if (!tls) return;
+  yield* admissionProblems(spec);
   if (own && provided.length === 0) {
     yield* tlsProblems({ restartPolicy: DEFAULT_RESTART, ...tls }, { ...spec, tls: own });
     return;

@@ -1,29 +1,30 @@
 import { durationSeconds } from "../formats";
-import type { CaInput, CertificateInput, TlsInput } from "../input";
+import { type CaInput, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
 import { problem } from "../problems";
 import { ownCertificates } from "../source";
-import type { CaSpec, CertificateSpec, ConfigProblem, TlsSpec } from "../types";
+import type { CaSpec, ConfigProblem, LeafSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 
 /** Limits of @pulumi/tls, and certificates that would not verify with the cluster's own CA. */
-export function* ownCaProblems(tls: TlsInput, { ca, certificates }: TlsSpec): Iterable<ConfigProblem> {
+export function* ownCaProblems(tls: TlsInput, spec: TlsSpec): Iterable<ConfigProblem> {
+  const { ca } = spec;
+  const separate = ownCertificates(spec);
   const lifetimes = [...hourProblems(ca!, "tls.ca")];
   yield* lifetimes;
   yield* keyProblems(tls.ca!.privateKey, "tls.ca.privateKey");
   yield* subjectProblems(tls.ca!.subject, "tls.ca.subject");
-  for (const [index, listed] of tls.certificates.entries()) {
-    const path = `tls.certificates[${index}]`;
+  for (const listed of listedLeaves(tls)) {
+    const { path } = listed;
     yield* unsupported(listed, path);
     yield* subjectProblems(listed.subject, `${path}.subject`);
-    const made = certificates.find(({ alias, sameAs }) => alias === listed.alias && !sameAs);
+    const made = separate.find(({ alias }) => alias === listed.alias);
     if (made) yield* hourProblems(made, path);
   }
-  const separate = ownCertificates({ certificates });
   yield* sameNames(tls, ca!, separate);
   if (lifetimes.length === 0) yield* outlivingCertificates(tls, ca!, separate);
 }
 
-function* unsupported(certificate: CertificateInput, path: string): Iterable<ConfigProblem> {
+function* unsupported(certificate: ListedLeaf, path: string): Iterable<ConfigProblem> {
   const { issuerRef, emailAddresses = [], privateKey } = certificate;
   if (issuerRef) {
     const rule = "cannot be combined with etcd:tls.ca, which issues every certificate";
@@ -41,7 +42,7 @@ function* unsupported(certificate: CertificateInput, path: string): Iterable<Con
 }
 
 /** @pulumi/tls has lifetimes in hours. */
-function* hourProblems(made: CaSpec | CertificateSpec, path: string): Iterable<ConfigProblem> {
+function* hourProblems(made: CaSpec | LeafSpec, path: string): Iterable<ConfigProblem> {
   const wrong = (["duration", "renewBefore"] as const).find((key) => durationSeconds(made[key]!)! % 3600 !== 0);
   if (wrong) {
     const fix = "Write hours only, such as `8760h`";
@@ -60,7 +61,7 @@ function* subjectProblems(subject: CaInput["subject"], path: string): Iterable<C
 }
 
 /** A certificate whose subject equals its issuer's is treated as self-signed, and fails verification. */
-function* sameNames(tls: TlsInput, ca: CaSpec, certificates: CertificateSpec[]): Iterable<ConfigProblem> {
+function* sameNames(tls: TlsInput, ca: CaSpec, certificates: LeafSpec[]): Iterable<ConfigProblem> {
   const fix = "Choose another name for one of the two";
   for (const { alias } of certificates.filter(({ commonName }) => commonName === ca.commonName)) {
     const path = pathOf(tls, alias, "commonName") ?? "tls.ca.commonName";
@@ -71,7 +72,7 @@ function* sameNames(tls: TlsInput, ca: CaSpec, certificates: CertificateSpec[]):
 }
 
 /** A certificate that outlives its CA stops verifying before its own expiry, which is the date that users see. */
-function* outlivingCertificates(tls: TlsInput, ca: CaSpec, certificates: CertificateSpec[]): Iterable<ConfigProblem> {
+function* outlivingCertificates(tls: TlsInput, ca: CaSpec, certificates: LeafSpec[]): Iterable<ConfigProblem> {
   const tooLong = certificates.filter(({ duration }) => durationSeconds(duration!)! > durationSeconds(ca.duration)!);
   for (const { alias, duration } of tooLong) {
     const path = pathOf(tls, alias, "duration");
@@ -89,6 +90,6 @@ function* outlivingCertificates(tls: TlsInput, ca: CaSpec, certificates: Certifi
 
 /** Where the config sets a field of a certificate; undefined if the field has its default. */
 function pathOf(tls: TlsInput, alias: string, field: "commonName" | "duration"): string | undefined {
-  const index = tls.certificates.findIndex((each) => each.alias === alias && each[field] !== undefined);
-  return index < 0 ? undefined : `tls.certificates[${index}].${field}`;
+  const listed = listedLeaves(tls).find((each) => each.alias === alias && each[field] !== undefined);
+  return listed && `${listed.path}.${field}`;
 }

@@ -72,7 +72,7 @@ export function* allowedNameProblems(
 }
 
 /** `name`: from a certificate, where `*` stands for the first label. */
-function matches(allowed: string, name: string): boolean {
+export function matches(allowed: string, name: string): boolean {
   return name === allowed || (name.startsWith("*.") && allowed.replace(/^[^.]+/, "*") === name);
 }
 

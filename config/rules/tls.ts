@@ -1,14 +1,15 @@
-import { CERT_MANAGER_GROUP, type CertificateInput, HTTP2_SUITES, type IssuerRefInput, type TlsInput } from "../input";
+import { HTTP2_SUITES, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
 import { leafSecretName } from "../names";
 import { problem } from "../problems";
 import { ALIASES, certificateSource } from "../source";
 import type { ConfigProblem, EtcdSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
+import { issuerRefProblems, LEAF_DURATION, ownIssuerProblems } from "./issuer";
 import { ownCaProblems } from "./own-ca";
 import { repeated } from "./repeated";
 import { suiteKeyProblems } from "./suite-keys";
 
-const SOURCES = ["issuerRef", "ca", "secrets"] as const;
+const SOURCES = ["issuer", "issuerRef", "ca", "secrets"] as const;
 const CA_SOURCES = ["pem", "configMap", "secret"] as const;
 
 /** Sources of certificates and CAs that are missing or ambiguous. Without them there is no spec to check further. */
@@ -17,11 +18,12 @@ export function* sourceProblems(tls: TlsInput): Iterable<ConfigProblem> {
   if (named.length === 0) {
     const rule = 'is required (KubeDB: "tls.issuerRef is required for Etcd ReconfigureTLS")';
     const fix =
-      "Name an issuer: `pulumi config set --path 'etcd:tls.issuerRef.name' <issuer>`. Without cert-manager, set etcd:tls.ca or etcd:tls.secrets. For plaintext, remove etcd:tls";
+      "Name an issuer: `pulumi config set --path 'etcd:tls.issuerRef.name' <issuer>`, or let the stack create one with etcd:tls.issuer. Without cert-manager, set etcd:tls.ca or etcd:tls.secrets. For plaintext, remove etcd:tls";
     yield problem("tls.issuerRef", undefined, rule, fix);
   }
   if (named.length > 1) {
-    const rule = "must have exactly one of issuerRef, ca and secrets, because certificates come from one source";
+    const rule =
+      "must have exactly one of issuer, issuerRef, ca and secrets, because certificates come from one source";
     const keys = named.map((name) => `etcd:tls.${name}`).join(" and ");
     yield problem(
       "tls",
@@ -44,37 +46,29 @@ export function* tlsProblems(
   tls: TlsInput,
   spec: Pick<EtcdSpec, "name" | "extraArgs" | "tls">,
 ): Iterable<ConfigProblem> {
-  if (tls.issuerRef) yield* issuerProblems(tls.issuerRef, "tls.issuerRef");
+  if (tls.issuerRef) yield* issuerRefProblems(tls.issuerRef, "tls.issuerRef");
+  if (tls.issuer) yield* ownIssuerProblems(tls, spec.tls!);
   if (tls.ca) yield* ownCaProblems(tls, spec.tls!);
   if (tls.secrets) yield* givenSecretProblems(tls, spec.name);
   yield* repeated("tls.certificates", "alias", tls.certificates, "Merge the two entries");
-  yield* sharedSecrets(tls, spec.name);
-  for (const [index, certificate] of tls.certificates.entries()) {
-    const path = `tls.certificates[${index}]`;
+  yield* repeated("tls.clients", "name", tls.clients ?? [], "Give each application its own name");
+  yield* sharedSecrets(tls, spec);
+  for (const { path, ...certificate } of listedLeaves(tls)) {
     yield* sameAsProblems(certificate, path);
-    if (certificate.issuerRef) yield* issuerProblems(certificate.issuerRef, `${path}.issuerRef`);
-    if (tls.issuerRef) yield* lifetimeProblems(certificate.duration ?? "2160h", certificate.renewBefore, path);
+    if (certificate.issuerRef) yield* issuerRefProblems(certificate.issuerRef, `${path}.issuerRef`);
+    if (spec.tls?.issuerRef)
+      yield* lifetimeProblems(certificate.duration ?? LEAF_DURATION, certificate.renewBefore, path);
     if (certificate.privateKey) yield* keyProblems(certificate.privateKey, `${path}.privateKey`);
   }
   yield* cipherProblems(tls);
   yield* suiteKeyProblems(spec);
 }
 
-function* issuerProblems({ apiGroup, kind }: IssuerRefInput, path: string): Iterable<ConfigProblem> {
-  if (apiGroup !== CERT_MANAGER_GROUP || kind === "Issuer" || kind === "ClusterIssuer") return;
-  const rule = `must be Issuer or ClusterIssuer, the kinds of ${CERT_MANAGER_GROUP}`;
-  yield problem(
-    `${path}.kind`,
-    kind,
-    rule,
-    "Choose one of the two, or set apiGroup to the group of the external issuer",
-  );
-}
-
 function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProblem> {
   const rule = "cannot be combined with etcd:tls.secrets: those certificates are issued elsewhere";
   const fix = "Leave it out, and change the certificates where they are issued";
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
+  if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
   // Copying such a Secret onto itself would end with its deletion.
   const copies = ALIASES.map((alias) => leafSecretName({ name }, alias, "secrets"));
@@ -86,31 +80,27 @@ function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProbl
 }
 
 /** cert-manager would reissue two Certificates with the same Secret in turns, forever. */
-function* sharedSecrets(tls: TlsInput, name: string): Iterable<ConfigProblem> {
+function* sharedSecrets(tls: TlsInput, spec: Pick<EtcdSpec, "name" | "tls">): Iterable<ConfigProblem> {
   const source = certificateSource(tls);
-  const listed = tls.certificates.map(({ alias }) => alias);
-  const unlisted = ALIASES.filter((alias) => alias !== "metrics-exporter" && !listed.includes(alias));
-  const owners = new Map(
-    unlisted.map((alias) => [leafSecretName({ name }, alias, source), `the ${alias} certificate`]),
+  const listed = listedLeaves(tls);
+  const unlisted = ALIASES.filter(
+    (alias) => alias !== "metrics-exporter" && !listed.some((each) => each.alias === alias),
   );
-  for (const [index, { alias, secretName = leafSecretName({ name }, alias, source) }] of tls.certificates.entries()) {
+  const owners = new Map(unlisted.map((alias) => [leafSecretName(spec, alias, source), `the ${alias} certificate`]));
+  if (tls.issuer) owners.set(spec.tls!.issuerRef!.name, "the issuer's CA");
+  for (const { alias, path, secretName = leafSecretName(spec, alias, source) } of listed) {
     const owner = owners.get(secretName);
     if (owner === undefined) {
-      owners.set(secretName, `tls.certificates[${index}]`);
+      owners.set(secretName, path);
       continue;
     }
     const rule = `must be a Secret for one certificate only, but ${owner} uses it, too`;
-    yield problem(
-      `tls.certificates[${index}].secretName`,
-      secretName,
-      rule,
-      "Choose another name, or leave the key out",
-    );
+    yield problem(`${path}.secretName`, secretName, rule, "Choose another name, or leave the key out");
   }
 }
 
 /** With `sameAs`, client and server share one certificate, whose settings are the server's. */
-function* sameAsProblems(certificate: CertificateInput, path: string): Iterable<ConfigProblem> {
+function* sameAsProblems(certificate: Omit<ListedLeaf, "path">, path: string): Iterable<ConfigProblem> {
   const { alias, sameAs, ...settings } = certificate;
   if (sameAs === undefined) return;
   if (alias !== "client") {

@@ -1,10 +1,12 @@
 import { canonicalIp, hoursOf } from "../formats";
-import type { CaInput, CertificateInput, TlsInput } from "../input";
-import { clientServiceName, headlessServiceName, type Identity, leafSecretName } from "../names";
+import { type CaInput, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
+import { clientServiceName, headlessServiceName, type Identity, leafSecretName, ownClientName } from "../names";
 import { readCas } from "../pem";
-import { ALIASES, certificateSource } from "../source";
-import type { Alias, CaSpec, CertificateSpec, KeySpec, SubjectSpec, TlsSpec } from "../types";
-import type { RequiredSans } from "./sans";
+import { ALIASES, applicationOf, certificateSource, roleOf } from "../source";
+import type { Alias, CaSpec, CertificateSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
+import { keySpec, subjectSpec } from "./fields";
+import { issuerRefOf, issuerSettings, ownIssuerName } from "./issuer";
+import { NO_SANS, type RequiredSans } from "./sans";
 
 /** cert-manager's default usages. They include neither server auth nor client auth. */
 const KEY_USAGES = ["digital signature", "key encipherment"];
@@ -16,9 +18,6 @@ const USAGES: Record<Alias, string[]> = {
   "metrics-exporter": [...KEY_USAGES, "client auth"],
 };
 
-/** Bits of a key: cert-manager's defaults. */
-const KEY_SIZE = { RSA: 2048, ECDSA: 256, Ed25519: undefined };
-
 /** A year, because nothing renews the certificates of the cluster's own CA between updates. */
 const OWN_LEAF_DURATION = "8760h";
 
@@ -27,18 +26,38 @@ const OWN_LEAF_DURATION = "8760h";
  *
  * @param sans names and addresses that the cluster needs in a certificate
  */
-export function tlsSpec(input: TlsInput, cluster: Identity, sans: (alias: Alias) => RequiredSans): TlsSpec {
+export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias) => RequiredSans): TlsSpec {
+  const name = ownIssuerName(cluster);
+  const issuer = given.issuer && issuerSettings(given.issuer, name);
+  const input = issuer ? { ...given, issuerRef: issuerRefOf({ ...issuer, name, kind: "Issuer" }) } : given;
+  const applications = listedLeaves({ ...input, certificates: [] });
+  const clients = applications.map((entry) => certificateSpec(entry, input, cluster, NO_SANS));
   return {
     issuerRef: input.issuerRef,
+    issuer,
     ca: input.ca && caSpec(input.ca, cluster.name),
     secrets: input.secrets,
     certificates: input.secrets ? copies(input.secrets, cluster) : certificates(input, cluster, sans),
+    clients: clients.length > 0 ? clients : undefined,
     rotate: input.rotate,
-    client: input.client,
+    ...admissionSpec(input),
     trustedCAs: input.trustedCAs.map((ca) => (ca.pem ? { pem: readCas(ca.pem) } : ca)) as TlsSpec["trustedCAs"],
     minVersion: input.minVersion,
     cipherSuites: unique(input.cipherSuites),
     restartPolicy: input.restartPolicy,
+  };
+}
+
+/** Whom the two ports admit. */
+export function admissionSpec({
+  client: { allowedNames, ...client },
+  peer,
+  issuer,
+}: Pick<TlsInput, "client" | "peer" | "issuer">): Pick<TlsSpec, "client" | "peer"> {
+  const names = allowedNames?.map((name) => canonicalIp(name) ?? name.toLowerCase());
+  return {
+    client: { ...client, ...(names && { allowedNames: unique(names).sort() }) },
+    ...((peer?.membersOnly ?? issuer !== undefined) && { peer: { membersOnly: true } }),
   };
 }
 
@@ -91,13 +110,17 @@ function certificates(tls: TlsInput, cluster: Identity, sans: (alias: Alias) => 
   ];
 }
 
-function certificateSpec(
-  input: CertificateInput,
+function certificateSpec<A extends LeafAlias>(
+  input: Omit<ListedLeaf, "path"> & { alias: A },
   tls: TlsInput,
   cluster: Identity,
   sans: RequiredSans,
-): CertificateSpec {
+): LeafSpec & { alias: A } {
   const { alias, privateKey = { algorithm: "RSA" } } = input;
+  const role = roleOf(alias);
+  // Applications always have the name, so that they need no new certificate when names begin to matter.
+  const isNamed = role !== alias || (tls.client.allowedNames !== undefined && role !== "server" && role !== "peer");
+  const required = [...sans.dnsNames, ...(isNamed ? [ownClientName(cluster)] : [])];
   const source = certificateSource(tls);
   // cert-manager has its own defaults for the lifetime.
   const duration = input.duration ?? (tls.ca ? OWN_LEAF_DURATION : undefined);
@@ -105,11 +128,11 @@ function certificateSpec(
     alias,
     issuerRef: tls.issuerRef && (input.issuerRef ?? tls.issuerRef),
     secretName: input.secretName ?? leafSecretName(cluster, alias, source),
-    commonName: input.commonName ?? defaultCommonName(alias, cluster),
+    commonName: input.commonName ?? applicationOf(alias) ?? defaultCommonName(role, cluster),
     subject: subjectSpec(input.subject),
     duration,
     renewBefore: input.renewBefore ?? (tls.ca ? fraction(duration!, 3) : undefined),
-    dnsNames: unique([...sans.dnsNames, ...(input.dnsNames ?? []).map((name) => name.toLowerCase())]),
+    dnsNames: unique([...required, ...(input.dnsNames ?? []).map((name) => name.toLowerCase())]),
     ipAddresses: unique([...sans.ipAddresses, ...(input.ipAddresses ?? []).map((ip) => canonicalIp(ip)!)]),
     uris: unique(input.uris ?? []),
     emailAddresses: unique(input.emailAddresses ?? []),
@@ -118,7 +141,7 @@ function certificateSpec(
       encoding: privateKey.encoding ?? (privateKey.algorithm === "Ed25519" ? "PKCS8" : "PKCS1"),
       rotationPolicy: privateKey.rotationPolicy ?? "Always",
     },
-    usages: unique([...USAGES[alias], ...(input.usages ?? [])]),
+    usages: unique([...USAGES[role], ...(input.usages ?? [])]),
   };
 }
 
@@ -134,15 +157,6 @@ function defaultCommonName(alias: Alias, cluster: Identity): string {
     case "metrics-exporter":
       return "metrics-exporter";
   }
-}
-
-function keySpec({ algorithm, size }: KeySpec): KeySpec {
-  return { algorithm, size: size ?? KEY_SIZE[algorithm] };
-}
-
-/** Without empty lists: they mean the same as absent ones, and must not show up as a change. */
-function subjectSpec(subject: SubjectSpec = {}): SubjectSpec {
-  return Object.fromEntries(Object.entries(subject).filter(([, value]) => value.length > 0));
 }
 
 /** A part of a Go duration, in whole hours. */

@@ -2,7 +2,7 @@ import { canonicalIp } from "../formats";
 import { DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, hostsConfig, readConfig } from "../input";
 import { refuse } from "../problems";
 import { hostsProblems, warnings } from "../rules";
-import { ownCertificates } from "../source";
+import { ownCertificates, roleOf } from "../source";
 import type {
   Alias,
   ConfigProblem,
@@ -14,7 +14,7 @@ import type {
   SshAccess,
   TlsSpec,
 } from "../types";
-import { givenCertificate, tlsSpec } from "./certificates";
+import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";
 import { finishSpec, plainJson } from "./finish";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -55,7 +55,7 @@ const KUBERNETES_ONLY = {
 export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCertificates = []): ParsedHosts {
   const config = readConfig(hostsConfig, raw);
   const own = ownTls(config);
-  const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => alias) : provided);
+  const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided);
   refuse(hostsProblems(config, spec, own, provided));
   return { spec, access: plainJson(accessOf(config)), own, rollCall: config.rollCall, warnings: [...warnings(spec)] };
 }
@@ -130,7 +130,7 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
   });
   return {
     certificates,
-    client: tls.client,
+    ...admissionSpec(tls),
     trustedCAs: [],
     minVersion: tls.minVersion,
     cipherSuites: [...new Set(tls.cipherSuites)],

@@ -1,2 +1,3 @@
 export { type ParsedConfig, parseSpec } from "./cluster";
 export { hostSans, type ParsedHosts, parseHosts } from "./hosts";
+export { CLUSTER_RESOURCE_NAMESPACE, issuerRefOf, ownIssuerOf, type ParsedIssuer, parseIssuer } from "./issuer";

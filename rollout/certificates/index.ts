@@ -17,7 +17,7 @@ export {
   writePlaceholders,
 } from "./placeholders";
 export { type CertificateSecret, claimSecret, releaseIssuedSecret, releaseSecret, releaseTrustBundle } from "./release";
-export { awaitServing, notServing, refreshMounts } from "./served";
+export { awaitServing, notServing, refreshApplications, refreshMounts } from "./served";
 export {
   CERT_MANAGER,
   type CertificateObject,

@@ -1,4 +1,4 @@
-import { type CertificateSpec, certificateName, type EtcdSpec, type IssuerRef, ownCertificates } from "../../config";
+import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { type Cluster, FatalError, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
@@ -100,7 +100,7 @@ function wrongIssuer(secret: KubeObject, ref: IssuerRef): string | undefined {
  * The purposes of a certificate. Several aliases can share one Secret, or one folder of a host; the certificate then
  * needs the purposes of all of them.
  */
-export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }: CertificateSpec): Purpose[] {
+export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }: LeafSpec): Purpose[] {
   const sharing = (tls?.certificates ?? []).filter((other) => other.secretName === secretName);
   return purposesOf(alias, ...sharing.map((other) => other.alias));
 }
@@ -108,7 +108,7 @@ export function purposesIn({ tls }: Pick<EtcdSpec, "tls">, { alias, secretName }
 /** Why members that trust `bundle` cannot use a leaf; `undefined` if they can. */
 export function checkMaterial(
   material: SecretMaterial,
-  asked: CertificateSpec,
+  asked: LeafSpec,
   bundle: string,
   now: number,
   purposes = purposesOf(asked.alias),
@@ -131,13 +131,13 @@ export function checkMaterial(
  * Names that the spec requests and the leaf lacks, as happens if the leaf was issued for an older spec; `undefined` if
  * there are none.
  */
-export function checkNames(material: SecretMaterial, asked: CertificateSpec): string | undefined {
+export function checkNames(material: SecretMaterial, asked: LeafSpec): string | undefined {
   const names = subjectAltNames(material.certificate);
   const missing = missingNames(new Set(names), asked);
   return missing.length > 0 ? `the certificate lacks ${missing.join(", ")}` : undefined;
 }
 
-function missingNames(names: Set<string>, asked: CertificateSpec): string[] {
+function missingNames(names: Set<string>, asked: LeafSpec): string[] {
   const has = (prefix: string, value: string) => names.has(`${prefix}:${value}`);
   const ips = new Set(
     [...names].flatMap((name) => (name.startsWith("IP Address:") ? [canonicalIp(name.slice(11))] : [])),

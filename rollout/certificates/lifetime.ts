@@ -1,4 +1,4 @@
-import { type CertificateSpec, certificateName } from "../../config";
+import { certificateName, type LeafSpec } from "../../config";
 import type { Cluster } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
@@ -18,7 +18,7 @@ const TOLERANCE_SECONDS = 600;
  */
 export async function lifetimeFault(
   { ports, spec }: Cluster,
-  asked: CertificateSpec,
+  asked: LeafSpec,
   { certificate }: SecretMaterial,
 ): Promise<string | undefined> {
   const [leaf] = certificatesOf(certificate);

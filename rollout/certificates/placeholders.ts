@@ -1,4 +1,4 @@
-import { certificateName, certificateOf, type EtcdSpec } from "../../config";
+import { certificateName, certificateOf, type EtcdSpec, ownCertificates } from "../../config";
 import { labels } from "../../manifests";
 import { type Cluster, instanceOf, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
@@ -56,7 +56,7 @@ async function unusedSecrets({ ports, spec }: Cluster, previous: EtcdSpec | unde
   // A user without these rights has never made such a Secret: a cluster without TLS does not need them.
   const rights = ["list", "delete"].map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
   if ((await ports.kube.missingRights(rights)).length > 0) return [];
-  const used = [spec, previous].flatMap((each) => each?.tls?.certificates ?? []).map(({ secretName }) => secretName);
+  const used = [spec, previous].flatMap((each) => ownCertificates(each?.tls)).map(({ secretName }) => secretName);
   const components = previous ? (["seed", "certificate"] as const) : (["seed"] as const);
   const found = await Promise.all(
     components.map((component) => ports.kube.list("v1", "Secret", namespace, selectorOf(labels(spec, component)))),

@@ -22,7 +22,7 @@ export async function claimSecret(ports: Ports, { namespace, secretName, certifi
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
   if (!secret || madeFor(secret) === certificateName) return;
   throw new Error(
-    `Secret ${namespace}/${secretName} exists already and was not made for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName, or delete this one`,
+    `Secret ${namespace}/${secretName} exists already and was not made for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName or tls.clients[].secretName, or delete this one`,
   );
 }
 
@@ -93,6 +93,12 @@ async function untilUnmounted(
       });
     return { done: undefined };
   });
+}
+
+/** The pods of the namespace that mount one of these Secrets. */
+export async function podsMounting({ kube }: Ports, namespace: string, secretNames: string[]): Promise<KubeObject[]> {
+  const mounts = (volume: Volume): boolean => secretsOf(volume).some((name) => secretNames.includes(name ?? ""));
+  return (await kube.list("v1", "Pod", namespace)).filter((pod) => !isFinished(pod) && volumesOf(pod).some(mounts));
 }
 
 function madeFor(secret: KubeObject): string | undefined {

@@ -4,6 +4,7 @@ import { stageOf } from "../../manifests";
 import type { Cluster } from "../cluster";
 import type { ClientCredentials, LivePod, SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
+import { podsMounting } from "./release";
 
 /** A changed annotation of a pod makes the kubelet update the pod's mounts immediately, not only at its next sync. */
 const REFRESHED = "pulumi-etcd/secrets-refreshed";
@@ -24,10 +25,31 @@ export async function awaitServing(cluster: Cluster): Promise<void> {
 }
 
 /** Makes the kubelets update the Secrets that the pods mount. */
-export async function refreshMounts({ ports, spec }: Cluster, pods: LivePod[]): Promise<void> {
+export async function refreshMounts({ ports, spec }: Cluster, pods: Pick<LivePod, "name">[]): Promise<void> {
   const { clock, kube } = ports;
   const annotation = { [REFRESHED]: new Date(clock.now()).toISOString() };
   await Promise.all(pods.map(({ name }) => kube.annotatePod(spec.namespace, name, annotation)));
+}
+
+/**
+ * The same for the pods of applications that mount a certificate of `tls.clients`: members may serve or demand another CA
+ * within seconds, and the kubelet would take up to two minutes. A policy may forbid it, which must not stop the update.
+ */
+export async function refreshApplications(cluster: Cluster): Promise<void> {
+  const { ports, spec } = cluster;
+  const secretNames = (spec.tls?.clients ?? []).map(({ secretName }) => secretName);
+  if (secretNames.length === 0) return;
+  try {
+    const pods = await podsMounting(ports, spec.namespace, secretNames);
+    await refreshMounts(
+      cluster,
+      pods.map(({ metadata }) => metadata),
+    );
+  } catch (error) {
+    ports.report.progress?.(
+      `applications may get their new files only within two minutes: ${(error as Error).message}`,
+    );
+  }
 }
 
 /** One line for each port on which a member does not serve the leaf of the Secret that it mounts. */

@@ -1,8 +1,8 @@
-import type { KubeObject } from "../../manifests";
+import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError } from "../cluster";
 import type { LiveIssuer, Ports } from "../ports";
 
-export const CERT_MANAGER = "cert-manager.io/v1";
+export { CERT_MANAGER };
 /** cert-manager's annotation of its Secrets and CertificateRequests: the name of the Certificate. */
 export const ISSUED_FOR = "cert-manager.io/certificate-name";
 

@@ -1,4 +1,4 @@
-import type { Alias } from "../../config";
+import type { LeafAlias } from "../../config";
 
 /** The CA that will sign the next leaf. Times are milliseconds since 1970. */
 export interface CaTerm {
@@ -18,7 +18,7 @@ export interface CaTerm {
 
 /** A leaf that members or clients show, and its future without an update. Times are milliseconds since 1970. */
 export interface LeafTerm {
-  alias: Alias;
+  alias: LeafAlias;
   ends: number;
   /**
    * When the CA certificate expires by which members trust the leaf; absent if the leaf chains to no CA of the trust
@@ -32,7 +32,7 @@ export interface LeafTerm {
 /** The event that ends the trust between running members if no update runs. */
 export interface Horizon {
   at: number;
-  alias: Alias;
+  alias: LeafAlias;
   cause: "ends" | "caEnds" | "untrusted" | "unseen" | "rekeyed";
   /** If the CA is renewed: the earliest time at which an update can prevent the event. */
   from?: number;

@@ -2,6 +2,7 @@ export { demandAuthentication } from "./authentication";
 export { backupNote, checkRestoreSource, lastBackup } from "./backup";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
+export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {
   type Claim,
   checkOwnership,

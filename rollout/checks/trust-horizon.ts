@@ -1,4 +1,4 @@
-import { type CertificateSpec, certificateName, type IssuerRef } from "../../config";
+import { certificateName, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { CERT_MANAGER, ISSUED_FOR } from "../certificates";
 import { type Cluster, readBundle } from "../cluster";
@@ -43,15 +43,14 @@ export async function readTerms(cluster: Cluster): Promise<LeafTerm[]> {
     cas.set(key, known);
     return known;
   };
-  // A certificate that several aliases share has one line.
-  const own = (spec.tls?.certificates ?? []).filter(({ sameAs }) => sameAs === undefined);
+  const own = ownCertificates(spec.tls);
   const terms = await Promise.all(own.map((certificate) => readLeaf(cluster, certificate, bundle, caOf)));
   return terms.filter((term) => term !== undefined);
 }
 
 async function readLeaf(
   cluster: Cluster,
-  { alias, secretName, issuerRef }: CertificateSpec,
+  { alias, secretName, issuerRef }: LeafSpec,
   bundle: string,
   caOf: (ref: IssuerRef) => Promise<CaTerm>,
 ): Promise<LeafTerm | undefined> {

@@ -3,7 +3,7 @@ import { trustRevision } from "../../manifests";
 import { awaitServing, checkMaterial, purposesIn } from "../certificates";
 import { type Cluster, type Journal, observe, type PlanStep, writeBundle } from "../cluster";
 import type { HostsPort, LostFolder, Ports } from "../ports";
-import { union, unservableKey } from "../x509";
+import { unadmitted, union, unservableKey } from "../x509";
 
 /** A certificate with its intermediates, and its key; PEM. */
 export interface HandedLeaf {
@@ -125,7 +125,8 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
       const wrong = wrongWith(leaf, asked, ca, clock.now(), purposesIn(spec, asked));
       const rule = wrong ?? unservableKey(spec, asked, leaf.certificate);
       const fix = "Reissue it for the names of every host (hostSans), signed by the CA in `ca`";
-      return rule === undefined ? [] : [{ path, rule, fix }];
+      const found = rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
+      return found ? [{ path, ...found }] : [];
     });
 }
 

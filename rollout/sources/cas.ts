@@ -18,7 +18,7 @@ export async function settledBundle<Ca extends string | undefined>(
 }
 
 /** The subject of the cluster's own CA, as a plan shows it before the CA exists. */
-export function subjectOf({ commonName, subject }: CaSpec): string {
+export function subjectOf({ commonName, subject }: Pick<CaSpec, "commonName" | "subject">): string {
   const parts: [string, string[] | string | undefined][] = [
     ["C", subject.countries],
     ["O", subject.organizations],

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, type IssuerSpec, ownIssuerOf } from "../../config";
 import type { Right } from "../ports";
 
 /** Verbs that Pulumi needs to create an object by server-side apply, to change it, and to wait until it is deleted. */
@@ -8,11 +8,29 @@ export const OBJECT = ["get", "list", "watch", "create", "patch", "delete"];
 export function certManagerRights(spec: EtcdSpec): Right[] {
   const here = (resource: string, verbs: string[]) =>
     verbs.map((verb) => ({ group: "cert-manager.io", resource, verb, namespace: spec.namespace }));
+  const own = ownIssuerOf(spec);
   return [
     ...here("certificates", OBJECT),
     ...here("certificates/status", ["update"]),
     ...here("certificaterequests", ["list"]),
     ...issuerRights(spec),
+    ...(own ? ownIssuerRights(own) : []),
+  ];
+}
+
+/** Rights to create and delete an issuer with its CA. */
+export function ownIssuerRights({ namespace, kind }: IssuerSpec): Right[] {
+  const all = (resource: string): Right[] => OBJECT.map((verb) => ({ group: "cert-manager.io", resource, verb }));
+  const here = [
+    ...all("certificates"),
+    ...all("issuers"),
+    ...["get", "delete"].map((verb) => ({ group: "", resource: "secrets", verb })),
+    // The CA's Secret is deleted only when no pod mounts it.
+    { group: "", resource: "pods", verb: "list" },
+  ];
+  return [
+    ...here.map((right) => ({ ...right, namespace })),
+    ...(kind === "ClusterIssuer" ? all("clusterissuers") : []),
   ];
 }
 

@@ -12,7 +12,7 @@ import { type KubeObject, labels } from "../../manifests";
 import { checkMaterial, type LeafSecret, purposesIn, writeLeaf } from "../certificates";
 import { type Cluster, FatalError, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { SecretMaterial } from "../ports";
-import { certificatesOf, chainFault, type Purpose, purposesOf, unservableKey } from "../x509";
+import { certificatesOf, chainFault, type Purpose, purposesOf, unadmitted, unservableKey } from "../x509";
 import { type GivenFiles, givenFiles, isIncomplete } from "./given-files";
 
 /** Extended key usages (RFC 5280, 4.2.1.12). */
@@ -87,6 +87,8 @@ function wrongWith(
   const copy = certificateOf(spec.tls, alias);
   const unservable = copy && unservableKey(spec, copy, material.certificate);
   if (unservable) return [`holds a certificate that ${unservable}`, "Issue it with such a key, or choose other suites"];
+  const refused = copy && unadmitted(spec, copy, material.certificate);
+  if (refused) return [`holds a certificate that ${refused.rule}`, refused.fix];
   const purposes = copy ? purposesIn(spec, copy) : purposesOf(alias);
   return lackingUsage(leaf, alias) ?? untrusted(files, trusted, now, purposes);
 }

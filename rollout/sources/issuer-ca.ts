@@ -1,13 +1,15 @@
 import { createHash } from "node:crypto";
 import {
-  type Alias,
-  type CertificateSpec,
+  CLUSTER_RESOURCE_NAMESPACE,
   certificateName,
   containsCertificate,
   type EtcdSpec,
   type IssuerRef,
   isBlank,
+  type LeafAlias,
+  type LeafSpec,
   orFault,
+  ownCertificates,
   readCas,
 } from "../../config";
 import { type KubeObject, renderCertificates } from "../../manifests";
@@ -15,9 +17,6 @@ import { awaitCertificate, CERT_MANAGER, NO_FAILURE } from "../certificates";
 import { type Cluster, FatalError, type NamedCluster } from "../cluster";
 import type { Ports, Right, SecretMaterial } from "../ports";
 import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
-
-/** Namespace of the Secrets of ClusterIssuers: cert-manager's default for `--cluster-resource-namespace`. */
-const CLUSTER_RESOURCE_NAMESPACE = "cert-manager";
 
 /** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
 const PROBE_OF = "pulumi-etcd/probe-of";
@@ -163,13 +162,13 @@ function askedOf(spec: EtcdSpec, ref: IssuerRef): object {
   return rendered.spec as object;
 }
 
-function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): CertificateSpec[] {
-  return (tls?.certificates ?? []).filter(
+function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): LeafSpec[] {
+  return ownCertificates(tls).filter(
     ({ issuerRef: from }) => from?.apiGroup === apiGroup && from.kind === kind && from.name === name,
   );
 }
 
-function aliasOf({ alias }: CertificateSpec): Alias {
+function aliasOf({ alias }: LeafSpec): LeafAlias {
   return alias;
 }
 

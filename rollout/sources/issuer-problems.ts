@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec, IssuerRef } from "../../config";
+import type { ConfigProblem, IssuerRef } from "../../config";
 import { CERT_MANAGER, notReady } from "../certificates";
 import type { Cluster } from "../cluster";
 import type { LiveIssuer, Ports } from "../ports";
@@ -9,17 +9,22 @@ import { distinctIssuers, type NamedIssuer } from "./issuers";
  */
 export async function issuerProblems(cluster: Cluster): Promise<ConfigProblem[]> {
   const { spec } = cluster;
-  if (!(await cluster.ports.kube.serves(CERT_MANAGER, "Certificate"))) return [noCertManager(spec)];
+  if (!(await cluster.ports.kube.serves(CERT_MANAGER, "Certificate"))) {
+    const { issuer, issuerRef } = spec.tls ?? {};
+    return [issuer ? noCertManager("tls.issuer") : noCertManager("tls.issuerRef", issuerRef?.name)];
+  }
+  // The update creates it: see own-issuer.ts.
+  if (spec.tls?.issuer) return [];
   const problems = await Promise.all(distinctIssuers(spec).map((found) => checkIssuer(cluster, found)));
   return problems.flat();
 }
 
-function noCertManager(spec: EtcdSpec): ConfigProblem {
+export function noCertManager(path: string, value?: string): ConfigProblem {
   return {
-    path: "etcd:tls.issuerRef",
-    value: spec.tls?.issuerRef?.name,
+    path: `etcd:${path}`,
+    value,
     rule: "the cluster does not serve cert-manager.io/v1: cert-manager is not installed",
-    fix: "Install cert-manager with its CRDs, or remove etcd:tls",
+    fix: "Install cert-manager with its CRDs, use etcd:tls.ca instead, or remove etcd:tls",
     missing: true,
   };
 }

@@ -1,4 +1,4 @@
-import type { CertificateSpec, IssuerRef } from "../../config";
+import type { IssuerRef, LeafSpec } from "../../config";
 import { type Cluster, FatalError, readTrustedCas, startedBundles } from "../cluster";
 import { isAccepted, refusedCas } from "../x509";
 import { learnCa, peekCa } from "./issuer-ca";
@@ -16,7 +16,7 @@ export class LeafGuard {
   /**
    * Throws `FatalError` if the next leaf of this certificate would be refused by members that accept the present one.
    */
-  async demand({ secretName, issuerRef: ref }: CertificateSpec): Promise<void> {
+  async demand({ secretName, issuerRef: ref }: LeafSpec): Promise<void> {
     this.started ??= this.readStarted();
     const started = await this.started;
     if (!ref || started.length === 0 || !(await this.isAccepted(secretName, started))) return;

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { type CertificateSpec, certificateName, ownCertificates } from "../../config";
+import { certificateName, type LeafSpec, ownCertificates } from "../../config";
 import type { KubeObject } from "../../manifests";
 import {
   CERT_MANAGER,
@@ -33,7 +33,7 @@ const ROTATION_MANAGER = "pulumi-etcd-rotation";
  * act on, another CA of the same issuer, or a missed renewal. `undefined` if the leaf is fine. `lifetimeFault` checks
  * the lifetime.
  */
-export function staleness(material: SecretMaterial, asked: CertificateSpec, settled: string, now: number) {
+export function staleness(material: SecretMaterial, asked: LeafSpec, settled: string, now: number) {
   const [leaf] = certificatesOf(material.certificate);
   if (!leaf) return "has no certificate";
   const encoding = material.key.includes("BEGIN PRIVATE KEY") ? "PKCS8" : "PKCS1";
@@ -53,7 +53,7 @@ function outlived({ certificate }: SecretMaterial, settled: string, now: number)
 /**
  * Says that a leaf has expired, or that cert-manager has not renewed it although half of the renewal window is over.
  */
-function overdue(leaf: X509Certificate, asked: CertificateSpec, now: number): string | undefined {
+function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | undefined {
   const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   const renewBefore = (goDurationSeconds(asked.renewBefore) ?? Number.POSITIVE_INFINITY) * 1000;
   // As in cert-manager: if the lifetime is shorter than `renewBefore`, the window is a third of the lifetime.
@@ -63,7 +63,7 @@ function overdue(leaf: X509Certificate, asked: CertificateSpec, now: number): st
 }
 
 /** The certificates that still have to be rotated for the token. */
-export async function toRotate(cluster: Cluster, token: string | undefined): Promise<CertificateSpec[]> {
+export async function toRotate(cluster: Cluster, token: string | undefined): Promise<LeafSpec[]> {
   const { spec } = cluster;
   if (token === undefined || !spec.tls) return [];
   const certificates = ownCertificates(spec.tls);
@@ -71,7 +71,7 @@ export async function toRotate(cluster: Cluster, token: string | undefined): Pro
   return certificates.filter((_, i) => objects[i]?.metadata.annotations?.[ROTATED_FOR] !== token);
 }
 
-function read(cluster: Cluster, { alias }: CertificateSpec): Promise<CertificateObject | undefined> {
+function read(cluster: Cluster, { alias }: LeafSpec): Promise<CertificateObject | undefined> {
   const name = certificateName(cluster.spec, alias);
   return cluster.get(CERT_MANAGER, "Certificate", name) as Promise<CertificateObject | undefined>;
 }
@@ -80,7 +80,7 @@ function read(cluster: Cluster, { alias }: CertificateSpec): Promise<Certificate
  * Whether cert-manager failed to issue the certificate last time. It then waits for an hour or more, unless the
  * certificate is reissued manually.
  */
-export async function failedBefore(cluster: Cluster, certificate: CertificateSpec): Promise<boolean> {
+export async function failedBefore(cluster: Cluster, certificate: LeafSpec): Promise<boolean> {
   const object = await read(cluster, certificate);
   return object !== undefined && hasFailed(object);
 }
@@ -95,7 +95,7 @@ export interface ReissueCause {
  * Makes cert-manager reissue a certificate, and waits until its revision has changed. As cert-manager's command line
  * tool does, this sets the condition `Issuing` with the reason `ManuallyTriggered`.
  */
-export async function reissue(cluster: Cluster, certificate: CertificateSpec, { token, because }: ReissueCause = {}) {
+export async function reissue(cluster: Cluster, certificate: LeafSpec, { token, because }: ReissueCause = {}) {
   const { ports, spec } = cluster;
   const name = certificateName(spec, certificate.alias);
   const options = { deadlineMs: issueDeadlineMs(spec) };

@@ -1,9 +1,9 @@
 import {
-  type CertificateSpec,
   certificateName,
   certificateOf,
   certificateSource,
   type EtcdSpec,
+  type LeafSpec,
   ownCertificates,
 } from "../../config";
 import { type KubeObject, renderCertificates } from "../../manifests";
@@ -64,9 +64,7 @@ export async function syncCertificates(
     journal.note(restoreStep(rendered), "", "CertificateSynced");
   }
   /** Side by side, once the guard allows all of them. `why`: undefined if a certificate stays. */
-  const reissueAll = async (
-    why: (certificate: CertificateSpec) => Promise<ReissueCause | undefined>,
-  ): Promise<void> => {
+  const reissueAll = async (why: (certificate: LeafSpec) => Promise<ReissueCause | undefined>): Promise<void> => {
     const causes = await Promise.all(all.map(({ certificate }) => why(certificate)));
     const due = all.flatMap((pair, index) => (causes[index] ? [{ ...pair, cause: causes[index] }] : []));
     await Promise.all(due.map(({ certificate }) => guard.demand(certificate)));
@@ -107,7 +105,7 @@ function reissueStep({ metadata }: KubeObject): PlanStep {
   return { kind: "reissue", effect: "none", text: `reissue Certificate ${metadata.name}` };
 }
 
-function pairs(spec: EtcdSpec): { certificate: CertificateSpec; rendered: KubeObject }[] {
+function pairs(spec: EtcdSpec): { certificate: LeafSpec; rendered: KubeObject }[] {
   const objects = new Map(renderCertificates(spec).map((object) => [object.metadata.name, object]));
   return ownCertificates(spec.tls).flatMap((certificate) => {
     const rendered = objects.get(certificateName(spec, certificate.alias));
@@ -115,7 +113,7 @@ function pairs(spec: EtcdSpec): { certificate: CertificateSpec; rendered: KubeOb
   });
 }
 
-function renderedOf(spec: EtcdSpec, { alias }: CertificateSpec): KubeObject | undefined {
+function renderedOf(spec: EtcdSpec, { alias }: LeafSpec): KubeObject | undefined {
   return pairs(spec).find(({ certificate }) => certificate.alias === alias)?.rendered;
 }
 
@@ -130,7 +128,7 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 /** Why a leaf must be replaced although cert-manager sees no reason; `undefined` if it is fine. */
-async function stale(cluster: Cluster, certificate: CertificateSpec, settled: string): Promise<string | undefined> {
+async function stale(cluster: Cluster, certificate: LeafSpec, settled: string): Promise<string | undefined> {
   const material = await cluster.secret(certificate.secretName);
   if (!material) return undefined;
   return (
@@ -140,7 +138,7 @@ async function stale(cluster: Cluster, certificate: CertificateSpec, settled: st
 }
 
 /** Whether cert-manager keeps the leaf: since the last update, only fields have changed that it does not act on. */
-function isLeftAlone(previous: EtcdSpec, certificate: CertificateSpec): boolean {
+function isLeftAlone(previous: EtcdSpec, certificate: LeafSpec): boolean {
   const before = certificateOf(previous.tls, certificate.alias);
   if (!before) return false;
   const durations = [before.duration, certificate.duration];
@@ -149,7 +147,7 @@ function isLeftAlone(previous: EtcdSpec, certificate: CertificateSpec): boolean 
 }
 
 /** The fields whose change makes cert-manager reissue a leaf, without the duration. */
-function actedOn(certificate: CertificateSpec) {
+function actedOn(certificate: LeafSpec) {
   const { privateKey, renewBefore: _renewBefore, duration: _duration, ...rest } = certificate;
   return { ...rest, algorithm: privateKey.algorithm, size: privateKey.size };
 }

@@ -1,7 +1,9 @@
-import { type EtcdSpec, memberName } from "../../config";
+import { type EtcdSpec, memberName, ownIssuerOf } from "../../config";
 import {
   finalStage,
   type KubeObject,
+  renderCertificates,
+  renderIssuer,
   renderTrustBundle,
   renderWorkload,
   TEMPLATE_HASH,
@@ -16,6 +18,11 @@ import type { State } from "./actions";
 export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
   const revision = spec.tls && bundle !== undefined ? { trustRevision: trustRevision(bundle) } : {};
   return renderWorkload(spec, { stage: finalStage(spec), ...revision }, { intermediate: true });
+}
+
+/** The issuer of `tls.issuer`, and the Certificates. */
+export function certManagerObjects(spec: EtcdSpec): KubeObject[] {
+  return [...renderIssuer(ownIssuerOf(spec)), ...renderCertificates(spec)];
 }
 
 /**

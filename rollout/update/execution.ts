@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { finalStage } from "../../manifests";
-import { awaitServing, notServing, refreshMounts, writePlaceholders } from "../certificates";
+import { awaitServing, notServing, refreshApplications, refreshMounts, writePlaceholders } from "../certificates";
 import {
   type Cluster,
   FatalError,
@@ -185,7 +185,9 @@ export class Execution implements Actions {
   async writeBundle(bundle: Trust): Promise<void> {
     const live = await this.look();
     await writeBundle(this.cluster, bundle.pem!);
-    for (const step of bundleSteps(live, bundle)) this.journal.note(step, "", "CertificateSynced");
+    const steps = bundleSteps(live, bundle);
+    if (steps.length > 0) await refreshApplications(this.cluster);
+    for (const step of steps) this.journal.note(step, "", "CertificateSynced");
     this.state = undefined;
   }
 
@@ -255,7 +257,7 @@ export class Execution implements Actions {
     const { observation } = await this.look();
     // A member that is down starts only if its bootstrap settings are there.
     await guardBootstrap(observation.cluster, currentStage(observation).peer);
-    await awaitServing(observation.cluster);
+    await Promise.all([awaitServing(observation.cluster), refreshApplications(this.cluster)]);
     this.journal.note(SERVE_STEP, "", "CertificateSynced");
     this.state = undefined;
   }

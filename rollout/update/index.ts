@@ -1,4 +1,4 @@
-export { settledWorkload } from "./assumed";
+export { certManagerObjects, settledWorkload } from "./assumed";
 export { type Cost, costLine, costOf, lossWarnings, unforeseenCost } from "./cost";
 export { type Findings, notesWithoutLeader } from "./findings";
 export {

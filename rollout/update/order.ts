@@ -1,4 +1,4 @@
-import { classify, type EtcdSpec } from "../../config";
+import { applicationOf, classify, type EtcdSpec } from "../../config";
 import {
   FOREIGN_TEMPLATE,
   finalStage,
@@ -18,6 +18,7 @@ import { planSize } from "../size";
 import { type Plan, planWalk, type Rendering, restarts, sameStage } from "../walk";
 import { beyond, mergeTrust, refusedCas, revisionOf, type Trust } from "../x509";
 import type { Actions, State, UpdateRequest } from "./actions";
+import { admitsAlready, admittingBoth } from "./admission";
 import { lastLeaves } from "./last-leaves";
 
 /**
@@ -75,8 +76,9 @@ async function walkOntoBundle(act: Actions, bundle: Trust, settled: Trust): Prom
   const { spec } = observation.cluster;
   const mounts = await mountsFor(observation, bundle);
   const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
-  if (!mustMove && (await trustsAlready(observation, bundle, settled))) return;
-  const rendering = { spec, owner, trustRevision: revisionOf(bundle), ...(mounts.tls && { tls: mounts.tls }) };
+  if (!mustMove && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
+  const tls = mounts.tls && admittingBoth(mounts.tls, spec);
+  const rendering = { spec, owner, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
   const plan = planWalk(observation, rendering, currentStage(observation), { label: "widen" });
   if (plan.steps.length > 0 && mounts.change) await act.writePlaceholders();
   await walkEarly(act, plan, rendering);
@@ -235,7 +237,8 @@ async function mustServe(
   // If a change that adds TLS was interrupted and continues with another issuer, some members serve certificates of the
   // first issuer.
   if (operation.kind === "add") return drops;
-  const reissues = ["reissue", "scale"].includes(operation.kind) && operation.aliases.length > 0;
+  const reissues =
+    ["reissue", "scale"].includes(operation.kind) && operation.aliases.some((alias) => !applicationOf(alias));
   if (isNew || operation.kind === "rotate" || reissues) return true;
   return drops && !(await act.isServing());
 }

@@ -7,7 +7,7 @@ import {
   minorOf,
   ownCertificates,
 } from "../../config";
-import { finalStage, type KubeObject, renderCertificates, renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
+import { finalStage, type KubeObject, renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { movedSecrets } from "../certificates";
 import type { PlanStep } from "../cluster";
 import type { MaintenancePlan } from "../maintenance";
@@ -16,7 +16,7 @@ import { reissueSteps } from "../sources";
 import { type LiveVersions, type Pass, type Plan, type Rendering, renderStage, sameStage } from "../walk";
 import type { Trust } from "../x509";
 import type { State, UpdateRequest } from "./actions";
-import { assumedState, settledWorkload } from "./assumed";
+import { assumedState, certManagerObjects, settledWorkload } from "./assumed";
 import { notesWithoutLeader } from "./findings";
 import { liveOnly } from "./live-only";
 import { settle, widen } from "./order";
@@ -40,6 +40,7 @@ export interface ChangingObjects {
   workload: KubeObject;
   /** Absent without TLS, or if the CAs are not known. */
   trustBundle?: KubeObject | undefined;
+  /** With the issuer of `tls.issuer`. */
   certificates: KubeObject[];
 }
 
@@ -83,7 +84,7 @@ class Outline extends Rehearsal {
     const bundle = from.tls ? cas.from : undefined;
     const workload = settledWorkload(from, bundle);
     const trustBundle = bundle === undefined ? undefined : renderTrustBundle(from, bundle);
-    const objects = { workload, trustBundle, certificates: renderCertificates(from) };
+    const objects = { workload, trustBundle, certificates: certManagerObjects(from) };
     return new Outline(assumedState(from, to, workload, bundle), { spec: to, owner: NOBODY }, from, cas.to, objects);
   }
 
@@ -100,7 +101,7 @@ class Outline extends Rehearsal {
   /** What Pulumi does between the two halves of an update. Old Certificates go when no member uses them any more. */
   applyCertificates(): void {
     this.tellOfSecrets();
-    const wanted = renderCertificates(this.request.spec);
+    const wanted = certManagerObjects(this.request.spec);
     const names = wanted.map(({ metadata }) => metadata.name);
     const old = this.objects.certificates.filter(({ metadata }) => !names.includes(metadata.name));
     const certificates = [...wanted, ...old];

@@ -1,7 +1,7 @@
-import type { CaSpec, ConfigProblem, EtcdSpec, OperationKind } from "../../config";
+import type { ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import { notServing } from "../certificates";
 import { demandSecretRights } from "../checks";
-import { type Cluster, type PlanStep, Refusal, readTrustedCas, refuse } from "../cluster";
+import { type Cluster, type PlanStep, Refusal, refuse } from "../cluster";
 import type { MaintenancePlan } from "../maintenance";
 import {
   type Finding,
@@ -15,7 +15,7 @@ import {
 import { DESTRUCTIVE, declineStep, type RequestKind } from "../requests";
 import type { SizePlan } from "../size";
 import { hasSnapshot } from "../snapshots";
-import { hasProbes, issuersOf, peekCa, settledBundle, sourceOf, subjectOf } from "../sources";
+import { hasProbes, issuersOf, sourceOf } from "../sources";
 import {
   afterWalk,
   awaitAnswer,
@@ -36,6 +36,7 @@ import type { Trust } from "../x509";
 import type { Actions, State, UpdateRequest } from "./actions";
 import { lookAt } from "./execution";
 import { type Findings, notesWithoutLeader } from "./findings";
+import { foreseeCas } from "./foreseen-cas";
 import { type LastLeaves, temporarySteps } from "./last-leaves";
 import { MemberRehearsal, type PlannedPart } from "./member-rehearsal";
 import { hasTlsMembers } from "./order";
@@ -190,21 +191,12 @@ export class Rehearsal implements Actions {
   }
 
   async learnCas(spec: EtcdSpec): Promise<Trust | undefined> {
-    const cluster = this.cluster.withSpec(spec);
-    const pem = await settledBundle(cluster, this.request.ca, (ref) => peekCa(cluster.ports, spec.namespace, ref));
-    const mayRestart = pem === undefined && !spec.tls?.ca && hasTlsMembers(this.live.observation);
+    const { trust, warnings } = await foreseeCas(this.cluster.withSpec(spec), this.request, this.previous);
+    const mayRestart = trust === undefined && hasTlsMembers(this.live.observation);
     this.steps.push(...issuersOf(spec).map((ref) => ({ ...askStep(ref), mayRestart })));
-    if (pem !== undefined) return { pem };
-    if (spec.tls?.ca) {
-      const others = (await readTrustedCas(cluster)).join("\n");
-      const renewed = !this.request.createsCaKey && keepsKey(this.previous?.tls?.ca, spec.tls.ca);
-      return {
-        ...(others !== "" && { pem: others }),
-        coming: { subject: subjectOf(spec.tls.ca), keepsKey: renewed },
-      };
-    }
+    this.warnings.push(...warnings);
     if (mayRestart) this.notes.push(UNKNOWN_CA);
-    return undefined;
+    return trust;
   }
 
   async renewMounts(when: RenewalPhase): Promise<void> {
@@ -345,12 +337,6 @@ export class Rehearsal implements Actions {
     this.add(await this.members.resize(this.state.observation, plan));
     this.leaving = plan.steps.flatMap(({ kind, member }) => (kind === "remove" ? [member] : []));
   }
-}
-
-/** Whether the cluster's own CA is only renewed, with the same name and key. */
-function keepsKey(before: CaSpec | undefined, ca: CaSpec): boolean {
-  const identity = ({ generation, privateKey }: CaSpec) => JSON.stringify([generation, privateKey]);
-  return before !== undefined && identity(before) === identity(ca) && subjectOf(before) === subjectOf(ca);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import { type Alias, unusableKey } from "../../config";
+import { type Alias, type LeafAlias, roleOf, unusableKey } from "../../config";
 import { inOneLine } from "./cas";
 import { certificatesOf, isSignedBy, readProfile } from "./certificate";
 import { refusedName } from "./name-constraints";
@@ -41,8 +41,8 @@ const SHOWN_FOR: Record<Alias, Purpose[]> = {
   "metrics-exporter": ["client auth"],
 };
 
-export function purposesOf(...aliases: Alias[]): Purpose[] {
-  return [...new Set(aliases.flatMap((alias) => SHOWN_FOR[alias]))];
+export function purposesOf(...aliases: LeafAlias[]): Purpose[] {
+  return [...new Set(aliases.flatMap((alias) => SHOWN_FOR[roleOf(alias)]))];
 }
 
 /**

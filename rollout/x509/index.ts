@@ -1,3 +1,4 @@
+export { unadmitted } from "./admitted";
 export { inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
 export { certificatesOf, chainsTo, matchesKey, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";

@@ -183,7 +183,6 @@ describe("the preview", () => {
       "widen:",
       "settle",
       "costs:",
-      "db-0 l",
     ]);
     rememberTrust(spec, { steps: [], notes: [] });
   });

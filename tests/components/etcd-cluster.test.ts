@@ -294,5 +294,7 @@ test("a protected resource depends on every other, so that a destroy without a p
   for (const { opts } of held) for (const each of (opts.dependsOn ?? []) as pulumi.Resource[]) held.add(all.get(each)!);
   expect([...all.values()].filter((each) => !held.has(each)).map(({ type }) => type)).toEqual([
     "etcd:index:EtcdCluster",
+    "etcd:index:EtcdCertificates",
+    "etcd:index:EtcdWorkload",
   ]);
 });

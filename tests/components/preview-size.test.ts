@@ -27,6 +27,7 @@ const issuer = (name: string, more: Tls = {}): Tls => ({ issuerRef: { name, kind
 const SOURCES: Record<string, Tls> = {
   "no TLS": undefined,
   "an issuer": issuer("ca-a"),
+  "tls.issuer": { issuer: {} },
   "tls.ca": { ca: {} },
   "tls.secrets": { secrets: secrets("given") },
 };
@@ -37,10 +38,14 @@ const MOVES = Object.keys(SOURCES).flatMap((from) =>
     .map((to): [string, Tls, Tls] => [`from ${from} to ${to}`, SOURCES[from], SOURCES[to]]),
 );
 
+/** Here the resources of two whole CAs come and go, with a line each. */
+const isBetweenOwnCas = ([, from, to]: [string, Tls, Tls]) => [from, to].every((tls) => tls?.ca || tls?.issuer);
+
 const CHANGES: [string, Tls, Tls][] = [
-  ...MOVES,
+  ...MOVES.filter((move) => !isBetweenOwnCas(move)),
   ["another issuer", issuer("ca-a"), issuer("ca-b")],
   ["another generation of tls.ca", { ca: {} }, { ca: { generation: 2 } }],
+  ["another generation of tls.issuer", { issuer: {} }, { issuer: { generation: 2 } }],
   ["other Secrets", { secrets: secrets("given") }, { secrets: secrets("other") }],
   ["a rotation with an issuer", issuer("ca-a"), issuer("ca-a", { rotate: "1" })],
   ["a rotation with tls.ca", { ca: {} }, { ca: {}, rotate: "1" }],
@@ -64,7 +69,8 @@ async function declared(tls: Tls): Promise<Map<string, string>> {
   const newResource = ({ type, name, inputs, custom }: pulumi.runtime.MockResourceArgs) => {
     const key = `${type} ${name}`;
     const id = digest([inputs, triggers.get(key)]);
-    if (custom) resources.set(key, id);
+    // A component has a line when it comes or goes.
+    resources.set(key, custom ? id : "component");
     const made = { privateKeyPem: id, certPem: id, certRequestPem: id };
     const answers = toWire({ ownerId: "id", settled: id, trustRevision: id, completedAt: id });
     return { id, state: { ...inputs, ...answers, ...made } };
@@ -118,6 +124,14 @@ test.each(CHANGES)(
     // A preview with restarts also says how long the last operation took.
     const printed = (await messages(from, to)).length + 1;
     expect(FRAME + kinds.size + resources.length + printed).toBeLessThanOrEqual(PAGE);
+  },
+  60_000,
+);
+
+test.each(MOVES.filter(isBetweenOwnCas))(
+  "the package's own lines are as few as in any other move: %s",
+  async (_, from, to) => {
+    expect((await messages(from, to)).length).toBeLessThanOrEqual(8);
   },
   60_000,
 );

@@ -32,7 +32,7 @@ function quotedMessages(): string[] {
 }
 
 describe("docs/recovery.md", () => {
-  const files = globSync("{config,manifests,rollout,components,synth}/**/*.ts", { cwd: ROOT });
+  const files = globSync("{config,manifests,rollout,components,construct,synth}/**/*.ts", { cwd: ROOT });
   const comments = /^\s*(\/?\*|\/\/).*$/gm;
   const sources = files.map((file) => read(file).replace(comments, "")).join("\n");
   const own = quotedMessages().filter((message) => !FOREIGN.includes(message));

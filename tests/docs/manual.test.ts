@@ -8,7 +8,7 @@ const files = (pattern: string) => globSync(pattern, { cwd: ROOT });
 const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, it]) => it!))].sort();
 
 const README = read("README.md");
-const SOURCES = files("{config,manifests,rollout,components,synth}/**/*.ts").map(read).join("\n");
+const SOURCES = files("{config,manifests,rollout,components,construct,synth}/**/*.ts").map(read).join("\n");
 
 describe("README.md", () => {
   test("has at most 150 lines", () => expect(README.trimEnd().split("\n").length).toBeLessThanOrEqual(150));

@@ -40,6 +40,7 @@ describeOnCluster("the programs in examples/", () => {
   test.each([
     ["plain"],
     ["cert-manager"],
+    ["petset"],
     ["own-ca"],
     ["several-clusters"],
     ["application", "image", "registry.example.org/orders"],
@@ -56,15 +57,23 @@ describeOnCluster("the programs in examples/", () => {
   );
 
   test(
-    "cert-manager creates its cluster, has nothing left to do, and destroys it",
+    "several-clusters creates both with one issuer, moves them to its next CA, and destroys them",
     async () => {
-      const example = shop.example("cert-manager");
+      const example = shop.example("several-clusters");
       example.edit({ "replicas: 3,": small() });
       await example.pulumi("stack", "init", "small");
       await example.pulumi("up", "--yes");
-      made.push(await namespaceOf(example));
+      const { endpoints } = JSON.parse(await example.pulumi("stack", "output", "--json"));
+      const namespace = endpoints.orders[0].split(".")[1];
+      made.push(namespace);
+      example.edit({ '"shop", { namespace }': '"shop", { namespace, generation: 2 }' });
+      await example.pulumi("up", "--yes");
       await example.pulumi("preview", "--expect-no-changes");
+      const secrets = async () => (await kube().list("v1", "Secret", namespace)).map(({ metadata }) => metadata);
+      const issuers = (await secrets()).map(({ annotations }) => annotations["cert-manager.io/issuer-name"]);
+      expect(issuers.sort()).toEqual([...Array(6).fill("shop-ca-2"), "shop-root"]);
       await example.pulumi("destroy", "--yes");
+      expect(await secrets()).toEqual([]);
     },
     UPDATE_MS,
   );
@@ -83,8 +92,9 @@ function describeApplication() {
   let shop: Project;
   let example: Project;
   let namespace: string;
+  const CLIENTS = 'clients: [{ name: "orders" }]';
   /** The argument `tls` of the example. */
-  let tls = "tls: { ca: {} },";
+  let tls = `tls: { issuer: {}, ${CLIENTS} },`;
 
   afterAll(async () => {
     if (namespace) await kube().delete("v1", "Namespace", namespace);
@@ -104,7 +114,7 @@ function describeApplication() {
       return { name: `etcd-${ordinal}`, address: `${host}:2379` };
     });
     const folder = join(workFolder, namespace);
-    const place = { kube: kube(), namespace, clientSecrets: ["etcd-client-own-cert"] };
+    const place = { kube: kube(), namespace, clientSecrets: ["etcd-client-cert"] };
     const cluster = { ...place, environment: environment(), folder, members };
     const printed = await etcdctl(cluster, "https", "get", "--prefix", "--keys-only", "orders/");
     const times = [...printed.matchAll(/^orders\/(\S+)$/gm)].map(([, time]) => Date.parse(time!));
@@ -130,8 +140,8 @@ function describeApplication() {
   step(
     "it goes on writing while TLS is added",
     async () => {
-      await changeTls("tls: { ca: {}, client: { alsoPlaintext: true } },");
-      await changeTls("tls: { ca: {} },");
+      await changeTls(`tls: { issuer: {}, ${CLIENTS}, client: { alsoPlaintext: true } },`);
+      await changeTls(`tls: { issuer: {}, ${CLIENTS} },`);
       await expectNoPause();
     },
     UPDATE_MS,
@@ -141,12 +151,9 @@ function describeApplication() {
     "it goes on writing while the CA is replaced, without a restart",
     async () => {
       const before = await applicationPods();
-      const bundle = await kube().get("v1", "ConfigMap", "etcd-trust-bundle", namespace);
-      const old = JSON.stringify((bundle!.data as Record<string, string>)["ca.crt"]);
-      await changeTls(`tls: { ca: { generation: 2 }, trustedCAs: [{ pem: ${old} }] },`);
-      // By then, the kubelet has updated the files.
-      await sleep(120_000);
-      await changeTls("tls: { ca: { generation: 2 } },");
+      await changeTls(`tls: { issuer: { generation: 2 }, ${CLIENTS} },`);
+      // Longer than a pause may be, so that one which begins with the last restart shows.
+      await sleep(RETRIES.overallMs);
       await expectNoPause();
       expect(await applicationPods()).toEqual(before);
     },

@@ -33,10 +33,10 @@ describeOnCluster("README's program, in a project with the package installed by 
   );
 
   step(
-    "can be previewed before namespace and issuer exist, and says that the update needs them",
+    "can be previewed before its namespace exists",
     async () => {
       const printed = await project.pulumi("preview");
-      expect(printed).toMatch(/Issuer orders-\w+\/orders-issuer-\w+ does not exist. It must exist when the update/);
+      for (const part of ["Issuer", "Certificates", "Workload"]) expect(printed).toContain(`etcd:index:Etcd${part}`);
     },
     UPDATE_MS,
   );
@@ -46,7 +46,10 @@ describeOnCluster("README's program, in a project with the package installed by 
     async () => {
       await project.pulumi("up", "--yes");
       const outputs = JSON.parse(await project.pulumi("stack", "output", "--json"));
-      expect(outputs).toMatchObject({ clientSecretName: "etcd-client-cert", trustBundleName: "etcd-trust-bundle" });
+      expect(outputs).toMatchObject({
+        clientSecretNames: { checkout: "etcd-client-checkout-cert" },
+        trustBundleName: "etcd-trust-bundle",
+      });
       namespace = /\.(orders-\w+)\.svc/.exec(outputs.endpoints[0])![1]!;
     },
     UPDATE_MS,

@@ -14,7 +14,6 @@ describeOnCluster("three members", () => {
     from: "http",
     to: "https",
     edit: (each) => each.addTls(),
-    document: "previews/add-tls.txt",
   });
 
   describeChange("another issuer, with another CA", step, current, {
@@ -31,6 +30,8 @@ describeOnCluster("three members", () => {
       "wait until every member serves its new certificates",
       /trust bundle: drop CN=\S+ etcd-ca/,
       /settle: restart etcd-0/,
+      "port 2380 admits every certificate of ClusterIssuer",
+      "can read and change the data",
     ],
   });
 
@@ -48,6 +49,5 @@ describeOnCluster("three members", () => {
     from: "https",
     to: "http",
     edit: (each) => each.removeTls(),
-    document: "previews/remove-tls.txt",
   });
 });

@@ -82,26 +82,21 @@ test.each(EXAMPLES)("%s declares these resources", (example) => {
   expect(lines.sort()).toMatchSnapshot();
 });
 
-test("cert-manager: the certificates are those of the program's issuer", () => {
-  const declared = programs.get("cert-manager")!;
-  const issuers = inputsOf(declared, "Certificate").map(
-    ({ spec }) => (spec as { issuerRef: { name: string } }).issuerRef,
-  );
-  expect(issuers.map(({ name }) => name).sort()).toEqual([
-    "orders-issuer-1a2b3c4d",
-    "orders-issuer-1a2b3c4d",
-    "orders-issuer-1a2b3c4d",
-    "orders-root-1a2b3c4d",
-  ]);
+test.each([
+  ["cert-manager", [...Array(4).fill("etcd-issuer-ca-1"), "etcd-issuer-root"]],
+  ["several-clusters", [...Array(6).fill("shop-ca-1"), "shop-root"]],
+])("%s: the certificates are those of the program's issuer", (example, issuers) => {
+  const certificates = inputsOf(programs.get(example), "Certificate");
+  expect(certificates.map(({ spec }) => spec.issuerRef.name).sort()).toEqual(issuers);
 });
 
-test("application: one volume has the CAs and the client's certificate", () => {
+test("application: one volume has the CAs and its own certificate", () => {
   const [deployment] = inputsOf(programs.get("application")!, "Deployment");
   const { volumes } = (deployment as { spec: { template: { spec: { volumes: unknown } } } }).spec.template.spec;
   const files = (...names: string[]) => names.map((name) => ({ key: name, path: name }));
   const sources = [
     { configMap: { name: "etcd-trust-bundle", items: files("ca.crt") } },
-    { secret: { name: "etcd-client-own-cert", items: files("tls.crt", "tls.key") } },
+    { secret: { name: "etcd-client-orders-cert", items: files("tls.crt", "tls.key") } },
   ];
   expect(volumes).toEqual([{ name: "etcd", projected: { sources } }]);
 });

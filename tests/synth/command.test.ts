@@ -60,7 +60,9 @@ describe.each(stacks)("%s", (file) => {
     const { code, out, error } = await synth(path);
     expect(code).toBe(0);
     const missing = "Not included: ConfigMap etcd-trust-bundle. It needs the key ca.crt";
-    expect([out.includes(`# ${missing}`), error.includes(missing)]).toEqual([!!spec.tls, !!spec.tls]);
+    // With tls.issuer the members read the CA from their own Secrets.
+    const needed = !!spec.tls && !spec.tls.issuer;
+    expect([out.includes(`# ${missing}`), error.includes(missing)]).toEqual([needed, needed]);
     expect(named(objectsIn(out))).not.toContain("ConfigMap etcd-trust-bundle");
   });
 });

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
+import { allObjects, settledObjects } from "../../construct/objects";
 import { trustRevision } from "../../manifests";
 import { textsOf } from "../../rollout";
-import { allObjects, settledObjects } from "../../synth/objects";
 import { planWalk, type WalkStage } from "../../synth/walk";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../world";
 import { authority } from "../world/leaves";

@@ -74,6 +74,7 @@ export class CertManager {
   /** How often the CA behind an issuer was renewed, and how often with another key. */
   renewals = 0;
   keys = 0;
+  private made = 0;
   private serial = 1;
   private versions = 1;
 
@@ -94,6 +95,14 @@ export class CertManager {
     const issuer: Issuer = { ready: true, type: "ca", authority: authority(name, 0, BEGINNING), ...state };
     this.issuers.set(`${kind}/${name}`, issuer);
     return issuer;
+  }
+
+  /** An issuer of the program: it has a new key, which it keeps, and is ready a moment later. */
+  applyIssuer(name, commonName) {
+    if (this.issuers.has(`Issuer/${name}`)) return;
+    const ca = authority(commonName, ++this.made, this.issuersTime);
+    const issuer = this.addIssuer("Issuer", name, { authority: ca, ready: false, habits: { keepsKey: true } });
+    this.later(() => Object.assign(issuer, { ready: true }));
   }
 
   /** Server-side apply: fields that the object does not name stay as they are. */

@@ -9,6 +9,7 @@ import type {
   MemberVersions,
   PodAddress,
 } from "../../rollout/ports";
+import { subjectAltNames } from "../../rollout/x509/certificate";
 import { accepts } from "./leaves";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
@@ -235,6 +236,10 @@ export class SimulatedEtcd implements EtcdPort {
       throw new Refused(`${address.pod}: certificate signed by unknown authority`);
     if (!accepts(trust, credentials?.certificate, this.world.now()))
       throw new Refused(`${address.pod}: bad certificate`);
+    const flag = found.process.flags?.find((each) => each.startsWith("--client-cert-allowed-hostname="));
+    const isShown = (name) => subjectAltNames(credentials.certificate).includes(`DNS:${name}`);
+    if (flag && !flag.split("=")[1].split(",").some(isShown))
+      throw new Refused(`${address.pod}: client certificate authentication failed`);
     return found;
   }
 

@@ -52,6 +52,7 @@ export class SimulatedKube implements KubePort {
     else if (options.fieldManager === "pulumi-etcd-restore") this.recordRestore(options.fieldManager, object);
     else if (kind === "StatefulSet" || kind === "PetSet") this.world.applyWorkload(object);
     else if (kind === "Certificate") this.world.certManager.apply(frozen(object));
+    else if (kind === "Issuer") this.world.certManager.applyIssuer(object.metadata.name, object.commonName);
     else if (kind === "ConfigMap") this.writeConfigMap(object);
     else if (kind === "Secret") this.world.certManager.applySecret(object);
     else if (options.fieldManager === "pulumi-etcd-next-volume") this.world.volumes.hold(object);
@@ -165,6 +166,7 @@ export class SimulatedKube implements KubePort {
     const { certManager, configMaps } = this.world;
     this.events.deleting(kind, name);
     if (kind === "Certificate") certManager.delete(name);
+    else if (kind === "Issuer") certManager.issuers.delete(`Issuer/${name}`);
     else if (kind === "Secret") certManager.deleteSecret(name);
     else if (kind === "ConfigMap") configMaps.delete(name);
     else if (kind === "Lease") this.world.lease = undefined;

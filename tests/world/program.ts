@@ -4,6 +4,7 @@ import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownC
 import { finalStage, type KubeObject, ownerText, renderCertificates, renderWorkload } from "../../manifests";
 import type { Cost, Ports, RestartRecord } from "../../rollout";
 import { OwnCa } from "./own-ca";
+import { declareIssuer, dropIssuers } from "./own-issuer";
 import { Deployment, DynamicState } from "./pulumi";
 
 const STACK = "organization/etcd/test";
@@ -22,6 +23,9 @@ export class State {
   storage: EtcdSpec["storage"] | undefined;
   /** The Certificates, by name, as Pulumi applied them last. */
   readonly certificates = new Map<string, KubeObject>();
+
+  /** The issuers of `tls.issuer`, by name, and how far Pulumi has come with each. */
+  readonly issuers = new Map<string, string>();
 
   /** The owner's ID is known to the tests. */
   constructor() {
@@ -68,6 +72,7 @@ export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<Up
   const update = new Deployment(ports, state.dynamic, false);
   await declareCluster(update, ports, spec, state);
   await dropCertificates(ports, spec, state);
+  await dropIssuers(ports, spec, state.issuers);
   await update.deleteOthers();
   state.ownCa.forget(spec.tls);
   const recorded = (["trustBundle", "rollout"] as const).flatMap((kind) => update.changed.get(kind)?.steps ?? []);
@@ -95,6 +100,7 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const owner = ownerText(stack, ownerId);
   const ca = tls?.ca && (run.dryRun ? (state.ownCa.known(tls) ?? UNKNOWN) : state.ownCa.makeCa(tls));
   const caKey = run.dryRun && tls?.ca ? (state.ownCa.knownKey(tls) ?? UNKNOWN) : undefined;
+  await declareIssuer(run, ports, spec, state.issuers);
   const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
   const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves });

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { giveSecret } from "./given";
+import { ownIssuerChanges } from "./own-issuer";
 import { Scenario } from "./scenario";
 import type { Change, Schedule } from "./schedule";
 import { givenSpec, ownCaSpec, plainSpec, tlsSpec } from "./specs";
@@ -64,6 +65,10 @@ function changeOf(change: Change, replicas: number): Transition {
     EtcdSpec,
   ];
   const issuerRef = { name: "ca-a", kind: "Issuer" };
+  if (change.includes("own-issuer")) {
+    const [before, after] = ownIssuerChanges(replicas)[change];
+    return { before, after };
+  }
   switch (change) {
     case "add":
       return { before: plain, after: tls };

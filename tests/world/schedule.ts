@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { type Fault, type FaultKind, monthsOf } from "./faults";
 import type { Habits } from "./habits";
+import type { ownIssuerChanges } from "./own-issuer";
 
 /** What is changed; where the certificates come from no issuer, with the source before it. */
 export type Change =
@@ -11,8 +12,12 @@ export type Change =
   | "template"
   | `own-ca: ${"add" | "remove" | "next generation" | "another name" | "rotate"}`
   | `secrets: ${"add" | "remove" | "others" | "another CA" | "renewed"}`
+  | OwnIssuer
   | Move
   | Versions;
+
+/** With `tls.issuer` before or after. */
+export type OwnIssuer = keyof ReturnType<typeof ownIssuerChanges>;
 
 /** From one minor release of etcd to another. */
 export type Versions = `etcd ${"3.5 to 3.6" | "3.6 to 3.7" | "3.7 to 3.6" | "3.6 to 3.5"}`;

@@ -26,6 +26,11 @@ export function ownCaSpec(replicas = 3, tls: Record<string, unknown> = {}): Etcd
   return tlsSpec(replicas, { tls: { ca: {}, ...tls } });
 }
 
+/** With an issuer of its own, and a certificate for an application. */
+export function ownIssuerSpec(replicas = 3, tls: Record<string, unknown> = {}): EtcdSpec {
+  return tlsSpec(replicas, { tls: { issuer: {}, clients: [{ name: "orders" }], ...tls } });
+}
+
 /** On Secrets that somebody else maintains, whose leaves are of that CA. */
 export function givenSpec(replicas = 3, ca = "given"): EtcdSpec {
   return tlsSpec(replicas, { tls: { secrets: givenNames(ca) } });

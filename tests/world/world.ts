@@ -281,6 +281,7 @@ export class World {
       snapshots: 0,
       stage: stageOf(pod.template.metadata.annotations) ?? PLAIN,
       trust: pod.files.trust ?? "",
+      flags: pod.template.spec.containers?.[0]?.args,
       peerLeaf: () => pod.files.peer,
       serverLeaf: () => pod.files.server,
       startedAt: now,

@@ -16,7 +16,7 @@ describe("sources of certificates", () => {
       { tls: { issuerRef, ca: {} } },
       "etcd:tls",
       ["issuerRef", "ca"],
-      /exactly one of issuerRef, ca and secrets, because .*\. Keep one of etcd:tls\.issuerRef and etcd:tls\.ca/,
+      /exactly one of issuer, issuerRef, ca and secrets, because .*\. Keep one of etcd:tls\.issuerRef and etcd:tls\.ca/,
     ],
     [
       "three sources",

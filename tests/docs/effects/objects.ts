@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { OwnCa } from "../../../components/own-ca";
 import { certificateOf, type EtcdSpec, parseSpec } from "../../../config";
+import { allObjects, settledObjects } from "../../../construct/objects";
 import { normalizeTrust } from "../../../manifests";
-import { allObjects, settledObjects } from "../../../synth/objects";
 import { CA_A } from "../../manifests/pem";
 
 type Fields = Record<string, unknown>;
@@ -37,7 +37,7 @@ async function ownCa({ tls }: EtcdSpec): Promise<Objects> {
   declared.clear();
   if (!tls?.ca) return declared;
   const parent = new pulumi.ComponentResource("test:Parent", "parent");
-  const { leaves } = new OwnCa("etcd", tls, tls.ca, parent, (alias) => certificateOf(tls, alias)!);
+  const { leaves } = new OwnCa("etcd", tls, tls.ca, { parent }, (alias) => certificateOf(tls, alias)!);
   const done = pulumi.all(leaves.map(({ certificate }) => certificate));
   await new Promise((resolve) => done.apply(resolve));
   return declared;

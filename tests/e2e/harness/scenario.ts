@@ -20,6 +20,8 @@ export interface ScenarioOptions {
   replicas: number;
   /** Kind of the issuer that is created before the cluster. */
   issuerKind: "Issuer" | "ClusterIssuer";
+  /** Whether a PetSet runs the members. Default: as in all other cases. */
+  petSet?: boolean;
 }
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
@@ -72,6 +74,10 @@ export class Scenario {
     }
   }
 
+  get onPetSet(): boolean {
+    return this.options.petSet ?? onPetSets;
+  }
+
   get stack(): PulumiStack {
     if (!this.#stack) throw new Error("the scenario is not open");
     return this.#stack;
@@ -103,7 +109,7 @@ export class Scenario {
       "etcd:resources.requests.memory": "64Mi",
       "etcd:rollout.stepTimeout": "2m",
       ...(image && { "etcd:image": image }),
-      ...(onPetSets && { "etcd:workload": "PetSet" }),
+      ...(this.onPetSet && { "etcd:workload": "PetSet" }),
     });
   }
 

@@ -6,7 +6,7 @@ import type { Change } from "../operations/change";
 import { CLUSTER, type Scenario } from "../scenario";
 
 /** The state that an update must reach. */
-export type Goal = Pick<Change, "to" | "admits" | "secretNames">;
+export type Goal = Pick<Change, "to" | "admits" | "secretNames" | "furtherObjects">;
 
 /** Tests what must hold after every update. */
 export function expectSettled(
@@ -79,7 +79,7 @@ export function expectSettled(
     ]);
     // Server and client may share one certificate.
     const bundles = ["ConfigMap etcd-bundle-copy", "ConfigMap etcd-trust-bundle"];
-    const expected = goal.to === "https" ? [...new Set(certificates), ...bundles] : [];
+    const expected = goal.to === "https" ? [...new Set(certificates), ...bundles, ...(goal.furtherObjects ?? [])] : [];
     expect([...aftermath().tlsObjects].sort()).toEqual(expected.sort());
   });
 }

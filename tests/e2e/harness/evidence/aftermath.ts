@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { normalSerial, type Source } from "../certificates/certificates";
 import type { Kind } from "../cluster/kube";
-import { WORKLOAD } from "../cluster/workload";
+import { PETSET, WORKLOAD } from "../cluster/workload";
 import { fetchCredentials } from "../load/credentials";
 import { type Inspection, inspectCluster } from "../load/etcd-writer";
 import { CLUSTER, type Scenario } from "../scenario";
@@ -94,7 +94,7 @@ async function trouble(run: () => Promise<unknown>): Promise<string | undefined>
 }
 
 async function revisions(scenario: Scenario): Promise<Pick<Aftermath, "revisions" | "updateRevision">> {
-  const workload = await scenario.kube.get(...WORKLOAD, CLUSTER, scenario.namespace);
+  const workload = await scenario.kube.get(...(scenario.onPetSet ? PETSET : WORKLOAD), CLUSTER, scenario.namespace);
   const status = workload?.status as { updateRevision?: string } | undefined;
   return {
     revisions: (await scenario.pods()).map((pod) => pod.revision),

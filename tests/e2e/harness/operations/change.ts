@@ -35,6 +35,8 @@ export interface Change {
   trusts?: (scenario: Scenario) => Promise<string>;
   /** Names of certificate Secrets that differ from the default. */
   secretNames?: Partial<Record<Alias, string>>;
+  /** Certificates and Secrets besides those of the three aliases, such as `Secret etcd-issuer-ca-1`. */
+  furtherObjects?: string[];
 }
 
 /** For changes with TLS on before and after. */

@@ -1,7 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
-import { onPetSets } from "../cluster/workload";
 import { inspect } from "../evidence/aftermath";
 import { NamespaceWatch } from "../evidence/pod-watch";
 import { type PodEvent, passes, restarts, type SecretEvent } from "../evidence/timeline";
@@ -76,13 +75,13 @@ export async function underLoad<T>(
 
 /** Adds an update to the report. */
 export function reportUpdate(
-  { options }: Scenario,
+  { options, onPetSet }: Scenario,
   operation: string,
   { writers, pods }: Pick<Observed, "writers" | "pods">,
 ): void {
   const replaced = restarts(pods);
   reportRow({
-    case: onPetSets ? `${options.name} (PetSet)` : options.name,
+    case: onPetSet ? `${options.name} (PetSet)` : options.name,
     operation,
     passes: passes(replaced).length,
     restarts: replaced.length,

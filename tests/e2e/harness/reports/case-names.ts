@@ -1,5 +1,6 @@
 /** Scenarios have short names, which must fit into those of namespaces. */
 const NAMES: Record<string, string> = {
+  admission: "allowed names",
   again: "TLS added again",
   auth: "etcd authentication",
   clients: "client TLS settings",
@@ -13,6 +14,7 @@ const NAMES: Record<string, string> = {
   one: "one member",
   "own-ca": "tls.ca",
   "own-ca-operations": "tls.ca, life cycle",
+  "own-issuer": "tls.issuer",
   plaintext: "without TLS",
   replace: "replacing a member",
   size: "scaling",

@@ -12,6 +12,8 @@ import { type Leaf, TestAuthority } from "./tls-material";
 export class RenderedMembers {
   readonly authority = new TestAuthority("rendered-members");
   readonly scraper: Leaf;
+  /** The CAs that members accept. */
+  trustFile = this.authority.caFile;
   readonly #folder = mkdtempSync(join(tmpdir(), "etcd-rendered-"));
   #processes = new Map<number, ChildProcess>();
 
@@ -40,7 +42,7 @@ export class RenderedMembers {
       const tls = join(this.#folder, "tls");
       const place = {
         ...{ name, host: ip, listen: { client: [ip], peer: ip, metrics: ip } },
-        ...{ dataDir: join(data, name), server: tls, peer: tls, trustFile: this.authority.caFile },
+        ...{ dataDir: join(data, name), server: tls, peer: tls, trustFile: this.trustFile },
       };
       this.#processes.set(
         ordinal,

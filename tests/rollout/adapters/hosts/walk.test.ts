@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { get } from "node:https";
 import { dirname, join } from "node:path";
 import { Cluster, inspectMembership, Refusal, verifyMembership } from "../../../../rollout";
 import { findEtcd } from "../etcd/etcd-process";
@@ -141,6 +142,27 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     expect(restartsOf(outcome)).toEqual({ "etcd-1": 1 });
     expect(cluster.hosts[0]!.inside("stat -c '%a %U:%G' /etc/etcd/tls/server/tls.key")).toBe("640 root:etcd\n");
     expect(await cluster.plan(request)).toEqual([]);
+  });
+
+  long("both ports are limited to names, and opened again, without a failed write", async () => {
+    const stranger = old.issue("stranger", []);
+    const shown = { ca: old.ca, cert: stranger.certificate, key: stranger.key, agent: false };
+    const opens = (port) =>
+      new Promise((resolve) => {
+        const answered = (answer) => resolve(answer.resume().statusCode === 200);
+        get(`https://${ADDRESSES[0]}:${port}/version`, shown, answered).on("error", () => resolve(false));
+      });
+    const tls = { peer: { membersOnly: true }, client: { allowedNames: [] } };
+    const nameless = cluster.request({ tls }, [old], { server, client: stranger });
+    await expect(cluster.plan(nameless)).rejects.toThrow(/certificates.client: has none of the names/);
+    const writer = new Writer(ADDRESSES, [overTls(old, server)], "names/").start();
+    const limited = await cluster.up(cluster.request({ tls }, [old], { server }));
+    expect([await opens(2379), await opens(2380)]).toEqual([false, false]);
+    const opened = await cluster.up(cluster.request({ tls: {} }, [old], { server }));
+    expect([await opens(2379), await opens(2380)]).toEqual([true, true]);
+    expectUndisturbed(await writer.stop());
+    for (const { preview, outcome } of [limited, opened]) expect(outcome.steps).toEqual(preview.plan);
+    expect(restartsOf(limited.outcome)).toEqual(each(1));
   });
 
   long("a new leaf certificate of the same CA is served without a restart", async () => {

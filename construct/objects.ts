@@ -1,13 +1,14 @@
-import { certificateSource, type EtcdSpec, ownCertificates, trustBundleName } from "../config";
+import { certificateOf, certificateSource, type EtcdSpec, ownCertificates, roleOf, trustBundleName } from "../config";
 import {
   closedBootstrap,
   finalStage,
   type KubeObject,
+  normalizeTrust,
   openBootstrap,
+  POD_MONITOR,
   renderBackup,
   renderBackupClaim,
   renderBootstrap,
-  renderCertificates,
   renderDisruptionBudget,
   renderMemberServices,
   renderMonitoring,
@@ -16,7 +17,7 @@ import {
   renderServices,
   renderTrustBundle,
 } from "../manifests";
-import { type ChangingObjects, settledWorkload } from "../rollout";
+import { type ChangingObjects, certManagerObjects, settledWorkload } from "../rollout";
 
 /** An object that the cluster needs, but whose content only the cluster or the Pulumi state has. */
 export interface MissingObject {
@@ -31,15 +32,15 @@ export function settledObjects(spec: EtcdSpec, trusted: string | undefined): Cha
   return {
     workload: settledWorkload(spec, trusted),
     trustBundle: spec.tls && trusted !== undefined ? renderTrustBundle(spec, trusted) : undefined,
-    certificates: renderCertificates(spec),
+    certificates: certManagerObjects(spec),
   };
 }
 
 /**
  * All objects of a cluster, in an order in which they can be applied. `isNew`: members without data form a new cluster.
- * Otherwise they do not start, so that none can return without its data.
+ * Otherwise they do not start, so that none can return without its data. `withTls`: the former spec while TLS is being removed.
  */
-export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = false): KubeObject[] {
+export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = false, withTls = spec): KubeObject[] {
   const bootstrap = isNew ? openBootstrap(spec, finalStage(spec).peer) : closedBootstrap(spec);
   const objects = [
     ...(spec.createNamespace ? [renderNamespace(spec)] : []),
@@ -55,7 +56,27 @@ export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = fa
     ...renderBackupClaim(spec),
     ...renderBackup(spec),
   ];
-  return objects.map(withoutPulumi);
+  const isSelfContained = !changing.trustBundle && hasCaInSecrets(withTls);
+  return objects.map(withoutPulumi).map((object) => (isSelfContained ? trustingSecret(object, withTls) : object));
+}
+
+/** The CA of `tls.issuer` exists only after the objects are applied, but then every certificate's Secret has it. */
+function hasCaInSecrets({ tls }: EtcdSpec): boolean {
+  return tls?.issuer !== undefined && tls.trustedCAs.length === 0;
+}
+
+/** Its pods take the CA from a Secret that they mount anyway, in the place of the trust bundle. */
+function trustingSecret(object: KubeObject, spec: EtcdSpec): KubeObject {
+  const { secretName } = certificateOf(spec.tls, object.kind === "CronJob" ? "client" : "peer")!;
+  const replaced = (_key: string, value: { configMap?: { name: string } } | null): unknown => {
+    if (value?.configMap?.name !== trustBundleName(spec)) return value;
+    const { configMap, ...others } = value;
+    const { name: _, ...fields } = configMap;
+    if (object.kind !== POD_MONITOR.kind) return { ...others, secret: { ...fields, secretName } };
+    const exporter = certificateOf(spec.tls, "metrics-exporter")?.secretName;
+    return { secret: { ...fields, name: exporter ?? secretName } };
+  };
+  return JSON.parse(JSON.stringify(object, replaced)) as KubeObject;
 }
 
 /** Without the notes for Pulumi and for the engine, which nobody reads here. Those in the member template stay. */
@@ -76,13 +97,13 @@ export function missingObjects(spec: EtcdSpec, trusted: string | undefined): Mis
     name: trustBundleName(spec),
     why: "needs the key ca.crt with the CA certificates that members and clients trust. Pass them with --ca, or create the ConfigMap yourself",
   };
-  return [...(trusted === undefined ? [bundle] : []), ...missingSecrets(spec)];
+  return [...(trusted === undefined && !hasCaInSecrets(spec) ? [bundle] : []), ...missingSecrets(spec)];
 }
 
 function missingSecrets({ tls }: EtcdSpec): MissingObject[] {
   if (!tls || certificateSource(tls) === "issuer") return [];
   return ownCertificates(tls).map(({ alias, secretName }) => {
-    const given = tls.secrets?.[alias];
+    const given = tls.secrets?.[roleOf(alias)];
     const origin = given
       ? `a copy of the Secret ${given}, which \`pulumi up\` would write`
       : `the ${alias} certificate, which \`pulumi up\` would issue with the cluster's own CA`;
@@ -92,4 +113,15 @@ function missingSecrets({ tls }: EtcdSpec): MissingObject[] {
       why: `needs tls.crt, tls.key and ca.crt: ${origin}. Create it yourself`,
     };
   });
+}
+
+/** The trust bundle of a spec, PEM: `ca`, and the CAs that the config contains. Undefined without TLS, or without `ca`. */
+export function trustOf({ tls }: EtcdSpec, ca: string | undefined): string | undefined {
+  if (!tls || ca === undefined) return undefined;
+  return normalizeTrust([ca, ...tls.trustedCAs.flatMap((each) => ("pem" in each ? [each.pem] : []))].join("\n"));
+}
+
+/** The key with which the members of a new cluster would begin without its data. */
+export function foreignDataKey({ migrate, backup }: EtcdSpec): string | undefined {
+  return migrate ? "migrate" : backup?.restore && "backup.restore";
 }

@@ -21,6 +21,5 @@ describeOnCluster("a cluster with the CA of tls.ca", () => {
       "trust bundle: drop CN=etcd CA",
       /settle: restart etcd-0/,
     ],
-    document: "previews/ca-generation.txt",
   });
 });

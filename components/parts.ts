@@ -1,0 +1,14 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { Place } from "./dynamic";
+
+/** A component under `EtcdCluster` that only groups resources. */
+export class Part extends pulumi.ComponentResource {
+  /** Options for its children. In earlier releases they were children of the cluster itself. */
+  readonly within: Pick<pulumi.ResourceOptions, "aliases"> & { parent: pulumi.Resource };
+
+  constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent }: Place) {
+    super(`etcd:index:${type}`, name, {}, { parent });
+    this.within = { parent: this, aliases: [{ parent }] };
+    this.registerOutputs({});
+  }
+}

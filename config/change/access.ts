@@ -1,0 +1,89 @@
+import { applicationOf, ownCertificates } from "../source";
+import type { EtcdSpec, TlsSpec } from "../types";
+import { diffSpecs } from "./diff";
+import { isAdmissionChange, isIssuerChange } from "./kinds";
+import { source } from "./lines";
+
+/** What a preview says about who can connect. */
+export interface Access {
+  notes: string[];
+  warnings: string[];
+}
+
+/** Empty unless the update adds TLS, or changes its issuer or whom it admits: the preview of a settled stack stays quiet. */
+export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
+  const { tls } = next;
+  if (!tls) return { notes: [], warnings: [] };
+  const changes = old?.tls && diffSpecs(old, next);
+  const isDue = changes?.some((change) => isIssuerChange(change) || isAdmissionChange(change)) ?? true;
+  const known = old ? [...gatewayWarnings(old), ...withoutUser(old)] : [];
+  return {
+    notes: isDue ? [`access: port 2379 admits ${clientsOf(next, tls)}; port 2380 admits ${peersOf(tls)}`] : [],
+    warnings: [
+      ...(isDue ? sharedIssuerWarnings(next, tls) : []),
+      ...[...gatewayWarnings(next), ...withoutUser(next)].filter((line) => !known.includes(line)),
+    ],
+  };
+}
+
+/** What stops clients that speak HTTP and not gRPC. */
+function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
+  const gateway = "etcd's HTTP gateway (/v3/..., which APISIX and Patroni use)";
+  if (tls?.client.allowedNames)
+    return [`with etcd:tls.client.allowedNames, ${gateway} does not work. See docs/security.md`];
+  if (!auth?.enabled || tls?.client.auth !== "required" || tls.clients?.some(({ commonName }) => !commonName))
+    return [];
+  return [
+    `with etcd:auth.enabled, ${gateway} refuses client certificates that have a common name. Give such clients an entry in etcd:tls.clients with commonName: "", and a password`,
+  ];
+}
+
+function signers(tls: TlsSpec): string {
+  const { issuer, issuerRef, ca, trustedCAs } = tls;
+  const others = ownCertificates(tls).flatMap((leaf) =>
+    leaf.issuerRef ? [`${leaf.issuerRef.kind} ${leaf.issuerRef.name}`] : [],
+  );
+  const parent = issuer?.issuerRef && `the root of ${issuer.issuerRef.kind} ${issuer.issuerRef.name}`;
+  const own = parent ? [parent] : issuerRef ? others : [ca ? source(tls) : "the members' CAs"];
+  return [...new Set([...own, ...(trustedCAs.length > 0 ? ["tls.trustedCAs"] : [])])].join(" or ");
+}
+
+function clientsOf({ auth }: EtcdSpec, tls: TlsSpec): string {
+  const { auth: certificates, alsoPlaintext, allowedNames } = tls.client;
+  const user = auth?.enabled ? ", as a user of etcd" : "";
+  if (alsoPlaintext || certificates === "none") return `anyone${user}`;
+  if (!allowedNames) return `every certificate of ${signers(tls)}${user}`;
+  return `the cluster's own certificates${allowedNames.length > 0 ? ` and those for ${allowedNames.join(", ")}` : ""}${user}`;
+}
+
+function peersOf(tls: TlsSpec): string {
+  return tls.peer ? "only members" : `every certificate of ${signers(tls)}`;
+}
+
+function sharedIssuerWarnings({ auth, extraArgs }: EtcdSpec, tls: TlsSpec): string[] {
+  const refs = [tls.issuer?.issuerRef, ...ownCertificates(tls).map(({ issuerRef }) => issuerRef)];
+  const shared = refs.find((ref) => ref?.kind.includes("ClusterIssuer"));
+  const has = (pattern: RegExp): boolean => Object.keys(extraArgs).some((flag) => pattern.test(flag));
+  const open = [
+    ...(tls.client.allowedNames || auth?.enabled || has(/^client-cert-allowed-/)
+      ? []
+      : ["etcd:tls.client.allowedNames"]),
+    ...(tls.peer || has(/^peer-cert-allowed-/) ? [] : ["etcd:tls.peer.membersOnly"]),
+  ];
+  if (!shared || open.length === 0) return [];
+  return [
+    `every certificate of ${shared.kind} ${shared.name}, from any namespace, can read and change the data. Use etcd:tls.issuer with its own root, or set ${open.join(" and ")}. See docs/security.md`,
+  ];
+}
+
+/** Applications whose certificates name a user that the config does not have. */
+function withoutUser({ auth, tls }: EtcdSpec): string[] {
+  if (!auth?.enabled || !auth.users) return [];
+  const users = ["", "root", ...auth.users.map(({ name }) => name)];
+  return (tls?.clients ?? [])
+    .filter(({ commonName }) => !users.includes(commonName))
+    .map(
+      ({ alias, commonName }) =>
+        `etcd:tls.clients[${applicationOf(alias)}]: etcd:auth.users has no user ${JSON.stringify(commonName)}, so etcd denies the requests of this certificate. Add the user, or correct commonName`,
+    );
+}

@@ -1,0 +1,16 @@
+import { isDeepStrictEqual } from "node:util";
+import { joinPath, problem } from "../problems";
+import type { ConfigProblem, IssuerSpec } from "../types";
+
+/**
+ * cert-manager would change such a CA in place, before any member trusts it, or wait for ever for a key that it must keep.
+ * `path`: where the config has the issuer's keys.
+ */
+export function changedCaProblems(old: IssuerSpec, next: IssuerSpec, path: string): ConfigProblem[] {
+  if (old.generation !== next.generation || old.name !== next.name || old.namespace !== next.namespace) return [];
+  const changed = (["commonName", "subject", "privateKey", "issuerRef"] as const).filter(
+    (key) => !isDeepStrictEqual(old[key], next[key]),
+  );
+  const fix = `Set etcd:${joinPath(path, "generation")} to ${next.generation + 1} as well, which creates a new CA, or take the change back`;
+  return changed.map((key) => problem(joinPath(path, key), next[key], "cannot be changed in a CA that exists", fix));
+}

@@ -1,0 +1,228 @@
+import * as z from "zod";
+import { type Check, list, scalar, section, text, wholeNumber } from "../fields";
+import {
+  canonicalIp,
+  durationSeconds,
+  isCertificateDnsName,
+  isDnsLabel,
+  isDnsSubdomain,
+  isEmail,
+  isUri,
+} from "../formats";
+
+export const CERT_MANAGER_GROUP = "cert-manager.io";
+
+/** All values of cert-manager's KeyUsage. */
+const USAGES = [
+  "signing",
+  "digital signature",
+  "content commitment",
+  "key encipherment",
+  "key agreement",
+  "data encipherment",
+  "cert sign",
+  "crl sign",
+  "encipher only",
+  "decipher only",
+  "any",
+  "server auth",
+  "client auth",
+  "code signing",
+  "email protection",
+  "s/mime",
+  "ipsec end system",
+  "ipsec tunnel",
+  "ipsec user",
+  "timestamping",
+  "ocsp signing",
+  "microsoft sgc",
+  "netscape sgc",
+] as const;
+
+export const NOT_EMPTY: Check<string> = {
+  test: (v) => v.trim() !== "",
+  rule: "must not be empty",
+  fix: "Leave the key out",
+};
+
+export const OBJECT_NAME: Check<string> = {
+  test: isDnsSubdomain,
+  rule: "must be a DNS subdomain: lower-case letters, digits, `-` and `.`, at most 253 characters",
+  fix: "Write the name of the object as `kubectl get` prints it",
+};
+
+export const GO_DURATION: Check<string> = {
+  test: (v) => durationSeconds(v) !== undefined,
+  rule: "must be a Go duration: numbers with the units h, m, s, ms",
+  fix: "Write days as hours, such as `2160h` for 90 days",
+};
+
+/** A Go duration; `minimum` is one, too. */
+export function duration(minimum: string) {
+  return text(GO_DURATION, {
+    test: (v) => durationSeconds(v)! >= durationSeconds(minimum)!,
+    rule: `must be at least ${minimum}`,
+    fix: `Write ${minimum} or more, such as \`2160h\``,
+  });
+}
+
+/** RFC 5280, ub-common-name. */
+export const COMMON_NAME: Check<string> = {
+  test: (v) => v.trim() !== "" && Buffer.byteLength(v) <= 64,
+  rule: "must be 1 to 64 bytes long",
+  fix: "Shorten it; put additional names into dnsNames",
+};
+
+export const issuerRef = section({
+  apiGroup: text(OBJECT_NAME)
+    .prefault(CERT_MANAGER_GROUP)
+    .describe("API group of the issuer. Any other group than cert-manager's names an external issuer."),
+  kind: text(NOT_EMPTY)
+    .prefault("Issuer")
+    .describe("`Issuer` (in the cluster's namespace) or `ClusterIssuer`. External issuers may be of any kind."),
+  name: text(OBJECT_NAME).describe("Name of the issuer. It must exist and be Ready before TLS is added."),
+});
+
+const texts = () => list(text(NOT_EMPTY)).optional();
+
+export const subject = section({
+  organizations: texts().describe("O of the certificate's subject."),
+  countries: texts().describe("C of the certificate's subject, two letters each."),
+  organizationalUnits: texts().describe("OU of the certificate's subject."),
+  localities: texts().describe("L of the certificate's subject."),
+  provinces: texts().describe("ST of the certificate's subject."),
+  streetAddresses: texts().describe("STREET of the certificate's subject."),
+  postalCodes: list(scalar(NOT_EMPTY)).optional().describe("Postal codes of the certificate's subject."),
+  serialNumber: scalar(NOT_EMPTY).optional().describe("serialNumber of the subject (not of the certificate)."),
+});
+
+const algorithm = z.enum(["RSA", "ECDSA", "Ed25519"]);
+const keySize = wholeNumber()
+  .optional()
+  .describe("Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out.");
+
+const privateKey = section({
+  algorithm: algorithm.prefault("RSA").describe("Algorithm of the key. Changing it reissues the certificate."),
+  size: keySize,
+  encoding: z
+    .enum(["PKCS1", "PKCS8"])
+    .optional()
+    .describe("Format of the key in the Secret. Default: PKCS1; with Ed25519 always PKCS8."),
+  rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
+    description:
+      "`Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed.",
+    default: "Always",
+  }),
+});
+
+export const certificate = section({
+  alias: z
+    .enum(["server", "peer", "client", "metrics-exporter"])
+    .describe(
+      "Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it).",
+    ),
+  issuerRef: issuerRef.optional().describe("Issuer of this certificate. Default: `tls.issuerRef`."),
+  sameAs: z
+    .enum(["server"])
+    .optional()
+    .describe(
+      "Only for the alias `client`: the administrator uses the server's certificate instead of a separate one.",
+    ),
+  secretName: text(OBJECT_NAME)
+    .optional()
+    .describe(
+      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`; with `tls.ca`, `<name>-<alias>-own-cert`.",
+    ),
+  commonName: text(COMMON_NAME)
+    .optional()
+    .describe(
+      "CN of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the Service; for `client`, `root`.",
+    ),
+  subject: subject.optional().describe("Fields of the subject other than the common name."),
+  duration: duration("1h")
+    .optional()
+    .describe(
+      "Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates.",
+    ),
+  renewBefore: duration("5m")
+    .optional()
+    .describe(
+      "How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime.",
+    ),
+  dnsNames: list(
+    text({
+      test: (v) => isCertificateDnsName(v.toLowerCase()),
+      rule: "must be a DNS name; only its first label may be `*`",
+      fix: "Write a name such as `etcd.example.org` or `*.example.org`; put IP addresses into ipAddresses",
+    }),
+  )
+    .optional()
+    .describe("Additional DNS names. The names that the cluster needs are always included."),
+  ipAddresses: list(
+    text({
+      test: (v) => canonicalIp(v) !== undefined,
+      rule: "must be an IP address",
+      fix: "Write an address such as `10.32.0.1` or `fd00::1`; put names into dnsNames",
+    }),
+  )
+    .optional()
+    .describe("Additional IP addresses. The loopback addresses are always included."),
+  uris: list(
+    text({ test: isUri, rule: "must be an absolute URI", fix: "Write a URI such as `spiffe://example.org/etcd`" }),
+  )
+    .optional()
+    .describe("URI names."),
+  emailAddresses: list(
+    text({ test: isEmail, rule: "must be an e-mail address", fix: "Write an address such as `etcd@example.org`" }),
+  )
+    .optional()
+    .describe("E-mail addresses."),
+  privateKey: privateKey.optional().describe("The certificate's key."),
+  usages: list(z.enum(USAGES))
+    .optional()
+    .describe("Additional key usages, in cert-manager's words. The usages that etcd needs are always included."),
+});
+
+const leafKeys = certificate.out.shape;
+
+/** An entry of `tls.clients`. */
+export const application = section({
+  name: text({
+    test: isDnsLabel,
+    rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
+    fix: "Write a name such as `orders`. If etcd's user has another name, put that into commonName",
+  }).describe("Name of the application: the key of its Secret in the output `clientSecretNames`."),
+  secretName: text(OBJECT_NAME)
+    .optional()
+    .describe(
+      "Secret for the certificate. Default: `<name>-client-<application>-cert`; with `tls.ca`, `<name>-client-<application>-own-cert`.",
+    ),
+  commonName: text({ ...COMMON_NAME, test: (v) => v === "" || COMMON_NAME.test(v) })
+    .optional()
+    .describe(
+      'CN of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: `name`.',
+    ),
+  subject: leafKeys.subject,
+  duration: leafKeys.duration,
+  renewBefore: leafKeys.renewBefore,
+  privateKey: leafKeys.privateKey,
+});
+
+/** The key of a CA. */
+export const caKey = section({
+  algorithm: algorithm.prefault("ECDSA").describe("Algorithm of the key."),
+  size: keySize,
+}).prefault({});
+
+export const generation = wholeNumber({
+  test: (v) => v >= 1,
+  rule: "must be 1 or more",
+  fix: "Count up from 1: each new number creates a new CA",
+})
+  .prefault(1)
+  .describe(
+    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
+  );
+
+export type CertificateInput = z.output<typeof certificate>;
+export type IssuerRefInput = z.output<typeof issuerRef>;

@@ -1,0 +1,53 @@
+import * as z from "zod";
+import { section, text } from "../fields";
+import { isDnsLabel } from "../formats";
+import { COMMON_NAME, caKey, duration, generation, issuerRef, subject } from "./certificate";
+
+const settings = {
+  commonName: text(COMMON_NAME)
+    .optional()
+    .describe(
+      "CN of the CA's subject, at most 64 bytes. Default: the issuer's name and `CA`; from generation 2 on, also the generation.",
+    ),
+  subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
+  privateKey: caKey.describe("The CA's key, which cert-manager keeps in a Secret and never replaces."),
+  duration: duration("1h")
+    .prefault("87600h")
+    .describe("Lifetime of the CA as a Go duration. cert-manager renews it with the same key."),
+  generation,
+  issuerRef: issuerRef
+    .optional()
+    .describe(
+      "An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself.",
+    ),
+};
+
+/** `tls.issuer`. */
+export const ownIssuer = section(settings);
+
+const LABEL = {
+  test: isDnsLabel,
+  rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
+  fix: "Write a name such as `orders`",
+};
+
+/** The arguments of `EtcdIssuer`. */
+export const issuerConfig = z.strictObject({
+  name: text(LABEL)
+    .optional()
+    .describe(
+      "The issuer, its CA and the CA's Secret are called `<name>-ca-<generation>`. Default: the component's name.",
+    ),
+  namespace: text(LABEL)
+    .optional()
+    .describe(
+      "An existing namespace. An Issuer needs that of its clusters. A ClusterIssuer needs cert-manager's cluster resource namespace, by default `cert-manager`.",
+    ),
+  kind: z
+    .enum(["Issuer", "ClusterIssuer"])
+    .prefault("Issuer")
+    .describe("With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA."),
+  ...settings,
+});
+
+export type IssuerInput = z.output<typeof ownIssuer>;

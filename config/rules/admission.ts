@@ -1,0 +1,63 @@
+import { ownMemberName } from "../names";
+import { joinPath, problem } from "../problems";
+import { certificateOf, leafPath, ownCertificates, roleOf } from "../source";
+import type { ConfigProblem, EtcdSpec } from "../types";
+import { isAtLeast } from "../versions";
+import { matches } from "./risky-flags";
+
+const MEMBERS_ONLY = "tls.peer.membersOnly";
+const ALLOWED_NAMES = "tls.client.allowedNames";
+
+/** The first release whose flags take more than one name. */
+const WITH_LISTS = "3.5.15";
+
+/** Rules for the keys that limit whom the two ports admit. */
+export function* admissionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  if (spec.tls?.peer) yield* peerProblems(spec);
+  const { auth, allowedNames } = spec.tls?.client ?? {};
+  if (!allowedNames) return;
+  if (auth === "none") {
+    const rule = "cannot be combined with etcd:tls.client.auth = none: clients then show no certificate";
+    yield problem(ALLOWED_NAMES, allowedNames, rule, "Leave one of the two out");
+  }
+  if (!isAtLeast(spec.version, WITH_LISTS)) {
+    const rule = `requires etcd ${WITH_LISTS} or later: earlier releases take only one name`;
+    yield problem(ALLOWED_NAMES, allowedNames, rule, `Set etcd:version to ${WITH_LISTS} or later first`);
+  }
+  yield* flagsBeside(spec, ["client-cert-allowed-hostname"], ALLOWED_NAMES, "Move its names there");
+}
+
+function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const turnOff = `set etcd:${MEMBERS_ONLY} to false`;
+  const flags = ["peer-cert-allowed-cn", "peer-cert-allowed-hostname"];
+  yield* flagsBeside(spec, flags, MEMBERS_ONLY, `Leave it out, or ${turnOff}`);
+  if (spec.migrate) {
+    const rule = "cannot be combined with etcd:migrate, because it would refuse the members of the other StatefulSet";
+    yield problem(
+      MEMBERS_ONLY,
+      true,
+      rule,
+      "Set it to false until these members have left and etcd:migrate is removed",
+    );
+  }
+  const member = ownMemberName(spec);
+  // On hosts, the spec has folders in the place of certificates.
+  for (const { alias, dnsNames } of spec.hosts ? [] : ownCertificates(spec.tls)) {
+    const name = dnsNames.find((each) => matches(member, each));
+    if (name === undefined || ["server", "peer"].includes(roleOf(alias))) continue;
+    const rule = "is a name of a member, with which this certificate would be admitted on the peer port";
+    yield problem(`${leafPath(alias)}.dnsNames`, name, rule, `Leave it out, or ${turnOff}`);
+  }
+}
+
+function* flagsBeside({ extraArgs }: EtcdSpec, flags: string[], key: string, fix: string): Iterable<ConfigProblem> {
+  for (const flag of flags.filter((each) => extraArgs[each] !== undefined))
+    yield problem(joinPath("extraArgs", flag), extraArgs[flag], `cannot be combined with etcd:${key}`, fix);
+}
+
+export function* admissionWarnings({ tls }: EtcdSpec): Iterable<ConfigProblem> {
+  const [client, server] = (["client", "server"] as const).map((alias) => certificateOf(tls, alias)?.secretName);
+  if (!tls?.peer || client !== server) return;
+  const rule = "does not keep out clients that use the server's certificate, as the cluster's client certificate does";
+  yield problem(MEMBERS_ONLY, true, rule, "Give clients a certificate of their own");
+}

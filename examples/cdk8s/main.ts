@@ -1,0 +1,19 @@
+import { App, Chart, JsonPatch } from "cdk8s";
+import { EtcdCluster } from "pulumi-etcd/cdk8s";
+
+const app = new App();
+const chart = new Chart(app, "orders");
+
+const etcd = new EtcdCluster(chart, "etcd", {
+  namespace: "orders",
+  version: "3.7.3",
+  replicas: 3,
+  tls: { issuer: {}, clients: [{ name: "checkout" }] },
+  // Only for the first apply: it lets members without data form the cluster.
+  new: process.env.NEW_CLUSTER === "true",
+});
+
+// The objects are ordinary ApiObjects.
+etcd.workload.addJsonPatch(JsonPatch.add("/metadata/labels/team", "orders"));
+
+app.synth();

@@ -1,0 +1,61 @@
+import { type ConfigProblem, type IssuerSpec, issuerName, joinPath, ownIssuerOf, problem } from "../../config";
+import { OWNER } from "../../manifests";
+import { CERT_MANAGER, issueDeadlineMs, notReady } from "../certificates";
+import { type Cluster, FatalError } from "../cluster";
+import type { Ports } from "../ports";
+import { noCertManager, ownIssuerRights } from "../sources";
+import { missingRightsProblem } from "./rights";
+
+/** What speaks against creating an issuer. `path`: where the config has its keys. */
+export async function ownIssuerProblems({ kube }: Ports, issuer: IssuerSpec, path: string): Promise<ConfigProblem[]> {
+  const { namespace, issuerRef: parent } = issuer;
+  const [isServed, missing] = await Promise.all([
+    kube.serves(CERT_MANAGER, "Certificate"),
+    kube.missingRights(ownIssuerRights(issuer)),
+  ]);
+  if (!isServed) return [noCertManager(path || "kind")];
+  const lacking = missingRightsProblem(namespace, missing);
+  if (lacking) return [lacking];
+  if (parent?.apiGroup !== "cert-manager.io") return [];
+  if (await kube.issuer(parent.kind, namespace, parent.name, parent.apiGroup)) return [];
+  const rule = `${parent.kind} ${parent.kind === "Issuer" ? `${namespace}/` : ""}${parent.name} does not exist`;
+  const fix = "Create it first, correct its name or kind, or leave issuerRef out for a CA that signs itself";
+  return [{ ...problem(joinPath(joinPath(path, "issuerRef"), "name"), parent.name, rule, fix), missing: true }];
+}
+
+/** Two stacks with the same issuer would delete each other's CA. `stack`: the one that is about to create it. */
+export async function foreignIssuerProblems(
+  { kube }: Ports,
+  issuer: IssuerSpec,
+  stack: string,
+): Promise<ConfigProblem[]> {
+  const { kind, namespace } = issuer;
+  const name = issuerName(issuer);
+  const live = await kube.get(CERT_MANAGER, kind, kind === "Issuer" ? namespace : undefined, name);
+  const owner = live?.metadata.annotations?.[OWNER];
+  if (!live || owner === stack) return [];
+  const rule = `${kind} ${name} exists already and belongs to ${owner ?? "somebody else"}`;
+  return [
+    problem("name", issuer.name, rule, "Choose another name, or use that issuer as tls.issuerRef of the cluster"),
+  ];
+}
+
+/** Pulumi does not notice that somebody has deleted one of its objects. */
+export function deletedIssuerText({ namespace }: { namespace: string }, name: string): string {
+  return `Issuer ${namespace}/${name} of etcd:tls.issuer does not exist, so no certificate is renewed. Run pulumi up --refresh, which creates it again`;
+}
+
+/** Waits for the issuer of `tls.issuer`, whose objects Pulumi has applied by now. */
+export async function awaitOwnIssuer(cluster: Cluster): Promise<void> {
+  const issuer = ownIssuerOf(cluster.spec);
+  if (!issuer) return;
+  const { kind, namespace } = issuer;
+  const name = issuerName(issuer);
+  const look = async (): Promise<string | { done: undefined }> => {
+    const live = await cluster.ports.kube.issuer(kind, namespace, name, "cert-manager.io");
+    if (!live) throw new FatalError(deletedIssuerText(issuer, name));
+    if (live.ready) return { done: undefined };
+    return `${notReady(`Issuer ${namespace}/${name}`, live)}. See kubectl -n ${namespace} describe certificate ${name}`;
+  };
+  await cluster.wait("the CA of etcd:tls.issuer", look, { deadlineMs: issueDeadlineMs(cluster.spec) });
+}

@@ -1,0 +1,22 @@
+import { admittedNames, type CertificateSpec, canonicalIp, type EtcdSpec, type RuleAndFix } from "../../config";
+import { certificatesOf } from "./certificate";
+
+/** Why members would refuse a client certificate that is issued elsewhere for its names; undefined if they admit it. */
+export function unadmitted(
+  spec: EtcdSpec,
+  { secretName }: Pick<CertificateSpec, "secretName">,
+  pem: string,
+): RuleAndFix | undefined {
+  const listed = spec.tls?.client.allowedNames;
+  const shownBy = (spec.tls?.certificates ?? []).filter((each) => each.secretName === secretName);
+  const [leaf] = certificatesOf(pem);
+  if (!listed || !leaf || shownBy.every(({ alias }) => alias === "server" || alias === "peer")) return undefined;
+  // As Go's VerifyHostname, which ignores the common name.
+  const has = (name: string): string | undefined =>
+    canonicalIp(name) ? leaf.checkIP(name) : leaf.checkHost(name, { subject: "never", partialWildcards: false });
+  if (admittedNames(spec, listed).some(has)) return undefined;
+  return {
+    rule: "has none of the names in etcd:tls.client.allowedNames, so members would refuse it",
+    fix: "Add one of its DNS names or IP addresses to that list, or issue it with one from the list",
+  };
+}

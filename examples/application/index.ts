@@ -7,11 +7,11 @@ const namespace = new k8s.core.v1.Namespace("orders").metadata.name;
 const etcd = new EtcdCluster("orders", {
   namespace,
   replicas: 3,
-  tls: { ca: {} },
+  tls: { issuer: {}, clients: [{ name: "orders" }] },
 });
 
 // One volume for all files, so that they change together. Without TLS there are none.
-const sources = pulumi.all([etcd.trustBundleName, etcd.clientSecretName]).apply(([configMap, secret]) => {
+const sources = pulumi.all([etcd.trustBundleName, etcd.clientSecretNames]).apply(([configMap, { orders: secret }]) => {
   const files = (...names: string[]) => names.map((name) => ({ key: name, path: name }));
   return [
     ...(configMap ? [{ configMap: { name: configMap, items: files("ca.crt") } }] : []),

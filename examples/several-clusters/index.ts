@@ -1,10 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
-import { EtcdCluster } from "pulumi-etcd";
+import { EtcdCluster, EtcdIssuer } from "pulumi-etcd";
 
 const namespace = new k8s.core.v1.Namespace("shop").metadata.name;
+const { issuerRef } = new EtcdIssuer("shop", { namespace });
+
+// Both clusters trust the same CA, so each one admits only its own members and clients.
+const tls = { issuerRef, peer: { membersOnly: true }, client: { allowedNames: [] } };
 
 // `name` is the name of the Kubernetes objects. In one namespace, each cluster needs its own.
-const settings = { namespace, replicas: 3, tls: { ca: {} } };
+const settings = { namespace, replicas: 3, tls };
 const orders = new EtcdCluster("orders", { name: "orders", ...settings });
 const sessions = new EtcdCluster("sessions", { name: "sessions", ...settings });
 

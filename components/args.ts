@@ -69,7 +69,7 @@ export interface RolloutArgs {
   restart?: pulumi.Input<string | number> | undefined;
   /** Replaces one member whose data is lost or damaged: its name, such as `etcd-1`. It is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
-  /** Starts a cluster again that has lost more than half of its volumes: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The volumes of all other members are deleted, and they join again. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
+  /** Starts a cluster again that has lost more than half of its volumes: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, also that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
   recover?: pulumi.Input<string> | undefined;
 }
 

@@ -20,6 +20,7 @@ export {
   requestOf,
   requestProblem,
   requestText,
+  unused,
 } from "./request";
 export { type Case, declineStep, judge, skipWarning, usedWarning } from "./review";
 export { changeLedger, readLedger } from "./store";

@@ -57,3 +57,8 @@ export function anew({ kind, value }: Request, used: Request[]): Request {
     if (next.value !== value && !used.some((each) => isSame(each, next))) return next;
   }
 }
+
+/** The request itself if its value was never used, or else the same with a token. */
+export function unused(request: Request, used: Request[]): Request {
+  return used.some((each) => isSame(each, request)) ? anew(request, used) : request;
+}

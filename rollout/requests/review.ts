@@ -1,7 +1,7 @@
 import { describeProblem, type RuleAndFix, withoutToken } from "../../config";
 import type { PlanStep } from "../cluster";
 import { type Entry, entryFor, type Ledger } from "./ledger";
-import { anew, type Request, requestProblem, requestText } from "./request";
+import { anew, type Request, requestProblem, requestText, unused } from "./request";
 
 /** What an operation says about a request for it. */
 export interface Case {
@@ -9,6 +9,8 @@ export interface Case {
   isBegun: boolean;
   /** Whether the cluster has the fault that the request is for. */
   isCalledFor: boolean;
+  /** The member that the cluster's state points to, if the request names another one. */
+  meant?: string | undefined;
   /** Why it cannot be carried out now. */
   obstacle(): Promise<RuleAndFix | undefined>;
 }
@@ -32,11 +34,11 @@ const OF_UNKNOWN_AGE: RuleAndFix = {
 export async function judge(request: Request, found: Case, ledger: Ledger, hasState: boolean): Promise<Verdict> {
   if (found.isBegun) return { isDue: true };
   const entry = entryFor(ledger, request);
-  if (entry) return { isDue: false, warning: usedWarning(entry, ledger, found.isCalledFor) };
+  if (entry) return { isDue: false, warning: usedWarning(entry, ledger, found) };
   const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
   const obstacle = isMeant ? await found.obstacle() : OF_UNKNOWN_AGE;
   if (!obstacle) return { isDue: true };
-  const warning = skipWarning(request, ledger, `${obstacle.rule}. ${obstacle.fix}`);
+  const warning = skipWarning(request, ledger, `${obstacle.rule}. ${obstacle.fix}`, found.meant);
   return { isDue: false, declined: { ...request, declined: obstacle.rule }, warning };
 }
 
@@ -47,9 +49,9 @@ function followsAdvice({ kind, value }: Request, { entries }: Ledger): boolean {
 }
 
 /** Undefined for a value that has just stayed in the config since it was carried out. */
-export function usedWarning(entry: Entry, ledger: Ledger, isCalledFor = false): string | undefined {
-  const isQuiet = entry.declined === undefined && !entry.withdrawn && !isCalledFor;
-  return isQuiet ? undefined : skipWarning(entry, ledger, usedReason(entry));
+export function usedWarning(entry: Entry, ledger: Ledger, found?: Case): string | undefined {
+  const isQuiet = entry.declined === undefined && !entry.withdrawn && !found?.isCalledFor;
+  return isQuiet ? undefined : skipWarning(entry, ledger, usedReason(entry), found?.meant);
 }
 
 function usedReason({ declined }: Entry): string {
@@ -59,8 +61,9 @@ function usedReason({ declined }: Entry): string {
 }
 
 /** Says why a request is not carried out, and what to write. */
-export function skipWarning(request: Request, { entries }: Ledger, reason: string): string {
-  const fix = `No later update acts on this value: leave the key out, or write ${anew(request, entries).value} to ask again`;
+export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
+  const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
+  const fix = `No later update acts on this value: leave the key out, or write ${next.value} to ask again`;
   return describeProblem(requestProblem(request, { rule: `is not carried out: ${reason}`, fix }));
 }
 

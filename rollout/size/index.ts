@@ -7,6 +7,7 @@ export {
   followProblems,
   joinProblems,
   joinsOld,
+  leftForGoodNotes,
   migrationNotes,
   planMigration,
   planRemoval,

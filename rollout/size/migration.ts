@@ -247,3 +247,11 @@ function forgotten(statefulSet: string, old: OldMember[]): ConfigProblem {
     fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To give the migration up, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
   };
 }
+
+/** For a finished migration whose last commit was reverted. */
+export function leftForGoodNotes({ migrate }: EtcdSpec): string[] {
+  if (!migrate || migrate.removeOld) return [];
+  return [
+    `the members of StatefulSet ${migrate.statefulSet} have left the cluster, and cannot come back: do not start them. Remove etcd:migrate, or set etcd:migrate.removeOld again`,
+  ];
+}

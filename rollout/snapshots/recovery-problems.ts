@@ -1,6 +1,6 @@
 import { type RuleAndFix, withoutToken } from "../../config";
 import { type Cluster, lastingProblem } from "../cluster";
-import { anew, dataRequest, entryFor, type Ledger } from "../requests";
+import { dataRequest, type Ledger, unused } from "../requests";
 import { compareData, type Survivor } from "./survivors";
 
 /** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
@@ -46,6 +46,5 @@ function anyOf(survivors: Survivor[]): string {
 
 /** The advice to name another member, with a value that counts. */
 export function insteadOf(member: string, ledger: Ledger): string {
-  const request = dataRequest(member);
-  return `Write ${(entryFor(ledger, request) ? anew(request, ledger.entries) : request).value} instead`;
+  return `Write ${unused(dataRequest(member), ledger.entries).value} instead`;
 }

@@ -109,7 +109,7 @@ function textOf(kind: Kind, goal: string, members: string): string {
     case "delete-volume":
       return `delete the volume of ${members}`;
     case "write":
-      return `write ${isSnapshot(goal) ? source : `the data of ${source}`} to a new volume of ${members}`;
+      return `write ${isSnapshot(goal) ? source : `the copy of the data of ${source}`} to a new volume of ${members}`;
     case "start":
       return `start ${members}`;
     case "delete-others":

@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
-import { type Cluster, CORRUPT, lastingProblem, type Observation, observe, Refusal } from "../cluster";
-import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
+import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
+import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
 import { evaluateGate, isCutOff, memberStates, NO_SPACE } from "../walk";
 
 /**
@@ -53,15 +53,4 @@ function fixFor({ tls, hosts }: EtcdSpec, reasons: string[]): string {
     ? `systemctl status ${hosts.service}, journalctl -u ${hosts.service}`
     : "kubectl describe pod, kubectl logs";
   return `Fix these members first (${look}), then run the update again`;
-}
-
-/** The warning that so many members have lost their data that none can be replaced. */
-export function lostQuorumWarnings({ cluster: { spec }, pods, members }: Observation): string[] {
-  const lost = pods.filter(({ trouble = "" }) => hasLostData(trouble)).map(({ name }) => name);
-  if (spec.hosts || members || lost.length === 0 || 2 * lost.length < spec.replicas) return [];
-  const left = pods.map(({ name }) => name).filter((name) => !lost.includes(name));
-  const fix = left.length > 0 ? `name ${left.join(" or ")} in etcd:rollout.recover` : "restore a snapshot";
-  return [
-    `the cluster has no quorum, because the data of ${lost.join(", ")} is gone. If no volume comes back, ${fix}: see docs/recovery.md (Most of the volumes are lost)`,
-  ];
 }

@@ -106,6 +106,10 @@ export class Rehearsal implements Actions {
     return new Rehearsal(cluster, request, previous, await lookAt(cluster, request, previous));
   }
 
+  get ledger(): Review["ledger"] {
+    return this.review.ledger;
+  }
+
   get findings(): Findings {
     const { notes, leaderNote } = this.walkNotes;
     return {

@@ -22,6 +22,7 @@ import {
 import { replacementCase } from "../size";
 import { isUnderWay, membersWithVolumes, restoreCase } from "../snapshots";
 import { memberStates } from "../walk";
+import { refuseUsedRecovery } from "./lost-quorum";
 
 /** What an update does about the one-time requests of its config. */
 export interface Review {
@@ -64,14 +65,23 @@ export async function reviewRequests(
       await passOver(request, cluster, review);
       continue;
     }
-    const found = caseFor(request, observation, spec, review);
+    const found = { ...caseFor(request, observation, spec, review), meant: meantMember(request, observation) };
     const { isDue, declined, warning } = await judge(request, found, ledger, previous !== undefined);
     if (isDue) review.due[request.kind] = request.value;
     if (declined) review.declined.push(declined);
     if (warning) review.warnings.push(warning);
   }
-  if (review.declined.length === 0 || restores(review, observation) || review.due.replace) return review;
+  if (restores(review, observation) || review.due.replace) return review;
+  const recover = kinds.includes("recover") ? requestOf(spec, "recover") : undefined;
+  if (recover && entryFor(ledger, recover)) refuseUsedRecovery(observation, recover, ledger);
+  if (review.declined.length === 0) return review;
   return { ...review, ends: !members || memberStates(cluster.spec, observation).some(({ ready }) => !ready) };
+}
+
+/** Advice must not repeat a name that is known to be the wrong one. */
+function meantMember({ kind, value }: Request, observation: Observation): string | undefined {
+  const [down, ...others] = observation.pods.filter(({ ready }) => !ready);
+  return kind === "replace" && others.length === 0 && down?.name !== withoutToken(value) ? down?.name : undefined;
 }
 
 function isTooEarly({ kind }: Request, { workload }: Observation, ledger: Ledger, previous?: EtcdSpec): boolean {

@@ -27,14 +27,15 @@ import {
 } from "../cluster";
 import { readStorage, storageNotes } from "../maintenance";
 import type { Ports } from "../ports";
-import { followProblems, oldSettingsNotes, planSize, sizePlanStep } from "../size";
+import { followProblems, leftForGoodNotes, oldSettingsNotes, planSize, sizePlanStep } from "../size";
 import { memberStates } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import type { Actions, UpdateRequest } from "./actions";
 import { Execution, lookAt } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { planFirst } from "./first";
-import { lostQuorumWarnings, refuseUnhealthy } from "./health";
+import { refuseUnhealthy } from "./health";
+import { lostQuorumWarnings } from "./lost-quorum";
 import { hasTlsMembers, planFinal, settle, widen } from "./order";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
@@ -116,7 +117,7 @@ async function rehearse(
   await settle(act, await firstHalf(act), request.renewed);
   const { findings } = act;
   const { steps, notes, warnings = [] } = findings;
-  const lost = act.restores ? [] : lostQuorumWarnings(observation);
+  const lost = act.restores ? [] : lostQuorumWarnings(observation, act.ledger);
   if (lost.length > 0) findings.warnings = [...lost, ...warnings];
   if (await hasUnusedSecrets(cluster, previous)) steps.push(DROP_STEP);
   if ((act.firstRestart || act.leaving || act.maintains || act.moves) && !act.heals && !act.replaces && !act.restores) {
@@ -126,6 +127,7 @@ async function rehearse(
     await refuseUnhealthy(cluster, act.firstRestart ? undefined : (act.leaving ?? []), act.disarms);
   }
   if (!isMigrated(observation.workload, spec)) notes.push(...(await oldSettingsNotes(cluster)));
+  else notes.push(...leftForGoodNotes(spec));
   if (!act.maintains) notes.push(...storageNotes(await readStorage(observation.cluster, observation.pods)));
   if (steps.length > 0 && losesUnknownTls(observation, spec, previous)) {
     return withPlan({ ...findings, operation: "remove", notes: [unknownTls(spec), ...notes] });

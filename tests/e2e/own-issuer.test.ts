@@ -18,7 +18,6 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     trusts: trusts(1),
     furtherObjects: ownIssuerObjects(1, "orders"),
     says: ["trust bundle: add CN=etcd-issuer CA", "port 2380 admits only members", "costs: 6 restarts"],
-    document: "previews/add-tls.txt",
   });
 
   step("other certificates of the issuer open the client port, and not the peer port", async () => {
@@ -58,7 +57,6 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     from: "https",
     to: "http",
     edit: (each) => each.removeTls(),
-    document: "previews/remove-tls.txt",
   });
 
   step("leaves no issuer of its own", async () => {

@@ -14,6 +14,7 @@ describeOnCluster("three members", () => {
     from: "http",
     to: "https",
     edit: (each) => each.addTls(),
+    document: "previews/add-tls.txt",
   });
 
   describeChange("another issuer, with another CA", step, current, {
@@ -49,5 +50,6 @@ describeOnCluster("three members", () => {
     from: "https",
     to: "http",
     edit: (each) => each.removeTls(),
+    document: "previews/remove-tls.txt",
   });
 });

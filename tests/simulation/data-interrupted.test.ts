@@ -72,3 +72,22 @@ test.each([
   stack.harm("lost", ...lost);
   expect((await stack.preview(changes)).warnings[0]).toMatch(advice);
 });
+
+test("the value to write next names the broken member, not the healthy one", async () => {
+  const stack = await Stack.running();
+  stack.harm("lost", 1);
+  expect((await stack.up({ replace: "db-2" })).error).toMatch(/or write db-1 to ask again$/);
+});
+
+test.each([
+  ["db-2", "db-2/2"],
+  ["db-0", "db-2"],
+])("with the declined value %s and only db-2 left, the update fails at once", async (recover, next) => {
+  const stack = await Stack.running();
+  await stack.up({ recover });
+  stack.harm("lost", 0, 1);
+  expect((await stack.preview({ recover: undefined })).warnings[0]).toContain(`name ${next} in etcd:rollout.recover`);
+  expect((await stack.up()).error).toMatch(new RegExp(`etcd:rollout.recover = .* counts once. Write ${next} instead`));
+  expect((await stack.up({ recover: next })).error).toBeUndefined();
+  await stack.verifyHealthy();
+});

@@ -60,6 +60,9 @@ describe("the etcd of another StatefulSet", () => {
     expect(planned.at(-1)).toBe("migrate: remove old-0 from the cluster");
     expect(recorded).toEqual(planned);
     scenario.checkReached(moving(true));
+    const reverted = await scenario.once(moving(undefined));
+    expect(reverted.recorded).toEqual([]);
+    expect(reverted.preview.notes.join()).toMatch(/StatefulSet old have left the cluster, and cannot come back/);
     // Afterwards it is a cluster like any other.
     await scenario.once(tlsSpec());
     scenario.checkReached(tlsSpec());

@@ -24,7 +24,11 @@ describe("a cluster continues with the data of the member that is left", () => {
     const scenario = await withOnly(left);
     const spec = recovering(tlsSpec(), `db-${left}`);
     const { planned, recorded, preview } = await scenario.once(spec);
-    const written = ["delete the volume of db-0", `write the data of db-${left} to a new volume of db-0`, "start db-0"];
+    const written = [
+      "delete the volume of db-0",
+      `write the copy of the data of db-${left} to a new volume of db-0`,
+      "start db-0",
+    ];
     const steps = [
       `copy the data of db-${left} to another volume, and verify it`,
       "stop all members",

@@ -1,4 +1,4 @@
-import { type Alias, type EtcdSpec, hoursOf, ownCertificates } from "../../config";
+import { certificateOf, type EtcdSpec, hoursOf, type LeafAlias, ownCertificates } from "../../config";
 import type { SecretMaterial } from "../../rollout";
 import { authority, issue } from "./leaves";
 import type { Authority } from "./pki";
@@ -21,7 +21,7 @@ interface Made<T> {
  */
 export class OwnCa {
   private readonly cas = new Map<number, Made<Authority>>();
-  private readonly leaves = new Map<Alias, Made<SecretMaterial>>();
+  private readonly leaves = new Map<LeafAlias, Made<SecretMaterial>>();
   private due: Authority | undefined;
   /** No two CAs of one cluster have the same key, and no two leaves the same serial. */
   private count = 0;
@@ -39,7 +39,7 @@ export class OwnCa {
   }
 
   /** The leaves by alias; absent while one would have to be made. */
-  knownLeaves(tls: TlsSpec): Map<Alias, SecretMaterial> | undefined {
+  knownLeaves(tls: TlsSpec): Map<LeafAlias, SecretMaterial> | undefined {
     const leaves = ownCertificates(tls).map(({ alias }) => ({ alias, leaf: this.leaves.get(alias) }));
     if (leaves.some(({ alias }) => !this.isMade(tls, alias))) return undefined;
     return new Map(leaves.map(({ alias, leaf }) => [alias, leaf!.made]));
@@ -61,7 +61,7 @@ export class OwnCa {
     return made.certificate;
   }
 
-  makeLeaves(tls: TlsSpec): Map<Alias, SecretMaterial> {
+  makeLeaves(tls: TlsSpec): Map<LeafAlias, SecretMaterial> {
     const ca = this.caOf(tls.ca!)!;
     for (const { alias, commonName, duration, privateKey, ...names } of ownCertificates(tls)) {
       const inputs = this.leafInputs(tls, alias);
@@ -87,15 +87,15 @@ export class OwnCa {
   }
 
   /** What is to be renewed soon counts as not made. */
-  private isMade(tls: TlsSpec, alias: Alias): boolean {
+  private isMade(tls: TlsSpec, alias: LeafAlias): boolean {
     const leaf = this.leaves.get(alias);
-    const { renewBefore = "0h" } = tls.certificates.find((each) => each.alias === alias)!;
+    const { renewBefore = "0h" } = certificateOf(tls, alias)!;
     const soon = this.now() + hoursOf(renewBefore) * 3_600_000;
     return leaf?.inputs === this.leafInputs(tls, alias) && isInTime(leaf.made.certificate, soon);
   }
 
-  private leafInputs(tls: TlsSpec, alias: Alias): string {
-    const { secretName: _, renewBefore: __, ...wish } = tls.certificates.find((each) => each.alias === alias)!;
+  private leafInputs(tls: TlsSpec, alias: LeafAlias): string {
+    const { secretName: _, renewBefore: __, ...wish } = certificateOf(tls, alias)!;
     return JSON.stringify([this.known(tls), wish, tls.rotate]);
   }
 }

@@ -17,7 +17,7 @@ export async function portsOpenTo({ kube, namespace, folder, environment, member
   const answers = [2379, 2380].map(async (port) => {
     const command = [...environment.inNetwork, process.execPath, "-e", script, JSON.stringify({ host, port, files })];
     const { stdout, stderr } = await runCommand(command, { env: environment.variables, timeoutMs: 30_000 });
-    if (!/^(200|ECONNRESET|EPIPE|ERR_SSL_\w+)$/.test(stdout.trim())) throw new Error(`${port}: ${stdout}${stderr}`);
+    if (!/^(200|ECONNRESET|EPIPE|ERR_SSL_[\w/]+)$/.test(stdout.trim())) throw new Error(`${port}: ${stdout}${stderr}`);
     return stdout.trim() === "200" ? [port] : [];
   });
   return (await Promise.all(answers)).flat();

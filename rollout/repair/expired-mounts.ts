@@ -36,20 +36,19 @@ export type RenewalPhase = "before certificates" | "after certificates";
 export async function expiredMounts(observation: Observation): Promise<ExpiredMount[]> {
   const { cluster, lastTls } = observation;
   if (!cluster.spec.tls || cluster.spec.hosts) return [];
-  const found: ExpiredMount[] = [];
   const mounted = await mountedSecrets(observation);
-  for (const [secretName, alias] of mounted) {
+  const inspect = async ([secretName, alias]: [string, Alias]): Promise<ExpiredMount[]> => {
     const sameAlias = [...mounted].filter(([, other]) => other === alias).map(([name]) => name);
     const known = [...secretsFor(cluster.spec.tls, alias), ...sameAlias, ...secretsFor(lastTls, alias)];
     const others = known.filter((each) => each !== secretName);
-    if (others.length === 0) continue;
+    if (others.length === 0) return [];
     const exists = (await cluster.secret(secretName)) !== undefined;
-    if (exists && !(await hasExpired(cluster, secretName))) continue;
-    if (await isRenewed(cluster, secretName, alias)) continue;
+    if (exists && !(await hasExpired(cluster, secretName))) return [];
+    if (await isRenewed(cluster, secretName, alias)) return [];
     const source = await sourceOf(observation, others);
-    if (exists || source.from !== undefined) found.push({ alias, secretName, ...source });
-  }
-  return found;
+    return exists || source.from !== undefined ? [{ alias, secretName, ...source }] : [];
+  };
+  return (await Promise.all([...mounted].map(inspect))).flat();
 }
 
 function secretsFor(tls: MemberTls | undefined, alias: Alias): string[] {

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withoutQuorumMs } from "./harm";
+import { profileRow } from "./profile";
 import { farChangeRow, fiftyRow, nearChangeRow, previewRows, rotateRow, safeWritesRow, tenRow } from "./report/goals";
 import { publish } from "./report/page";
 import { median, verdict } from "./report/results";
@@ -66,4 +67,12 @@ test("parts are selected by name, and fifty clusters only so", () => {
   expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);
   expect(() => readSettings({ PULUMI_ETCD_BENCH_PARTS: "previews" })).toThrow('no part "previews"');
   expect(() => readSettings({ PULUMI_ETCD_BENCH_RUNS: "0" })).toThrow("RUNS");
+});
+
+test("the profile divides a command's time at the restarts", () => {
+  const restarts = [
+    { downAt: 110, readyAt: 130 },
+    { downAt: 135, readyAt: 160 },
+  ];
+  expect(profileRow("add", { ms: 100, endedAt: 200 }, restarts).phasesMs).toEqual([10, 45, 5, 40]);
 });

@@ -6,9 +6,10 @@ import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } 
 import { harmOf, type Seen, sum } from "../harm";
 import { type Lab, repeat } from "../lab";
 import { applyPlainSet, restartPlainSet } from "../plain-set";
+import { profileRow } from "../profile";
 import { clusterArgs, etcdProgram } from "../programs";
 import { farChangeRow, medianMs, nearChangeRow, safeWritesRow } from "../report/goals";
-import type { WritesRow } from "../report/results";
+import type { ProfileRow, WritesRow } from "../report/results";
 import type { Sample, Stack } from "../stack";
 
 type Changed = Sample & Observed & Seen;
@@ -27,11 +28,13 @@ export async function tls(lab: Lab): Promise<void> {
       near.push(changed);
       lab.record(nearChangeRow(change.title, near, { passes: passes(restarts(changed.pods)).length, passMs, floorMs }));
       lab.record(writesRow(change, 0, near));
+      lab.record(profileOf(change, 0, changed));
     }
     for (const { change, near, distant } of series) {
       distant.push(await carryOut(stack, change, 100, round));
       lab.record(farChangeRow(change.title, distant, near));
       lab.record(writesRow(change, 100, distant));
+      lab.record(profileOf(change, 100, distant.at(-1)!));
     }
   }
   await lab.close(scenario);
@@ -70,4 +73,8 @@ async function carryOut(stack: Stack, change: Change, roundTripMs: number, round
 function writesRow({ title }: Change, roundTripMs: number, all: Changed[]): WritesRow {
   const outcome = `done, ${sum(all.map(({ lost }) => lost.length))} writes lost`;
   return { what: `${title}: pulumi-etcd, ${roundTripMs} ms`, outcome, harm: harmOf(all) };
+}
+
+function profileOf({ title }: Change, roundTripMs: number, changed: Changed): ProfileRow {
+  return profileRow(`${title} at ${roundTripMs} ms`, changed, restarts(changed.pods));
 }

@@ -4,6 +4,7 @@ import { chart } from "./chart";
 import { median, merge, type Result, type Row, seconds, type TimeRow, verdict, type WritesRow } from "./results";
 
 const TIMES = ["what", "median", "connections", "reference", "ratio", "time allowed", "other goals", "verdict"];
+const PHASES = ["what", "before the first restart", "a member is down", "between restarts", "after the last restart"];
 const WRITES = ["what", "outcome", "writes", "failed", "longest write", "without quorum"];
 
 /** Puts one row into the page and the chart in `folder`. */
@@ -16,11 +17,14 @@ export function publish(folder: string, latest: Result): void {
   writeFileSync(join(folder, "speed.svg"), chart(results.filter((result) => "samplesMs" in result)));
 }
 
-export const cells = (row: Row): string[] => ("harm" in row ? writesCells(row) : timeCells(row));
+export function cells(row: Row): string[] {
+  if ("phasesMs" in row) return [row.what, ...row.phasesMs.map(seconds)];
+  return "harm" in row ? writesCells(row) : timeCells(row);
+}
 
 function page(results: Result[]): string {
   const runs = [...new Set(results.map(({ run }) => run))].sort();
-  const table = (head: string[], key: "samplesMs" | "harm"): string => {
+  const table = (head: string[], key: "samplesMs" | "harm" | "phasesMs"): string => {
     const rows = results.filter((row) => key in row).map((row) => [...cells(row), runs.indexOf(row.run) + 1]);
     if (rows.length === 0) return "Not measured.";
     const names = [...head, "run"];
@@ -35,6 +39,11 @@ same run, so compare ratios rather than seconds.
 
 ${table(TIMES, "samplesMs")}
 
+## Where the time goes
+
+${table(PHASES, "phasesMs")}
+
+${readFileSync(join(__dirname, "profile.txt"), "utf8")}
 ## What clients notice
 
 ${table(WRITES, "harm")}

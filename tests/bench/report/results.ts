@@ -23,7 +23,12 @@ export interface WritesRow {
   harm: Harm;
 }
 
-export type Row = TimeRow | WritesRow;
+export interface ProfileRow {
+  what: string;
+  phasesMs: [before: number, restarting: number, between: number, after: number];
+}
+
+export type Row = TimeRow | WritesRow | ProfileRow;
 
 /** A row, and when and where it was measured. */
 export type Result = Row & { run: string };

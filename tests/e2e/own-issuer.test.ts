@@ -14,10 +14,19 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     name: "add",
     from: "http",
     to: "https",
-    edit: ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "1", "etcd:tls.clients[0].name": "orders" }),
+    edit: ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "1" }),
     trusts: trusts(1),
-    furtherObjects: ownIssuerObjects(1, "orders"),
+    furtherObjects: ownIssuerObjects(1),
     says: ["trust bundle: add CN=etcd-issuer CA", "port 2380 admits only members", "costs: 6 restarts"],
+  });
+
+  step("a certificate for an application restarts nothing", async () => {
+    const { stack } = current();
+    const processes = async () => (await current().pods()).map((pod) => [pod.uid, pod.containerRestarts]);
+    const before = await processes();
+    await stack.set({ "etcd:tls.clients[0].name": "orders" });
+    await stack.up({ skipPreview: true });
+    expect(await processes()).toEqual(before);
   });
 
   step("other certificates of the issuer open the client port, and not the peer port", async () => {

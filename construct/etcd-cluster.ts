@@ -33,6 +33,9 @@ export class EtcdCluster extends SettledCluster {
 }
 
 function settled(spec: Settled["spec"], ca: string | undefined, isNew: boolean): Settled {
+  // From JavaScript, the text "false" would leave the bootstrap open.
+  if (typeof isNew !== "boolean")
+    throw new ConfigError([problem("new", isNew, "must be true or false", "Write it without quotes")]);
   const key = isNew ? foreignDataKey(spec) : undefined;
   if (key) {
     const rule = `cannot be combined with etcd:${key}: only \`pulumi up\` brings the data to the new members`;

@@ -95,7 +95,7 @@ export function missingObjects(spec: EtcdSpec, trusted: string | undefined): Mis
   const bundle: MissingObject = {
     kind: "ConfigMap",
     name: trustBundleName(spec),
-    why: "needs the key ca.crt with the CA certificates that members and clients trust. Pass them with --ca, or create the ConfigMap yourself",
+    why: "needs the key ca.crt with the CA certificates that members and clients trust. Pass them with --ca (in a cdk8s app: ca), or create the ConfigMap yourself",
   };
   return [...(trusted === undefined && !hasCaInSecrets(spec) ? [bundle] : []), ...missingSecrets(spec)];
 }

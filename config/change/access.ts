@@ -1,4 +1,4 @@
-import { applicationOf, ownCertificates } from "../source";
+import { applicationOf, certificateOf, ownCertificates } from "../source";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { diffSpecs } from "./diff";
 import { isAdmissionChange, isIssuerChange } from "./kinds";
@@ -21,9 +21,27 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
     notes: isDue ? [`access: port 2379 admits ${clientsOf(next, tls)}; port 2380 admits ${peersOf(tls)}`] : [],
     warnings: [
       ...(isDue ? sharedIssuerWarnings(next, tls) : []),
+      ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old.tls, tls)] : []),
       ...[...gatewayWarnings(next), ...withoutUser(next)].filter((line) => !known.includes(line)),
     ],
   };
+}
+
+/** Another source has other default names, so nobody needs to have asked for this. */
+function renamedSecrets({ clients = [] }: TlsSpec, next: TlsSpec): string[] {
+  return clients.flatMap(({ alias, secretName }) => {
+    const later = certificateOf(next, alias)?.secretName ?? secretName;
+    if (later === secretName) return [];
+    return `etcd:tls.clients[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart, and they connect only while their CA is trusted. See docs/security.md (Another source of certificates)`;
+  });
+}
+
+/** The limit is a default of `tls.issuer`, and goes with it. */
+function lostPeerLimit(old: TlsSpec, next: TlsSpec): string[] {
+  if (!old.issuer || !old.peer || next.issuer || next.peer) return [];
+  return [
+    "without etcd:tls.issuer, port 2380 no longer admits only members. To keep that, set etcd:tls.peer.membersOnly to true",
+  ];
 }
 
 /** What stops clients that speak HTTP and not gRPC. */

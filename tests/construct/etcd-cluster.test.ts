@@ -84,3 +84,9 @@ test.each([
   expect(objects.find(({ kind }) => kind === "StatefulSet").metadata.labels.team).toBe("orders");
   expect(objects.find(({ kind }) => kind === "ConfigMap").data.ETCD_INITIAL_CLUSTER_STATE).toBe(state);
 });
+
+test("a text for `new` is refused", () => {
+  expect(() => new EtcdCluster(Testing.chart(), "etcd", { new: "false" })).toThrow(
+    /new = "false": must be true or false/,
+  );
+});

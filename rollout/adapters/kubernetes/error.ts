@@ -29,7 +29,8 @@ export const grant =
   "Grant this verb on this resource to the user of the kubeconfig context, as stacks/rbac.yaml of pulumi-etcd does, or use another context.";
 
 const advice: Record<KubeErrorReason, string> = {
-  Kubeconfig: "Set KUBECONFIG, or kubernetes:kubeconfig and kubernetes:context of the stack.",
+  Kubeconfig:
+    "Correct that. Or choose another kubeconfig: set KUBECONFIG, or kubernetes:kubeconfig and kubernetes:context of the stack.",
   Unreachable: "Check that the cluster runs and that kubeconfig and context name the right one.",
   NotFound: "Check the name and the namespace, and that the CustomResourceDefinition is installed.",
   Unauthorized:

@@ -58,3 +58,14 @@ test("other updates of an open cluster stay quiet", () => {
   const next = specOf({ ...shared, rotate: "1" }, { auth });
   expect(accessAfter(specOf(shared, { auth }), next)).toEqual({ notes: [], warnings: [] });
 });
+
+test("a move from tls.issuer warns of applications' renamed Secrets, and of the peer port's limit", () => {
+  const clients = [{ name: "orders" }];
+  const warnings = (tls) => accessAfter(specOf({ issuer: {}, clients }), specOf({ ...tls, clients })).warnings;
+  expect(warnings({ ca: {} })).toEqual([
+    expect.stringContaining("deletes Secret etcd-client-orders-cert, and pods must mount etcd-client-orders-own-cert"),
+    expect.stringContaining("set etcd:tls.peer.membersOnly to true"),
+  ]);
+  expect(warnings({ issuerRef: { name: "a" }, peer })).toEqual([]);
+  expect(warnings({ issuer: {}, peer: { membersOnly: false } })).toEqual([]);
+});

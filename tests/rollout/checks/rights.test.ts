@@ -50,6 +50,7 @@ const issuer = (kind: string) => ({ tls: { issuerRef: { kind, name: "ca" } } });
 const specs = [
   { workload: { kind: "StatefulSet" }, ...issuer("Issuer") },
   { workload: { kind: "PetSet" }, ...issuer("ClusterIssuer") },
+  { tls: { issuer: {} } },
   { tls: { ca: {} } },
   { tls: { secrets: { server: "a", peer: "b", client: "c" } } },
   { networkPolicy: {}, monitoring: { podMonitor: {}, rules: {} }, backup: { schedule: "@daily", before: true } },

@@ -34,7 +34,7 @@ test("the value of an earlier recovery is answered with the one to write", async
   await stack.succeed({ recover: "db-1" });
   await stack.succeed(NO_REQUEST);
   stack.harm("lost", 0, 2);
-  expect((await stack.preview({ recover: "db-1" })).warnings.join()).toMatch(/was used before.*write db-1\/2/);
+  await expect(stack.preview({ recover: "db-1" })).rejects.toThrow(/was used or declined before.*Write db-1\/2/);
   await stack.succeed({ recover: "db-1/2" });
 });
 

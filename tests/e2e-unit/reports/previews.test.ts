@@ -9,7 +9,7 @@ function ownLines(lines: string[]): number {
   let own = 0;
   let isOwn = true;
   for (const line of lines) {
-    const row = /^(?: {4}){1,2}[-+~>] (\S+:\S+): \(/.exec(line);
+    const row = /^(?: {4}){0,2}[-+~>] (\S+:\S+): \(/.exec(line);
     if (row) isOwn = row[1]!.startsWith("pulumi-nodejs:dynamic/etcd:");
     // Messages of resources are not indented.
     if (isOwn || !line.startsWith(" ")) own += 1;

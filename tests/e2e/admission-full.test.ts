@@ -65,7 +65,7 @@ describeOnCluster("whom the ports admit", () => {
       const { clientSecretNames } = await stack.outputs();
       const { data } = await kube.get("v1", "Secret", clientSecretNames.apisix, namespace);
       const leaf = new X509Certificate(Buffer.from(data["tls.crt"], "base64"));
-      expect([leaf.subject, leaf.keyUsage]).toEqual([undefined, ["1.3.6.1.5.5.7.3.2"]]);
+      expect([leaf.subject, leaf.keyUsage]).toEqual(["", ["1.3.6.1.5.5.7.3.2"]]);
       expect(await open(clientSecretNames.apisix)).toEqual([2379]);
       expect(await kube.identities(namespace, [["v1", "Pod"]])).toEqual(before);
     },

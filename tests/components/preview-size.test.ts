@@ -129,9 +129,10 @@ test.each(CHANGES)(
 );
 
 test.each(MOVES.filter(isBetweenOwnCas))(
-  "the package's own lines are as few as in any other move: %s",
+  "the package's own lines are as few as in the move from tls.issuer to tls.secrets: %s",
   async (_, from, to) => {
-    expect((await messages(from, to)).length).toBeLessThanOrEqual(8);
+    const other = await messages(SOURCES["tls.issuer"], SOURCES["tls.secrets"]);
+    expect((await messages(from, to)).length).toBeLessThanOrEqual(other.length);
   },
   60_000,
 );

@@ -144,7 +144,7 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     expect(await cluster.plan(request)).toEqual([]);
   });
 
-  long("both ports are limited to names, and opened again, without a failed write", async () => {
+  long("the peer port is limited without a failed write, then the client port, and both are opened again", async () => {
     const stranger = old.issue("stranger", []);
     const shown = { ca: old.ca, cert: stranger.certificate, key: stranger.key, agent: false };
     const opens = (port) =>
@@ -156,11 +156,14 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     const nameless = cluster.request({ tls }, [old], { server, client: stranger });
     await expect(cluster.plan(nameless)).rejects.toThrow(/certificates.client: has none of the names/);
     const writer = new Writer(ADDRESSES, [overTls(old, server)], "names/").start();
+    await cluster.up(cluster.request({ tls: { peer: tls.peer } }, [old], { server }));
+    expect([await opens(2379), await opens(2380)]).toEqual([true, false]);
+    // The writer uses etcd's HTTP gateway, which allowedNames turns off.
+    expectUndisturbed(await writer.stop());
     const limited = await cluster.up(cluster.request({ tls }, [old], { server }));
     expect([await opens(2379), await opens(2380)]).toEqual([false, false]);
     const opened = await cluster.up(cluster.request({ tls: {} }, [old], { server }));
     expect([await opens(2379), await opens(2380)]).toEqual([true, true]);
-    expectUndisturbed(await writer.stop());
     for (const { preview, outcome } of [limited, opened]) expect(outcome.steps).toEqual(preview.plan);
     expect(restartsOf(limited.outcome)).toEqual(each(1));
   });

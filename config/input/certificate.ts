@@ -51,6 +51,14 @@ export const OBJECT_NAME: Check<string> = {
   fix: "Write the name of the object as `kubectl get` prints it",
 };
 
+export function dnsLabel(fix: string): Check<string> {
+  return {
+    test: isDnsLabel,
+    rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
+    fix,
+  };
+}
+
 export const GO_DURATION: Check<string> = {
   test: (v) => durationSeconds(v) !== undefined,
   rule: "must be a Go duration: numbers with the units h, m, s, ms",
@@ -187,11 +195,9 @@ const leafKeys = certificate.out.shape;
 
 /** An entry of `tls.clients`. */
 export const application = section({
-  name: text({
-    test: isDnsLabel,
-    rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
-    fix: "Write a name such as `orders`. If etcd's user has another name, put that into commonName",
-  }).describe("Name of the application: the key of its Secret in the output `clientSecretNames`."),
+  name: text(
+    dnsLabel("Write a name such as `orders`. If etcd's user has another name, put that into commonName"),
+  ).describe("Name of the application: the key of its Secret in the output `clientSecretNames`."),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(

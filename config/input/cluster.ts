@@ -1,10 +1,10 @@
 import * as z from "zod";
 import { type Check, check, flag, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
-import { durationSeconds, isDnsLabel, isDnsSubdomain, isServiceName, semver } from "../formats";
+import { durationSeconds, isDnsSubdomain, isServiceName, semver } from "../formats";
 import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
 import { backup } from "./backup";
-import { GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
+import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 import { IMAGE } from "./image";
 import { maintenance } from "./maintenance";
 import { monitoring } from "./monitoring";
@@ -144,11 +144,7 @@ export const clusterConfig = z.strictObject({
     .describe(
       "Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs.",
     ),
-  namespace: text({
-    test: isDnsLabel,
-    rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
-    fix: "Choose a namespace such as `etcd`",
-  })
+  namespace: text(dnsLabel("Choose a namespace such as `etcd`"))
     .prefault("etcd")
     .describe("Namespace of the cluster. Cannot be changed once the cluster runs."),
   createNamespace: flag()

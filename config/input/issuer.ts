@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { section, text } from "../fields";
-import { isDnsLabel } from "../formats";
-import { COMMON_NAME, caKey, duration, generation, issuerRef, subject } from "./certificate";
+import { COMMON_NAME, caKey, dnsLabel, duration, generation, issuerRef, subject } from "./certificate";
 
 const settings = {
   commonName: text(COMMON_NAME)
@@ -25,11 +24,7 @@ const settings = {
 /** `tls.issuer`. */
 export const ownIssuer = section(settings);
 
-const LABEL = {
-  test: isDnsLabel,
-  rule: "must be a DNS label: lower-case letters, digits and `-`, at most 63 characters",
-  fix: "Write a name such as `orders`",
-};
+const LABEL = dnsLabel("Write a name such as `orders`");
 
 /** The arguments of `EtcdIssuer`. */
 export const issuerConfig = z.strictObject({

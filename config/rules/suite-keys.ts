@@ -29,7 +29,7 @@ export function* suiteKeyProblems({ tls, extraArgs }: Pick<EtcdSpec, "tls" | "ex
   const keys = servableKeys({ tls, extraArgs });
   // The algorithm of a given certificate is known only when its Secret is read.
   if (!tls || !keys || certificateSource(tls) === "secrets") return;
-  for (const { alias, privateKey } of (tls?.certificates ?? []).filter(isServed)) {
+  for (const { alias, privateKey } of tls.certificates.filter(isServed)) {
     if (keys.includes(privateKey.algorithm)) continue;
     const rule = `work only with ${keys.join(" or ")} keys if extraArgs.tls-max-version is TLS1.2, but the ${alias} certificate has an ${privateKey.algorithm} key: every handshake would fail`;
     const fix = `Set etcd:tls.certificates[${alias}].privateKey.algorithm to ${keys[0]}, add a suite for ${privateKey.algorithm} keys, or allow TLS 1.3`;

@@ -10,11 +10,20 @@ import { clusters, fifty } from "./parts/clusters";
 import { preview } from "./parts/preview";
 import { rolling } from "./parts/rolling";
 import { rotate } from "./parts/rotate";
-import { far, tls } from "./parts/tls";
+import { far, tls, writes } from "./parts/tls";
 import { cells, publish } from "./report/page";
 import { type Part, readSettings } from "./settings";
 
-const parts: Record<Part, (lab: Lab) => Promise<void>> = { preview, rotate, far, tls, rolling, clusters, fifty };
+const parts: Record<Part, (lab: Lab) => Promise<void>> = {
+  preview,
+  rotate,
+  far,
+  tls,
+  writes,
+  rolling,
+  clusters,
+  fifty,
+};
 
 /** Each step has its own limit. After Jest's, a part would go on beside the next one. */
 const NO_LIMIT_MS = 24 * 3_600_000;

@@ -36,8 +36,8 @@ export class Stack {
     return this.#measure(["preview", "--expect-no-changes"], roundTripMs);
   }
 
-  up(): Promise<Sample> {
-    return this.#measure(UP, 0);
+  up(roundTripMs = 0): Promise<Sample> {
+    return this.#measure(UP, roundTripMs);
   }
 
   /** Leaves the processor to the members and their clients, as if Pulumi ran on another machine. */

@@ -1,6 +1,6 @@
 import { makeIssuer } from "../../e2e/harness/certificates/issuers";
+import { NamespaceWatch } from "../../e2e/harness/evidence/pod-watch";
 import { passes, restarts } from "../../e2e/harness/evidence/timeline";
-import { OVER_TLS } from "../../e2e/harness/operations/change";
 import { type Observed, underLoad } from "../../e2e/harness/operations/under-load";
 import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } from "../changes";
 import { harmOf, type Seen, sum } from "../harm";
@@ -12,6 +12,7 @@ import { farChangeRow, medianMs, nearChangeRow, safeWritesRow } from "../report/
 import type { ProfileRow, WritesRow } from "../report/results";
 import type { Sample, Stack } from "../stack";
 
+type Timed = Sample & Omit<Seen, "writers">;
 type Changed = Sample & Observed & Seen;
 
 export async function tls(lab: Lab): Promise<void> {
@@ -21,48 +22,63 @@ export async function tls(lab: Lab): Promise<void> {
   const scenario = await lab.open("tls");
   await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
   const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
-  const series = CHANGES.map((change) => ({ change, near: [] as Changed[], distant: [] as Changed[] }));
+  const series = CHANGES.map((change) => ({ change, near: [] as Timed[], distant: [] as Timed[] }));
   for (let round = 0; round < lab.settings.rounds; round++) {
     for (const { change, near } of series) {
-      const changed = await carryOut(stack, change, 0, round);
+      const changed = await timed(stack, change, 0);
       near.push(changed);
       lab.record(nearChangeRow(change.title, near, { passes: passes(restarts(changed.pods)).length, passMs, floorMs }));
-      lab.record(writesRow(change, 0, near));
-      lab.record(profileOf(change, 0, changed));
+      lab.record(profileOf(change.title, 0, changed));
     }
     for (const { change, near, distant } of series) {
-      distant.push(await carryOut(stack, change, 100, round));
+      distant.push(await timed(stack, change, 100));
       lab.record(farChangeRow(change.title, distant, near));
-      lab.record(writesRow(change, 100, distant));
-      lab.record(profileOf(change, 100, distant.at(-1)!));
+      lab.record(profileOf(change.title, 100, distant.at(-1)!));
     }
   }
+  await lab.close(scenario);
+}
+
+export async function writes(lab: Lab): Promise<void> {
+  const scenario = await lab.open("writes");
+  await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
+  const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
+  for (const change of CHANGES) lab.record(writesRow(change, 0, await besideClients(stack, change, 0)));
   await lab.close(scenario);
 }
 
 export async function far(lab: Lab): Promise<void> {
   const stack = await lab.cluster();
   await makeIssuer(stack.scenario.kube, stack.scenario.namespace, SECOND_ISSUER);
-  const changed = await carryOut(stack, NEW_ISSUER, 300, 0);
+  const changed = await besideClients(stack, NEW_ISSUER, 300);
   const failed = sum(changed.writers.map((writer) => writer.failed));
   lab.record(safeWritesRow(NEW_ISSUER.title, changed, changed.lost.length, failed));
-  lab.record(writesRow(NEW_ISSUER, 300, [changed]));
+  lab.record(writesRow(NEW_ISSUER, 300, changed));
 }
 
 async function plainPassMs(lab: Lab): Promise<number> {
   const scenario = await lab.open("restart");
   await applyPlainSet(scenario, FIRST_ISSUER);
   await scenario.membersUp();
-  const { samples } = await underLoad(scenario, "restart", OVER_TLS, async () => ({
-    samples: await repeat(lab.settings.runs, () => restartPlainSet(scenario)),
-  }));
+  const samples = await repeat(lab.settings.runs, () => restartPlainSet(scenario));
   await lab.close(scenario);
   return medianMs(samples);
 }
 
-async function carryOut(stack: Stack, change: Change, roundTripMs: number, round: number): Promise<Changed> {
+/** Without clients, like its references: on a shared processor, their work would be measured as Pulumi's. */
+async function timed(stack: Stack, change: Change, roundTripMs: number): Promise<Timed> {
+  const { scenario } = stack;
+  stack.program = etcdProgram(clusterArgs(scenario, tlsOf(change.after)));
+  const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
+  await watch.start();
+  const sample = await stack.up(roundTripMs).finally(() => watch.stop());
+  if (watch.gap) throw new Error(`events of pods may be missing: ${watch.gap}`);
+  return { ...sample, endedAt: Date.now(), pods: watch.pods };
+}
+
+async function besideClients(stack: Stack, change: Change, roundTripMs: number): Promise<Changed> {
   stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(change.after)));
-  const changed = await underLoad(stack.scenario, `${change.name}-${roundTripMs}-${round}`, change, async () => ({
+  const changed = await underLoad(stack.scenario, `${change.name}-${roundTripMs}`, change, async () => ({
     ...(await stack.upBesideClients(roundTripMs)),
     endedAt: Date.now(),
   }));
@@ -70,11 +86,11 @@ async function carryOut(stack: Stack, change: Change, roundTripMs: number, round
   return changed;
 }
 
-function writesRow({ title }: Change, roundTripMs: number, all: Changed[]): WritesRow {
-  const outcome = `done, ${sum(all.map(({ lost }) => lost.length))} writes lost`;
-  return { what: `${title}: pulumi-etcd, ${roundTripMs} ms`, outcome, harm: harmOf(all) };
+function writesRow({ title }: Change, roundTripMs: number, changed: Changed): WritesRow {
+  const outcome = `done, ${changed.lost.length} writes lost`;
+  return { what: `${title}: pulumi-etcd, ${roundTripMs} ms`, outcome, harm: harmOf([changed]) };
 }
 
-function profileOf({ title }: Change, roundTripMs: number, changed: Changed): ProfileRow {
+function profileOf(title: string, roundTripMs: number, changed: Timed): ProfileRow {
   return profileRow(`${title} at ${roundTripMs} ms`, changed, restarts(changed.pods));
 }

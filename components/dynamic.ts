@@ -50,6 +50,8 @@ export interface Place extends Pick<DynamicOptions, "connection"> {
 export interface IdentityArgs {
   stack: string;
   place?: pulumi.Input<Pick<EtcdSpec, "name" | "namespace" | "workload">>;
+  /** See `CommonInputs`. */
+  coming?: pulumi.Input<EtcdSpec>;
   createNamespace?: boolean;
   defaultVersion?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;

@@ -180,9 +180,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     cluster: ClusterArgs,
     defaultVersion: pulumi.Input<string | undefined>,
   ): Identity {
-    const { shape, adopt } = cluster;
+    const { shape, adopt, spec: coming } = cluster;
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
-    const args = { stack: stackName(), place, createNamespace: shape.createNamespace, adopt, defaultVersion };
+    const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, defaultVersion };
     return new Identity(name, args, { parent: this, connection });
   }
 

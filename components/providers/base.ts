@@ -12,6 +12,8 @@ export interface CommonInputs {
   resourceUrn: string;
   /** Whether this is a preview. `check` removes it from the inputs. */
   dryRun?: boolean;
+  /** The spec that later resources get, only to read ahead. `check` removes it from the inputs. */
+  coming?: EtcdSpec;
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
   connection?: Connection;
   [key: string]: unknown;
@@ -123,7 +125,10 @@ function isRollout({ resourceUrn }: CommonInputs): boolean {
  *
  * If an input comes from a resource that this update creates, a preview cannot check anything, and says so.
  */
-async function check({ dryRun, ...inputs }: CommonInputs, find: () => Promise<object>): Promise<CheckResult> {
+async function check(
+  { dryRun, coming: _, ...inputs }: CommonInputs,
+  find: () => Promise<object>,
+): Promise<CheckResult> {
   const unknown = ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));
   if (unknown.length > 0) {
     if (dryRun && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([notKnownYet(unknown)]);

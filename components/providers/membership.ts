@@ -57,7 +57,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const cluster = new Cluster(ports, spec);
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
-    const facts = await verifyMembership(cluster);
+    const facts = await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     const outputs = { drift: [], ...facts, ...(await datedOutputs(cluster)) };
@@ -95,6 +95,13 @@ async function reportBackup(ports: ProviderPorts, spec: EtcdSpec): Promise<void>
 /** Whether there was a rollout since the last verification, or the spec has changed. */
 function needsVerification(olds: Partial<MembershipInputs>, news: MembershipInputs): boolean {
   return olds.rolloutCompletedAt !== news.rolloutCompletedAt || !same(olds.spec, news.spec);
+}
+
+/** A rotation changes no flag, so members refuse what they have refused before. */
+function isOnlyRotated(before: EtcdSpec | undefined, spec: EtcdSpec): boolean {
+  const [old, now] = [before?.tls, spec.tls];
+  if (!old || now?.rotate === undefined || old.rotate === now.rotate) return false;
+  return same({ ...before, tls: { ...old, rotate: now.rotate } }, spec);
 }
 
 /** Looks several times: a problem that lasts less than some seconds is no drift, and neither is a failed request. */

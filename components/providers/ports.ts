@@ -11,6 +11,7 @@ import {
   WorkloadEvents,
 } from "../../rollout/adapters";
 import { configuredAccess } from "./access";
+import { isUnknown } from "./base";
 import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
@@ -26,6 +27,9 @@ interface Opened {
   begun: Set<string>;
 }
 
+/** The checks of an update that read ahead. That of Identity opens the connections, while Pulumi starts its other providers. */
+const READING = /(Identity|TrustBundle|Rollout)::/;
+
 const opened = new Map<string, Promise<Opened>>();
 
 export type ProviderPorts = Ports & {
@@ -39,13 +43,20 @@ interface Resource {
   connection?: Connection;
   dryRun?: boolean;
   spec?: EtcdSpec;
+  coming?: EtcdSpec;
 }
 
 /**
  * The engine's ports for a resource. Progress is reported in the resource's row. Throws `Refusal` if the explicit
  * provider connects to another cluster than its kubeconfig, and `WrongGuess` if a preview cannot tell.
  */
-export async function portsFor({ resourceUrn, connection, dryRun, spec }: Resource): Promise<ProviderPorts> {
+export async function portsFor({
+  resourceUrn,
+  connection,
+  dryRun,
+  coming,
+  spec = coming,
+}: Resource): Promise<ProviderPorts> {
   endWithEngine();
   const key = JSON.stringify(connection ?? configuredAccess());
   let ports = opened.get(key);
@@ -60,8 +71,8 @@ export async function portsFor({ resourceUrn, connection, dryRun, spec }: Resour
   const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
   const all = { ...own, report: new EngineReport(resourceUrn) };
   const place = `${spec?.namespace}/${spec?.name}`;
-  const isFirst = dryRun ? !begun.has(place) : dryRun === false && /(TrustBundle|Rollout)::/.test(resourceUrn);
-  if (spec && isFirst) {
+  const isFirst = dryRun ? !begun.has(place) : dryRun === false && READING.test(resourceUrn);
+  if (spec && isFirst && !isUnknown(spec)) {
     begun.add(place);
     void readAhead(new Cluster(all, spec));
   }

@@ -85,7 +85,10 @@ export async function awaitCertificate(
     const wrong = wrongIssuer(secret, issuerRef) ?? check(material);
     return wrong ? `Secret ${secretName}: ${wrong}` : { done: material };
   };
-  return cluster.wait(`Certificate ${namespace}/${name} to be issued`, look, { deadlineMs: issueDeadlineMs(spec) });
+  return cluster.wait(`Certificate ${namespace}/${name} to be issued`, look, {
+    deadlineMs: issueDeadlineMs(spec),
+    soon: true,
+  });
 }
 
 function wrongIssuer(secret: KubeObject, ref: IssuerRef): string | undefined {

@@ -15,7 +15,8 @@ import type {
   SecretMaterial,
   Vitals,
 } from "../ports";
-import { readCredentials } from "./credentials";
+import { withTemplateStorage } from "./claim-template";
+import { readCredentials, tlsOf } from "./credentials";
 import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
 import { type Look, type WaitOptions, waitFor } from "./wait";
@@ -50,6 +51,11 @@ export class Cluster {
     return new Cluster(this.ports, this.spec, this.tls, bundle);
   }
 
+  /** The same cluster, with the volumes and the TLS settings that are in its workload. */
+  asRenderedIn(workload: LiveWorkload | undefined): Cluster {
+    return new Cluster(this.ports, withTemplateStorage(this.spec, workload), workload && tlsOf(workload));
+  }
+
   /** The same members with another spec. */
   withSpec(spec: EtcdSpec): Cluster {
     return new Cluster(this.ports, spec, this.tls, this.bundle);
@@ -68,7 +74,7 @@ export class Cluster {
   wait<T>(
     what: string,
     look: Look<T>,
-    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs">> = {},
+    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
     return waitFor({ clock: this.ports.clock, deadlineMs, what, ...options }, look);

@@ -1,6 +1,6 @@
 import { certificateOf, trustBundleName } from "../../config";
-import type { MemberTls } from "../../manifests";
-import type { ClientCredentials, SecretMaterial } from "../ports";
+import { type MemberTls, TLS_SETTINGS } from "../../manifests";
+import type { ClientCredentials, LiveWorkload, SecretMaterial } from "../ports";
 import { certificatesOf, chainsTo } from "../x509";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
 
@@ -49,4 +49,10 @@ function usableMaterial(
     return leaf !== undefined && Date.parse(leaf.validTo) > ports.clock.now();
   });
   return valid.find(({ certificate }) => chainsTo(certificate, bundle)) ?? valid[0] ?? existing[0];
+}
+
+/** TLS settings with which a workload was rendered. The engine stores them in an annotation. */
+export function tlsOf({ annotations }: LiveWorkload): MemberTls | undefined {
+  const text = annotations[TLS_SETTINGS];
+  return text ? (JSON.parse(text) as MemberTls) : undefined;
 }

@@ -1,9 +1,9 @@
 import { memberName, peerUrl, withoutToken } from "../../config";
-import { type MemberTls, peerScheme, type Stage, TLS_SETTINGS } from "../../manifests";
+import { type MemberTls, peerScheme, type Stage } from "../../manifests";
 import type { LivePod, LiveWorkload, Member } from "../ports";
-import { withTemplateStorage } from "./claim-template";
-import { CALL_DEADLINE_MS, Cluster } from "./cluster";
+import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 import { type Corruption, corruptionText, readCorruption } from "./corruption";
+import { tlsOf } from "./credentials";
 import { readWorkload } from "./deletion";
 import { readReplacement } from "./replacement";
 import { readSize, type Size } from "./size";
@@ -39,7 +39,7 @@ export async function observe(asked: Cluster): Promise<Observation> {
   const listed = early(asked.allPods());
   const workload = await readWorkload(asked);
   const liveTls = workload && tlsOf(workload);
-  const cluster = new Cluster(asked.ports, withTemplateStorage(asked.spec, workload), liveTls);
+  const cluster = asked.asRenderedIn(workload);
   if (!workload) return { cluster, pods: [] };
   const all = await listed;
   const answer = await askMembers(cluster, workload, all);
@@ -75,12 +75,6 @@ function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corr
 function despiteAlarm(pod: LivePod, { members = [], blamed }: Answer): LivePod {
   const isGood = blamed && members.some(({ id, name }) => name === pod.name && !blamed.includes(id));
   return isGood ? { ...pod, ready: true } : pod;
-}
-
-/** TLS settings with which a workload was rendered. The engine stores them in an annotation. */
-function tlsOf({ annotations }: LiveWorkload): MemberTls | undefined {
-  const text = annotations[TLS_SETTINGS];
-  return text ? (JSON.parse(text) as MemberTls) : undefined;
 }
 
 /**

@@ -5,11 +5,15 @@ export class DeadlineError extends Error {
   override readonly name = "DeadlineError";
 }
 
+const SHORTEST_PAUSE_MS = 40;
+
 export interface WaitOptions {
   clock: Pick<Clock, "monotonic" | "sleep">;
   deadlineMs: number;
   /** Pause between two calls of `look`, in milliseconds. */
   intervalMs?: number;
+  /** Whether it usually takes less than one pause. The first pauses are then shorter. */
+  soon?: boolean;
   /** What is awaited, such as `etcd-1 to be ready`. */
   what: string;
 }
@@ -23,7 +27,9 @@ export type Look<T> = () => Promise<{ done: T } | string>;
  * the wait.
  */
 export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T> {
-  const end = options.clock.monotonic() + options.deadlineMs;
+  const { intervalMs = 250, soon } = options;
+  const start = options.clock.monotonic();
+  const end = start + options.deadlineMs;
   for (;;) {
     const outcome = await look().catch((error: Error) => {
       if (error instanceof FatalError) throw error;
@@ -34,7 +40,8 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       const seconds = Math.round(options.deadlineMs / 1000);
       throw new DeadlineError(`waited ${seconds} s for ${options.what}: ${outcome}`);
     }
-    await options.clock.sleep(options.intervalMs ?? 250);
+    const share = Math.max(SHORTEST_PAUSE_MS, Math.round((options.clock.monotonic() - start) / 8));
+    await options.clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }
 }
 

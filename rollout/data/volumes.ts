@@ -27,9 +27,9 @@ export async function markVolumes(cluster: Cluster): Promise<void> {
     [MEMBERS]: String(spec.replicas),
     ...(uid && { [CLUSTER]: uid }),
   };
-  for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
-    await writeClaimMetadata(cluster, ordinal, annotations);
-  }
+  await Promise.all(
+    Array.from({ length: spec.replicas }, (_, ordinal) => writeClaimMetadata(cluster, ordinal, annotations)),
+  );
 }
 
 /** Marks the volume of a member that has left. The mark replaces the others, which describe a member of the cluster. */

@@ -114,8 +114,10 @@ async function mountedLeaves(
 ): Promise<Map<string, Shown>> {
   const { cluster } = observation;
   const leaves = new Map<string, Shown>();
-  for (const [secretName, alias] of await mountedSecrets(observation))
-    leaves.set(secretName, { alias, material: await readLeaf(cluster, secretName, alias, awaitSecret) });
+  const mounted = [...(await mountedSecrets(observation))];
+  const found = await Promise.all(mounted.map(([name, alias]) => readLeaf(cluster, name, alias, awaitSecret)));
+  for (const [index, [secretName, alias]] of mounted.entries())
+    leaves.set(secretName, { alias, material: found[index] });
   // The update replaces expired certificates before it restarts a member.
   for (const { alias, secretName, ready } of await expiredMounts(observation))
     if (ready) leaves.set(secretName, { alias, material: ready });

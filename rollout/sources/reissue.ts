@@ -98,7 +98,7 @@ export interface ReissueCause {
 export async function reissue(cluster: Cluster, certificate: LeafSpec, { token, because }: ReissueCause = {}) {
   const { ports, spec } = cluster;
   const name = certificateName(spec, certificate.alias);
-  const options = { deadlineMs: issueDeadlineMs(spec) };
+  const options = { deadlineMs: issueDeadlineMs(spec), soon: true };
   const mark = async () => {
     const object = await read(cluster, certificate);
     if (!object) return "it does not exist";

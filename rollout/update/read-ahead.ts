@@ -33,8 +33,9 @@ export async function readAhead(cluster: Cluster): Promise<void> {
   ]);
 }
 
-async function askMembers(cluster: Cluster): Promise<void> {
-  const pods = await cluster.pods();
+async function askMembers(asked: Cluster): Promise<void> {
+  const [workload, pods] = await Promise.all([asked.workload(), asked.pods()]);
+  const cluster = asked.asRenderedIn(workload);
   await Promise.allSettled([
     cluster.members(pods),
     cluster.askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),

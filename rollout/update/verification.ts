@@ -25,15 +25,16 @@ export interface MembershipFacts {
 /**
  * Waits until the cluster matches the spec, seen from outside: every member answers with the intended scheme, is
  * registered under the intended URLs, and accepts no other connections. Throws `DeadlineError` with the differences.
+ * `knocks`: see `inspectMembership`.
  */
-export function verifyMembership(cluster: Cluster): Promise<MembershipFacts> {
-  return withClockSkew(cluster.ports, () => awaitVerified(cluster));
+export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
+  return withClockSkew(cluster.ports, () => awaitVerified(cluster, knocks));
 }
 
-async function awaitVerified(cluster: Cluster): Promise<MembershipFacts> {
+async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {
   const look = async () => {
     cluster.forgetCredentials();
-    const { reasons, facts, changed } = await inspectMembership(cluster);
+    const { reasons, facts, changed } = await inspectMembership(cluster, knocks);
     if (changed !== undefined) throw new FatalError(changed);
     return reasons.length === 0 && facts ? { done: facts } : reasons.join("; ");
   };

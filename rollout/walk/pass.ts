@@ -237,7 +237,7 @@ export class PassWalker {
     this.journal.progress(`${this.pass.label}: restarting ${name} (${restarted + 1} of ${this.cluster.spec.replicas})`);
     const started = clock.monotonic();
     const pod = look.pods.find((candidate) => candidate.name === name);
-    if (pod && !pod.terminating) await this.evict(pod, updateRevision, opening.at);
+    if (pod && !pod.terminating) await this.evict(pod, updateRevision, opening.at, look);
     await this.waitForPod(name, pod?.uid, updateRevision);
     this.opened = undefined;
     const { at } = await this.cluster.wait("the cluster to be healthy", async () => {
@@ -255,11 +255,12 @@ export class PassWalker {
   }
 
   /** Evicts a pod. Every attempt repeats the checks, because an eviction can be blocked for minutes. */
-  private async evict(pod: LivePod, revision: string, gatedAt: number): Promise<void> {
+  private async evict(pod: LivePod, revision: string, gatedAt: number, look: Look): Promise<void> {
     let asked = gatedAt;
+    const seen = [look.pods];
     const patientUntil = this.patience();
     await this.cluster.wait(`the eviction of ${pod.name}`, async () => {
-      const newer = await startProblem(this.cluster, patientUntil);
+      const newer = await startProblem(this.cluster, patientUntil, seen.pop());
       if (newer) return newer;
       if (this.cluster.ports.clock.monotonic() - asked > GATE_HOLDS_MS) {
         const verdict = await evaluateGate(this.cluster, pod.ready ? undefined : pod.name);

@@ -4,11 +4,12 @@ import type { LiveWorkload } from "../ports";
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
 export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
   const { spec } = cluster;
-  return cluster.wait("the workload's controller to see the new template", async () => {
+  const look = async (): Promise<{ done: LiveWorkload } | string> => {
     const now = await cluster.workload();
     if (!now) throw new FatalError(`${spec.hosts ? "HostSet" : spec.workload.kind} ${spec.name} is gone`);
     return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
-  });
+  };
+  return cluster.wait("the workload's controller to see the new template", look, { soon: true });
 }
 
 /**

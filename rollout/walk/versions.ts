@@ -122,11 +122,12 @@ export function expectedRelease(live: LiveVersions, target: Minor): Minor {
 /**
  * Why a member must not be started with the spec's version now; undefined if it may. While an upgrade is being
  * reverted, every pod may be recreated from the newer template; the cluster version then rises, and older members
- * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version.
+ * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version. `seen`: the pods, if
+ * they have just been read.
  */
-export async function startProblem(cluster: Cluster, patientUntil = 0): Promise<string | undefined> {
+export async function startProblem(cluster: Cluster, patientUntil = 0, seen?: LivePod[]): Promise<string | undefined> {
   const target = minorOf(cluster.spec.version);
-  const pods = await cluster.pods();
+  const pods = seen ?? (await cluster.pods());
   const live = await readVersions(cluster, pods);
   if (live.members.length === 0) {
     const hopeless = pods.length > 0 && pods.every(({ trouble }) => trouble !== undefined);

@@ -68,7 +68,8 @@ async function declared(tls: Tls): Promise<Map<string, string>> {
   const triggers = new Map<string, unknown>();
   const newResource = ({ type, name, inputs, custom }: pulumi.runtime.MockResourceArgs) => {
     const key = `${type} ${name}`;
-    const id = digest([inputs, triggers.get(key)]);
+    // `check` removes the spec that is only there to read ahead.
+    const id = digest([{ ...inputs, __coming: undefined }, triggers.get(key)]);
     // A component has a line when it comes or goes.
     resources.set(key, custom ? id : "component");
     const made = { privateKeyPem: id, certPem: id, certRequestPem: id };

@@ -152,3 +152,15 @@ test("the provider process ends only after its Pulumi engine has ended", async (
   await new Promise((resolve) => setTimeout(resolve, 4500));
   expect(ended).toBe(1);
 }, 15_000);
+
+test("the spec that is only there to read ahead does not reach the state", async () => {
+  const seen: unknown[] = [];
+  const probe = provider(({ coming }) => seen.push(coming), {
+    id: () => "",
+    check: async () => ({}),
+    diff: () => false,
+  });
+  const { inputs } = await probe.check({}, toWire({ ...common, coming: spec(), dryRun: false }));
+  expect(seen).toEqual([spec()]);
+  expect(fromWire(inputs)).toEqual(common);
+});

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { Etcd3, type IOptions } from "etcd3";
+import type { Etcd3, IOptions } from "etcd3";
 import type { MemberAddress } from "../../ports";
 import type { Transport } from "../transport";
 import { Tunnel } from "../tunnel";
@@ -73,7 +73,7 @@ export class Channel {
     const attempt = async (): Promise<T> => {
       this.#listening ??= Tunnel.listen(connect);
       this.#tunnel = await this.#listening;
-      this.#client ??= new Etcd3(clientOptions(this.#tunnel, member));
+      this.#client ??= newClient(clientOptions(this.#tunnel, member));
       return run(this.#client, deadline);
     };
     this.#calls += 1;
@@ -102,6 +102,11 @@ export class Channel {
     this.#client?.close();
     this.#tunnel?.close();
   }
+}
+
+/** The library takes a fifth of a second to load, and Pulumi waits for the first check, which does not need it. */
+function newClient(options: IOptions): Etcd3 {
+  return new (require("etcd3") as typeof import("etcd3")).Etcd3(options);
 }
 
 function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {

@@ -1,5 +1,5 @@
 import type { CallOptions } from "@grpc/grpc-js";
-import { AlarmAction, type Etcd3 } from "etcd3";
+import type { Etcd3 } from "etcd3";
 import { CLIENT_PORT } from "../../../config";
 import type {
   AccountChange,
@@ -25,7 +25,7 @@ import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { Pages } from "./pages";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
-import { compact, disarm, nameOf, statusStorage } from "./storage";
+import { compact, disarm, GET, nameOf, statusStorage } from "./storage";
 import { isDenial, Tokens } from "./tokens";
 import { clusterVersion, setDowngrade, statusVersions } from "./versions";
 
@@ -154,7 +154,7 @@ export class EtcdAdapter implements EtcdPort {
 
   alarms(member: MemberAddress, deadlineMs: number): Promise<string[]> {
     return this.#read(member, "alarms", deadlineMs, async (client, options) => {
-      const answer = await client.maintenance.alarm({ action: AlarmAction.Get }, options);
+      const answer = await client.maintenance.alarm({ action: GET }, options);
       // Several members may raise the same alarm.
       return [...new Set(answer.alarms.map(nameOf))];
     });

@@ -1,6 +1,10 @@
 import type { CallOptions } from "@grpc/grpc-js";
-import { AlarmAction, type Etcd3 } from "etcd3";
+import type { AlarmAction, Etcd3 } from "etcd3";
 import type { MemberStorage } from "../../ports";
+
+/** As numbers, so that the library is not loaded for them. */
+export const GET: AlarmAction.Get = 0;
+const DEACTIVATE: AlarmAction.Deactivate = 2;
 
 /** etcd's error for history that is deleted already. */
 const COMPACTED = "required revision has been compacted";
@@ -23,9 +27,9 @@ export async function compact(client: Etcd3, revision: bigint, options: CallOpti
 
 /** etcd ends an alarm only for the member that the request names. */
 export async function disarm(client: Etcd3, alarm: string, options: CallOptions): Promise<void> {
-  const { alarms } = await client.maintenance.alarm({ action: AlarmAction.Get }, options);
+  const { alarms } = await client.maintenance.alarm({ action: GET }, options);
   for (const raised of alarms.filter((each) => nameOf(each) === alarm))
-    await client.maintenance.alarm({ action: AlarmAction.Deactivate, ...raised }, options);
+    await client.maintenance.alarm({ action: DEACTIVATE, ...raised }, options);
 }
 
 /** The client library does not spell alarms in upper case, as etcd does. */

@@ -63,3 +63,11 @@ test("`look` is called once more at the deadline", async () => {
   let looks = 0;
   await expect(waitFor(given, async () => (++looks === 2 ? { done: 1 } : "no"))).resolves.toBe(1);
 });
+
+test("what comes soon is asked for often at first, and at the usual pace later", async () => {
+  const given = options({ soon: true, deadlineMs: 5000 });
+  await expect(waitFor(given, async () => "not yet")).rejects.toThrow(DeadlineError);
+  expect(given.clock.slept.slice(0, 3)).toEqual([40, 40, 40]);
+  expect(given.clock.slept.slice(-3)).toEqual([250, 250, 250]);
+  expect(given.clock.slept.length).toBeLessThan(40);
+});

@@ -2,7 +2,9 @@ import { TEMPLATE_HASH } from "../../../manifests";
 import { Cluster, inspectMembership, type Ports } from "../../../rollout";
 import { Scenario, tlsSpec } from "../../world";
 import { override } from "../../world/override";
+import { up } from "../../world/program";
 
+const ISSUER = { issuerRef: { name: "ca-a", kind: "Issuer" } };
 const spec = tlsSpec(3);
 
 async function look(change: (scenario: Scenario) => void = () => {}, lie: (ports: Ports) => Ports = (ports) => ports) {
@@ -60,4 +62,25 @@ test("a member that is not in the member list is a difference", async () => {
   }));
   expect(asked).toBeGreaterThan(0);
   expect(reasons.join("; ")).toContain("db-2: is not in the member list");
+});
+
+test.each([
+  ["a rotation", tlsSpec(3, { tls: { ...ISSUER, rotate: "1" } }), 0],
+  [
+    "a rotation with other flags",
+    tlsSpec(3, { tls: { ...ISSUER, rotate: "1" }, extraArgs: { "snapshot-count": 5000 } }),
+    6,
+  ],
+  ["a restart", tlsSpec(3, { tls: ISSUER, rollout: { restart: "1" } }), 6],
+])("forbidden connections that are tried after %s", async (_, to, expected) => {
+  const { faults, state } = await Scenario.settled(tlsSpec(3, { tls: ISSUER }));
+  let tried = 0;
+  await faults.run((ports) => {
+    const probe: Ports["etcd"]["probe"] = (...args) => {
+      tried += 1;
+      return ports.etcd.probe(...args);
+    };
+    return up({ ...ports, etcd: override(ports.etcd, { probe }) }, to, state);
+  });
+  expect(tried).toBe(expected);
 });

@@ -1,3 +1,21 @@
+const engine = (...folders) => folders.map((folder) => `rollout/${folder}`);
+const BASE = ["config", "manifests", "rollout/cluster"];
+const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "walk", "checks", "action")];
+
+/** The folders of rollout/operations, and the others that each may build on. */
+const OPERATIONS = {
+  ...Object.fromEntries(
+    require("node:fs")
+      .readdirSync(`${__dirname}/rollout/operations`)
+      .map((name) => [name, []]),
+  ),
+  restore: ["snapshot"],
+  replace: ["snapshot", "restore", "resize"],
+  move: ["replace"],
+  migrate: ["resize"],
+  create: ["restore", "resize", "migrate"],
+};
+
 /** Who may import whom: each room, and the rooms that it may use. docs/internals/architecture.md shows what came of it. */
 const MAY_USE = {
   config: [],
@@ -10,26 +28,6 @@ const MAY_USE = {
   "rollout/certificates": ["config", "manifests", "rollout/x509", "rollout/cluster"],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
   "rollout/walk": ["config", "manifests", "rollout/cluster", "rollout/data"],
-  "rollout/size": [
-    "config",
-    "manifests",
-    "rollout/requests",
-    "rollout/cluster",
-    "rollout/data",
-    "rollout/walk",
-    "rollout/snapshots",
-  ],
-  "rollout/maintenance": ["config", "manifests", "rollout/requests", "rollout/cluster", "rollout/walk"],
-  "rollout/snapshots": [
-    "config",
-    "manifests",
-    "rollout/x509",
-    "rollout/requests",
-    "rollout/users",
-    "rollout/cluster",
-    "rollout/data",
-    "rollout/walk",
-  ],
   "rollout/checks": [
     "config",
     "manifests",
@@ -38,16 +36,6 @@ const MAY_USE = {
     "rollout/data",
     "rollout/certificates",
     "rollout/sources",
-  ],
-  "rollout/hosts": [
-    "config",
-    "manifests",
-    "rollout/x509",
-    "rollout/certificates",
-    "rollout/cluster",
-    "rollout/data",
-    "rollout/walk",
-    "rollout/checks",
   ],
   "rollout/repair": [
     "config",
@@ -59,25 +47,16 @@ const MAY_USE = {
     "rollout/walk",
     "rollout/checks",
   ],
-  "rollout/update": [
-    "config",
-    "manifests",
-    ...[
-      "x509",
-      "cluster",
-      "data",
-      "certificates",
-      "sources",
-      "walk",
-      "checks",
-      "hosts",
-      "repair",
-      "requests",
-      "size",
-      "maintenance",
-      "snapshots",
-    ].map((folder) => `rollout/${folder}`),
-  ],
+  "rollout/action": [...BASE, ...engine("x509", "data", "requests", "walk", "checks")],
+  ...Object.fromEntries(
+    Object.entries(OPERATIONS).map(([name, uses]) => [
+      `rollout/operations/${name}`,
+      [...FOR_ACTIONS, "rollout/users", ...uses.map((other) => `rollout/operations/${other}`)],
+    ]),
+  ),
+  "rollout/tls": [...FOR_ACTIONS, ...engine("certificates", "sources", "repair", "operations/snapshot")],
+  "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
+  "rollout/update": [...FOR_ACTIONS, ...engine("certificates", "sources", "tls", "hosts", "operations")],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   command: ["config"],
@@ -93,23 +72,8 @@ const DOORS = [
   ...["change", "input", "pem", "rules", "spec"].map((folder) => `config/${folder}`),
   "manifests",
   "manifests/hosts",
-  ...[
-    "cluster",
-    "certificates",
-    "checks",
-    "data",
-    "hosts",
-    "maintenance",
-    "repair",
-    "requests",
-    "size",
-    "snapshots",
-    "sources",
-    "update",
-    "users",
-    "walk",
-    "x509",
-  ].map((folder) => `rollout/${folder}`),
+  ...engine("action", "cluster", "certificates", "checks", "data", "hosts", "repair", "requests", "sources", "tls"),
+  ...engine("update", "users", "walk", "x509", ...Object.keys(OPERATIONS).map((name) => `operations/${name}`)),
   ...["", "/etcd", "/hosts", "/kubernetes"].map((folder) => `rollout/adapters${folder}`),
   "components/providers",
   "command",

@@ -1,3 +1,4 @@
+export type { ChangingObjects } from "./action";
 export {
   type CertificateSecret,
   claimSecret,
@@ -37,12 +38,11 @@ export {
   guardBootstrap,
   markVolumes,
 } from "./data";
-export { destroyHosts, type HandedLeaf } from "./hosts";
+export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
+export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export * from "./ports";
-export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./size";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export {
-  type ChangingObjects,
   type Cost,
   carryOut,
   carryOutHosts,
@@ -52,7 +52,6 @@ export {
   demandSamePlace,
   type EarlierHosts,
   type Findings,
-  type HostsRequest,
   inspectMembership,
   lossWarnings,
   type MembershipFacts,
@@ -62,7 +61,6 @@ export {
   outlineUpdate,
   type Preview,
   previewHosts,
-  previewHostsEarly,
   previewRollout,
   previewTrust,
   type RolloutRequest,

@@ -11,7 +11,6 @@ import {
   type HostsPorts,
   type HostsRequest,
   previewHosts,
-  previewHostsEarly,
   Refusal,
   unforeseenCost,
   verifyMembership,
@@ -59,9 +58,12 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     }
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves]);
-    const { operation, plan, drift, discards, ...found } = unknown
-      ? await previewHostsEarly(ports, requestOf(olds, news), earlierOf(olds))
-      : await previewHosts(ports, requestOf(olds, news), earlierOf(olds));
+    const { operation, plan, drift, discards, ...found } = await previewHosts(
+      ports,
+      requestOf(olds, news),
+      earlierOf(olds),
+      unknown,
+    );
     const cost = unknown && !discards ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
     const page = withAccess({ ...found, cost }, olds.spec, news.spec);
     warnOf(ports.report, page);

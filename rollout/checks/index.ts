@@ -1,5 +1,6 @@
 export { demandAuthentication } from "./authentication";
 export { backupNote, checkRestoreSource, lastBackup } from "./backup";
+export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
@@ -14,6 +15,12 @@ export {
 } from "./ownership";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
-export { demandRights, demandSecretRights, demandVolumeRights, missingRightsProblem } from "./rights";
+export {
+  demandRights,
+  demandSecretRights,
+  missingRightsProblem,
+  otherClassProblems,
+  volumeRightsProblems,
+} from "./rights";
 export { deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
 export { readTerms, type TrustOutputs, trustOutputs } from "./trust-horizon";

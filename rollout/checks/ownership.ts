@@ -107,11 +107,12 @@ function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owne
   };
 }
 
-/** As `checkOwnership`, for the present workload. Throws `Refusal`. Does nothing if there is no workload. */
-export async function refuseForeign(cluster: Cluster, claim: Claim, previous?: EtcdSpec): Promise<void> {
+/** As `checkOwnership`, for the present workload. Throws `Refusal`. Returns whether there is one. */
+export async function refuseForeign(cluster: Cluster, claim: Claim, previous?: EtcdSpec): Promise<boolean> {
   const workload = await cluster.workload();
   const problems = workload ? checkOwnership(cluster.spec, claim, workload, previous) : [];
   refuse(problems);
+  return workload !== undefined;
 }
 
 /** The workload was recreated without the engine's annotations, so it does not show the TLS settings of its pods. */

@@ -1,5 +1,6 @@
 import { type ConfigProblem, dataSource, type EtcdSpec, type TlsSpec } from "../../config";
-import { type Cluster, Refusal, refuse } from "../cluster";
+import { type Cluster, refuse } from "../cluster";
+import { classProblems } from "../data";
 import type { Right } from "../ports";
 import { OBJECT, sourceOf } from "../sources";
 
@@ -85,17 +86,22 @@ function describe(rights: Right[]): string {
 }
 
 /** Throws `Refusal` if the user may not write Secrets. */
-export function demandSecretRights(cluster: Cluster): Promise<void> {
-  return demandVerbs(cluster, "secrets", ["create", "patch"]);
+export async function demandSecretRights(cluster: Cluster): Promise<void> {
+  refuse(await verbProblems(cluster, "secrets", ["create", "patch"]));
 }
 
-/** Throws `Refusal` if the user may not delete and make PersistentVolumeClaims. */
-export function demandVolumeRights(cluster: Cluster, verbs: string[] = ["create", "delete"]): Promise<void> {
-  return demandVerbs(cluster, "persistentvolumeclaims", verbs);
+export function volumeRightsProblems(cluster: Cluster, verbs: string[]): Promise<ConfigProblem[]> {
+  return verbProblems(cluster, "persistentvolumeclaims", verbs);
 }
 
-async function demandVerbs({ ports, spec: { namespace } }: Cluster, resource: string, verbs: string[]): Promise<void> {
-  const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace }));
-  const problem = missingRightsProblem(namespace, await ports.kube.missingRights(rights));
-  if (problem) throw new Refusal([problem]);
+/** What keeps the update from making volumes of another StorageClass itself. */
+export async function otherClassProblems(cluster: Cluster): Promise<ConfigProblem[]> {
+  const rights = await volumeRightsProblems(cluster, ["create", "delete"]);
+  return rights.length > 0 ? rights : classProblems(cluster);
+}
+
+async function verbProblems({ ports, spec }: Cluster, resource: string, verbs: string[]): Promise<ConfigProblem[]> {
+  const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
+  const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights(rights));
+  return problem ? [problem] : [];
 }

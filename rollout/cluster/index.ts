@@ -15,7 +15,7 @@ export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration"
 export { type Observation, observe, withFirstMember } from "./observe";
 export { Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
-export { type Joining, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
+export { MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { type Effect, needsEveryVoter, type PlanStep, textsOf, votersOf } from "./step";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export {

@@ -8,16 +8,16 @@ export {
   keepClosed,
   lostClusterProblems,
 } from "./bootstrap";
-export { claimName, claimNames, readClaim } from "./claim";
+export { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
-export { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 export { fixedByRestart, hasLostData, isUnknownMember, lostMember, replaceAdvice, withAdvice } from "./lost-data";
 export { roomProblem } from "./room";
 export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
   classProblems,
   deleteVolume,
+  isMisplaced,
   isUnwanted,
   makeVolume,
   misplacedMembers,

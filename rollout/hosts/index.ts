@@ -1,19 +1,6 @@
-export { CLOSE_STEP, closeHosts, hostsToClose } from "./bootstrap";
+export { claim, close, type HostsRequest, type HostsWork, handOverLeaves, install } from "./actions";
 export { destroyHosts } from "./destroy";
-export { demandData, hasLostMajority, memberTroubles } from "./health";
-export { installMembers, installPlan } from "./install";
-export { adoptionSteps, claimHosts } from "./owner";
-export { type HostsClaim, readStanding, type Standing } from "./standing";
-export {
-  type HandedLeaf,
-  type HandedTls,
-  handedProblems,
-  installLeaves,
-  leafStep,
-  leavesToInstall,
-  removeUnused,
-  restoreFiles,
-  restoreStep,
-  withCas,
-  writeFirstTls,
-} from "./tls";
+export { memberTroubles } from "./health";
+export { readStanding, type Standing } from "./standing";
+export { checkHosts } from "./takeover";
+export { type HandedLeaf, handedProblems, withCas } from "./tls";

@@ -1,12 +1,10 @@
 export {
-  type Entry,
   entryFor,
   isPastReturn,
   type Ledger,
   type Restore,
   type Staged,
   withCalledOff,
-  withConfigs,
   withEarlier,
   withEntry,
 } from "./ledger";
@@ -22,5 +20,14 @@ export {
   requestText,
   unused,
 } from "./request";
-export { type Case, declineStep, judge, skipWarning, usedWarning } from "./review";
+export { type Case, declineStep, skipWarning } from "./review";
+export {
+  type Asking,
+  dueSource,
+  NO_REQUESTS,
+  type RequestRule,
+  type Review,
+  recordReview,
+  reviewRequests,
+} from "./reviewing";
 export { changeLedger, readLedger } from "./store";

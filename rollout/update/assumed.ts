@@ -9,10 +9,10 @@ import {
   TEMPLATE_HASH,
   trustRevision,
 } from "../../manifests";
+import type { State } from "../action";
 import { Cluster } from "../cluster";
 import type { EtcdPort, KubePort, LivePod, LiveWorkload, Ports } from "../ports";
 import { runningRelease } from "../walk";
-import type { State } from "./actions";
 
 /** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
 export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
@@ -23,6 +23,11 @@ export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): Kub
 /** The issuer of `tls.issuer`, and the Certificates. */
 export function certManagerObjects(spec: EtcdSpec): KubeObject[] {
   return [...renderIssuer(ownIssuerOf(spec)), ...renderCertificates(spec)];
+}
+
+/** Whether members of another StatefulSet are in the cluster, only the cluster knows. */
+export function assumedSpec({ migrate: _, ...spec }: EtcdSpec): EtcdSpec {
+  return spec;
 }
 
 /**

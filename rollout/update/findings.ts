@@ -1,3 +1,4 @@
+import type { Part } from "../action";
 import { type PlanStep, textsOf } from "../cluster";
 
 /** What a preview has found. */
@@ -9,6 +10,22 @@ export interface Findings {
   leaderNote?: string;
   /** What the user must see even if there are no steps, and in an update without a preview. */
   warnings?: string[];
+}
+
+/** The findings of the parts that a preview shows. It has the warnings of all. */
+export function findingsOf(shown: Part[], all: Part[]): Findings {
+  const pass = shown.findLast(({ place, notes = [] }) => place === "pass" && notes.length > 0);
+  const placed = (parts: Part[]): Part[] => {
+    const at = (place: Part["place"]): Part[] => parts.filter((part) => part.place === place);
+    return [...at("first"), ...at(undefined), ...(pass ? [pass] : []), ...at("last")];
+  };
+  const warnings = placed(all).flatMap((part) => part.warnings ?? []);
+  return {
+    steps: shown.flatMap(({ steps = [] }) => steps),
+    notes: placed(shown).flatMap(({ notes = [] }) => notes),
+    ...(pass?.leaderNote && { leaderNote: pass.leaderNote }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 /** Adds the plan as readable lines. */

@@ -1,16 +1,10 @@
 export { certManagerObjects, settledWorkload } from "./assumed";
 export { type Cost, costLine, costOf, lossWarnings, unforeseenCost } from "./cost";
 export { type Findings, notesWithoutLeader } from "./findings";
-export {
-  carryOutHosts,
-  demandSamePlace,
-  type EarlierHosts,
-  type HostsRequest,
-  previewHosts,
-  previewHostsEarly,
-} from "./hosts";
-export { type ChangingObjects, type OutlineStage, outlineUpdate } from "./outline";
+export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
+export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
+export type { OutlineStage } from "./stages";
 export { inspectMembership, type MembershipFacts, verifyMembership } from "./verification";
 export { previewTrust, type TrustOutcome, type TrustPreview, type TrustRequest, widenTrust } from "./widen";

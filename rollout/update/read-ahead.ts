@@ -3,7 +3,7 @@ import { CERT_MANAGER, hasUnusedSecrets } from "../certificates";
 import { demandRights, lastBackup, readTerms } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
-import { readStorage } from "../maintenance";
+import { readStorage } from "../operations/defragment";
 import { readLedger } from "../requests";
 import { hasProbes, sourceOf } from "../sources";
 import { readVersions } from "../walk";

@@ -1,13 +1,14 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
+import type { UpdateRequest } from "../action";
 import { demandAuthentication, demandRights, withClockSkew } from "../checks";
 import { Cluster, Journal, type Record, withFailureEvent, withLease } from "../cluster";
 import type { Ports } from "../ports";
-import { demandGivenSecrets, issuersOf, sourceOf } from "../sources";
-import type { UpdateRequest } from "./actions";
+import { demandGivenSecrets, issuersOf, type LeafRequest, sourceOf } from "../sources";
+import { restoreBundle } from "../tls";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
-import { restoreBundle, widen } from "./order";
+import { widen } from "./order";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 
@@ -39,24 +40,26 @@ export async function previewTrust(ports: Ports, request: TrustRequest): Promise
   const cluster = new Cluster(ports, spec);
   await demandRights(cluster);
   await demandGivenSecrets(cluster);
-  const act = await Rehearsal.begin(cluster, request, previous);
-  await demandAuthentication(act.live.observation.cluster, act.live.observation.pods);
-  await demandQuota(act.live.observation, spec, previous);
-  const settled = await widen(act);
+  const rehearsal = new Rehearsal(cluster, request, previous);
+  const { observation, bundle } = await rehearsal.live();
+  await demandAuthentication(observation.cluster, observation.pods);
+  await demandQuota(observation, spec, previous);
+  const settled = await widen(rehearsal);
+  const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
-  const changes = act.steps.length > issuersOf(spec).length;
+  const changes = findings.steps.length > issuersOf(spec).length;
   return {
-    ...withPlan(act.findings),
+    ...withPlan(findings),
     ...(isKnown && { settled: settled.pem! }),
-    unfinished: changes || (settled === undefined && (await willIssue(cluster, act))),
+    unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
   };
 }
 
 /**
  * Whether an issuer with an unknown CA will issue certificates in this update: then the update must first learn its CA.
  */
-async function willIssue(cluster: Cluster, { previous, live }: Rehearsal): Promise<boolean> {
-  return (await sourceOf(cluster.spec).preview(cluster, { previous, settled: live.bundle?.pem })).length > 0;
+async function willIssue(cluster: Cluster, request: LeafRequest): Promise<boolean> {
+  return (await sourceOf(cluster.spec).preview(cluster, request)).length > 0;
 }
 
 /**
@@ -74,10 +77,10 @@ async function widenAlone(ports: Ports, request: TrustRequest): Promise<TrustOut
   const cluster = new Cluster(ports, request.spec);
   const journal = new Journal(ports, request.spec);
   await demandGivenSecrets(cluster);
-  const act = new Execution(cluster, request, request.previous, journal);
-  const settled = (await widen(act))!.pem!;
+  const execution = new Execution(cluster, request, request.previous, journal);
+  const settled = (await widen(execution))!.pem!;
   // Somebody may have deleted it since.
-  await restoreBundle(act);
-  const caBundle = (await act.look()).bundle!.pem!;
+  await restoreBundle(execution);
+  const caBundle = (await execution.look()).bundle!.pem!;
   return { caBundle, revision: trustRevision(caBundle), settled, ...journal.record() };
 }

@@ -2,19 +2,10 @@ export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
 export { detectEdits } from "./edits";
 export { evaluateGate, NO_SPACE } from "./gate";
+export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
-export { isCutOff } from "./next-step";
 export { afterWalk, planWalk, walk } from "./passes";
-export {
-  NO_PLAN,
-  type Pass,
-  type Plan,
-  type PlanInput,
-  pauseNote,
-  planRollout,
-  type Step,
-  StepWording,
-} from "./plan";
+export { type Pass, type Plan, type PlanInput, pauseNote, planRollout, type Step, StepWording } from "./plan";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";

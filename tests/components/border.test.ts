@@ -4,7 +4,7 @@ import { lastRun, pageLines, pageOf, planLines, rememberTrust } from "../../comp
 import { toWire } from "../../components/wire";
 import { finalStage } from "../../manifests";
 import type { PlanStep, Ports } from "../../rollout";
-import { askStep, SERVE_STEP } from "../../rollout/update/steps";
+import { askStep, SERVE_STEP } from "../../rollout/tls/steps";
 import { StepWording } from "../../rollout/walk";
 import type { Action } from "../../rollout/walk/next-step";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";

@@ -1,7 +1,7 @@
 import "../world/hosts/commands";
 import "../world/quick";
 import type { EtcdSpec } from "../../config";
-import { type HostsRequest, previewHosts, previewHostsEarly, previewTrust } from "../../rollout";
+import { type HostsRequest, previewHosts, previewTrust } from "../../rollout";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 import { HostsScenario } from "../world/hosts/scenario";
 import { preview } from "../world/program";
@@ -47,7 +47,9 @@ describe("a quota that is too small for the data is refused", () => {
     const request = (scenario as unknown as { request(goal: object): HostsRequest }).request({});
     await expect(scenario.faults.run((ports) => previewHosts(ports, { ...request, spec }))).rejects.toThrow(/"32Mi"/);
     await expect(
-      scenario.faults.run((ports) => previewHostsEarly(ports, { spec, owner: "organization/etcd/test" })),
+      scenario.faults.run((ports) =>
+        previewHosts(ports, { spec, owner: "organization/etcd/test", leaves: {} }, undefined, true),
+      ),
     ).rejects.toThrow(/"32Mi"/);
   });
 });

@@ -218,13 +218,13 @@ export const STEERING: Record<string, Steering> = {
   "auth.users[].permissions[].access": ["what the user may do with the keys", USERS],
   "maintenance.defragment": [
     "the history is compacted, and every member is defragmented once",
-    "tests/rollout/maintenance/maintenance.test.ts",
+    "tests/rollout/operations/defragment/maintenance.test.ts",
   ],
   "maintenance.keepRevisions": [
     "decides how much history `maintenance.defragment` keeps",
-    "tests/rollout/maintenance/maintenance.test.ts",
+    "tests/rollout/operations/defragment/maintenance.test.ts",
   ],
-  "backup.before": ["some updates take a snapshot first", "tests/rollout/snapshots/take.test.ts"],
+  "backup.before": ["some updates take a snapshot first", "tests/rollout/operations/snapshot/take.test.ts"],
   "backup.restore.snapshot": ["the cluster gets the data of this snapshot", "tests/simulation/restore.test.ts"],
   "backup.restore.discard": ["a snapshot is restored although no member answers", "tests/simulation/restore.test.ts"],
   ...Object.fromEntries(
@@ -249,7 +249,10 @@ export const STEERING: Record<string, Steering> = {
   "rollout.stepTimeout": ["limits each step of an update", "tests/rollout/checks/prerequisites.test.ts"],
   "rollout.issueTimeout": ["limits the wait for a certificate", "tests/rollout/certificates/issued.test.ts"],
   "rollout.lockTimeout": ["limits the wait for another update", "tests/rollout/cluster/lease.test.ts"],
-  "rollout.replace": ["this member gets a new volume, and joins again", "tests/rollout/size/replacement.test.ts"],
+  "rollout.replace": [
+    "this member gets a new volume, and joins again",
+    "tests/rollout/operations/replace/replacement.test.ts",
+  ],
   "storage.labels": ["the members' PersistentVolumeClaims get these labels", CLAIMS],
   "storage.annotations": ["the members' PersistentVolumeClaims get these annotations", CLAIMS],
   "rollout.recover": ["the cluster continues with the data of this member", "tests/simulation/recovery.test.ts"],

@@ -5,6 +5,7 @@ import { Journal } from "../../../rollout/cluster/journal";
 import { observe } from "../../../rollout/cluster/observe";
 import type { LivePod, Ports } from "../../../rollout/ports";
 import { type Finding, findRepair, type Repair } from "../../../rollout/repair/find";
+import { findDistrust, repairTrust, setBundle } from "../../../rollout/tls";
 import { Execution } from "../../../rollout/update/execution";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 import { override } from "../../world/override";
@@ -181,9 +182,9 @@ describe("a repair", () => {
         const repair = { ...found!.repair!, ...other };
         before(scenario);
         const update = new Execution(new Cluster(ports, spec), { spec, owner: OWNER }, spec, new Journal(ports, spec));
-        await update.findRepair(undefined);
-        await update.writeBundle({ pem: repair.bundle });
-        return update.repair(repair);
+        await update.do(findDistrust, undefined);
+        await update.do(setBundle, { pem: repair.bundle });
+        return update.do(repairTrust, repair);
       })
       .then(
         () => "repaired",

@@ -1,0 +1,99 @@
+import type { EtcdSpec } from "../../config";
+import { PLAIN, stageOf } from "../../manifests";
+import type { Claim } from "../checks";
+import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
+import type { LivePod } from "../ports";
+import { detectEdits, type Rendering, runningRelease, sameStage } from "../walk";
+import { revisionOf, type Trust } from "../x509";
+
+/**
+ * The update that the user requested, and the stack that owns the cluster. Two programs must not change one cluster.
+ */
+export interface UpdateRequest extends Claim {
+  spec: EtcdSpec;
+  /**
+   * The cluster's own CA, PEM. Absent with other certificate sources, and in a preview as long as it does not exist.
+   */
+  ca?: string | undefined;
+  /** Only in a preview: whether the update creates a new key for the cluster's own CA. */
+  createsCaKey?: boolean;
+  /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
+  previousOfFirstHalf?: EtcdSpec | undefined;
+  /**
+   * Name of the process that carries out the update, such as host and process ID. Only one holder at a time may update
+   * a cluster. Absent: no other update is possible, so there is no Lease.
+   */
+  holder?: string;
+}
+
+/** The cluster between two actions. */
+export interface State extends Foreseen {
+  /** Its `cluster` restarts members with the etcd release that they run; only the last walk changes the release. */
+  observation: Observation;
+  /** What the trust bundle holds, or held before somebody deleted it; absent if there is none. */
+  bundle?: Trust | undefined;
+  /** Whether members need the trust bundle, but it does not exist. */
+  lacksBundle?: boolean;
+}
+
+/** Only in a preview: where the plan so far has overtaken what the live cluster answers. */
+interface Foreseen {
+  /** The ordinals of members whose volumes are made anew. */
+  newVolumes?: number[];
+  /** The ordinals of members whose volumes have grown. */
+  grownVolumes?: number[];
+  /** Whether all members and their volumes are given up for other data. */
+  hasOtherData?: boolean;
+  /** Whether the first member has started anew, on the etcd of the spec. */
+  startsAnew?: boolean;
+  /** Whether the cluster was prepared for the etcd of the spec, which members run from the next restart on. */
+  isPrepared?: boolean;
+  hasOtherLeader?: boolean;
+  /** Whether members answer again: after a restart, with new certificates, or with restored data. */
+  answers?: boolean;
+}
+
+/** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
+export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
+  const [observed, live] = await Promise.all([observe(cluster), readBundle(cluster)]);
+  const running = runningRelease(observed.workload, cluster.spec, previous);
+  const lacksBundle = live === undefined && hasTlsMembers(observed);
+  const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
+  const bundle = pem === undefined ? undefined : { pem };
+  const rendering = renderingOf(request, { observation: observed, bundle });
+  const observation = await detectEdits(observed, rendering);
+  const present = observation.cluster.withSpec(withSize(running, observed));
+  const lastTls = previous?.tls && { lastTls: previous.tls };
+  return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
+}
+
+/** Renders the present number of members: it changes after the last walk. */
+export function renderingOf({ spec: wanted, owner }: UpdateRequest, { observation, bundle }: State): Rendering {
+  const spec = withSize(wanted, observation);
+  const tls = spec.tls ?? observation.liveTls;
+  return { spec, owner, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
+}
+
+/** The present members, with the spec of the update. */
+export function wantedCluster({ spec }: UpdateRequest, { observation }: State): Cluster {
+  return observation.cluster.withSpec(withSize(spec, observation));
+}
+
+/** The spec with the present number of members, and the volumes that Kubernetes does not change in the workload. */
+function withSize(spec: EtcdSpec, { cluster }: Pick<Observation, "cluster">): EtcdSpec {
+  const { replicas, storage } = cluster.spec;
+  const { size, className } = spec.storage;
+  const isSame = replicas === spec.replicas && storage.size === size && storage.className === className;
+  return isSame ? spec : { ...spec, replicas, storage };
+}
+
+/** Whether any member has TLS material, or would have it if it was recreated. */
+export function hasTlsMembers({ workload, pods }: Pick<Observation, "workload" | "pods">): boolean {
+  if (!workload) return false;
+  return [workload.templateAnnotations, ...pods.map((pod) => pod.annotations)].some(hasMaterial);
+}
+
+export function hasMaterial(annotations: LivePod["annotations"]): boolean {
+  const stage = stageOf(annotations);
+  return stage !== undefined && !sameStage(stage, PLAIN);
+}

@@ -1,0 +1,139 @@
+import type { EtcdSpec, OperationKind } from "../../config";
+import type { Action } from "../action";
+import { lowerQuotaProblems } from "../checks";
+import { Cluster, observe, type PlanStep, refuse } from "../cluster";
+import type { HostsPort } from "../ports";
+import { evaluateGate, NO_SPACE } from "../walk";
+import { CLOSE_STEP, closeHosts, hostsToClose } from "./bootstrap";
+import { demandData, hasLostMajority } from "./health";
+import { installMembers, installPlan } from "./install";
+import { adoptionSteps, claimHosts } from "./owner";
+import type { HostsClaim, Standing } from "./standing";
+import {
+  type HandedTls,
+  installLeaves,
+  leafStep,
+  leavesToInstall,
+  removeUnused,
+  restoreFiles,
+  restoreStep,
+  writeFirstTls,
+} from "./tls";
+
+/** An update of hosts. */
+export interface HostsRequest extends HostsClaim, HandedTls {
+  /** Name of the process that carries out the update; see `UpdateRequest`. */
+  holder?: string;
+}
+
+/** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */
+export interface HostsWork {
+  hosts: HostsPort;
+  request: HostsRequest;
+  standing: Standing;
+  /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
+  isEarly?: boolean;
+}
+
+/** Note for a cluster with members that are not installed. These come first. */
+const UNFINISHED = "other changes are planned when these members serve";
+
+const EARLY_STEP: PlanStep = {
+  kind: "install-certificate",
+  effect: "none",
+  mayRestart: true,
+  text: "install the certificates that this update creates, and restart the members that need it",
+};
+
+/** Makes the stack the owner of the hosts. */
+export const claim: Action<HostsWork> = {
+  plan: async (_, { request, standing }) => ({ steps: adoptionSteps(request, standing.facts), kind: "none" }),
+
+  async run({ journal }, { hosts, request, standing: { facts } }) {
+    await claimHosts(hosts, request, facts);
+    for (const step of adoptionSteps(request, facts)) journal.note(step, "", "UpdateDatabase");
+  },
+};
+
+/**
+ * Gives every host its files, and starts the members that are not installed. A preview that cannot plan further has a
+ * result: what the update is called.
+ */
+export const install: Action<HostsWork, OperationKind | undefined> = {
+  async plan({ cluster }, { hosts, standing, isEarly }) {
+    const steps = installPlan(standing);
+    const notes = steps.some(({ mayRestart }) => mayRestart) ? [UNFINISHED] : [];
+    if (steps.length > 0) return { steps, notes, result: "create" };
+    if (hasLostMajority(cluster.spec, standing)) return { result: "none" };
+    if (isEarly) {
+      await demandRoom(cluster);
+      return { steps: [EARLY_STEP], result: "reissue" };
+    }
+    const lost = await hosts.lostFolders();
+    return { steps: lost.flatMap(restoreStep), mends: lost.length > 0, result: undefined };
+  },
+
+  async run({ cluster, previous, journal }, { hosts, request, standing }) {
+    const { spec } = cluster;
+    const { facts, start, isKnown } = standing;
+    if (start === "continue") await closeHosts(hosts, spec, hostsToClose(spec, facts, isKnown));
+    const writeTls = () => writeFirstTls(cluster, request);
+    await installMembers(cluster, hosts, standing, { owner: request.owner, running: previous ?? spec, writeTls });
+    await restoreFiles(hosts, journal);
+    const steps = installPlan(standing);
+    if (start !== "found" && (steps.length > 0 || hasLostMajority(spec, standing))) demandData(spec, standing);
+    if (steps.length > 0) {
+      await awaitMembers((await observe(cluster)).cluster);
+      for (const step of steps) journal.note(step, "", "UpdateDatabase");
+      // The preview has not come as far as this check.
+      await demandRoom(cluster);
+    }
+    await hosts.forgetKept(facts.flatMap(({ name, kept }) => (kept ? [name] : [])));
+    return undefined;
+  },
+};
+
+/** Writes the certificates that have changed. The result: whether there are any. */
+export const handOverLeaves: Action<HostsWork, boolean> = {
+  async plan({ cluster }, { hosts, request }) {
+    const leaves = await leavesToInstall(cluster, request, await hosts.lostFolders());
+    return { steps: leaves.map(leafStep), result: leaves.length > 0 };
+  },
+
+  run: async ({ cluster, journal }, { request }) => (await installLeaves(cluster, request, journal)).length > 0,
+};
+
+/** Removes unused files, and closes the bootstrap of the members that have started since, or are about to. */
+export const close: Action<HostsWork> = {
+  plan: async ({ cluster }, { standing }) => ({ steps: closeSteps(cluster.spec, standing) }),
+
+  async run({ cluster, journal }, { hosts, standing }) {
+    const { spec } = cluster;
+    await removeUnused(cluster);
+    const survey = () => cluster.retry("the hosts to answer", () => hosts.survey());
+    let facts = await survey();
+    demandData(spec, { facts, isKnown: standing.isKnown });
+    if (facts.some(({ hasData }) => !hasData)) {
+      await awaitMembers(new Cluster(cluster.ports, spec));
+      facts = await survey();
+    }
+    await closeHosts(hosts, spec, hostsToClose(spec, facts, true));
+    for (const step of closeSteps(spec, standing)) journal.note(step, "", "UpdateDatabase");
+  },
+};
+
+/** If members are installed, it is part of their steps. */
+function closeSteps(spec: EtcdSpec, standing: Standing): PlanStep[] {
+  return installPlan(standing).length === 0 && hostsToClose(spec, standing.facts, true).length > 0 ? [CLOSE_STEP] : [];
+}
+
+async function demandRoom(cluster: Cluster): Promise<void> {
+  refuse(await lowerQuotaProblems(await observe(cluster), cluster.spec));
+}
+
+function awaitMembers(cluster: Cluster): Promise<void> {
+  return cluster.wait("the new members to serve", async () => {
+    const verdict = await evaluateGate(cluster, undefined, [NO_SPACE]);
+    return verdict.open ? { done: undefined } : verdict.reasons.join("; ");
+  });
+}

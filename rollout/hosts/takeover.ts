@@ -1,0 +1,55 @@
+import { type ConfigProblem, type EtcdSpec, isSupported, minorOf, OLDEST_VERSION } from "../../config";
+import { Cluster, observe, refuse } from "../cluster";
+import type { HostsPorts, Member } from "../ports";
+import { type LiveVersions, readVersions, refuseUnhealthy } from "../walk";
+
+/**
+ * Refuses what others have on the hosts, unless it is an etcd that the config takes over. Returns the notes of this
+ * takeover. Throws `Refusal` before anything is written.
+ */
+export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<string[]> {
+  refuse(await ports.hosts.occupied());
+  const takeover = await ports.hosts.takeover(spec);
+  if (!takeover) return [];
+  refuse(takeover.problems);
+  const { cluster, pods, members } = await observe(new Cluster(ports, spec));
+  refuse(versionProblems(spec, await readVersions(cluster, pods)));
+  if (members) {
+    const ids = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(() => undefined)));
+    refuse(memberProblems(members, new Map(pods.map(({ name }, i) => [name, ids[i]]))));
+  }
+  await refuseUnhealthy(cluster);
+  return takeover.notes;
+}
+
+/** An upgrade is an update of its own: until then, a person can go back to the former service file. */
+function versionProblems({ version }: EtcdSpec, { members }: LiveVersions): ConfigProblem[] {
+  const other = members.find(({ server }) => !isSupported(server) || minorOf(server) !== minorOf(version));
+  if (!other) return [];
+  const { name, server } = other;
+  const [rule, fix] = isSupported(server)
+    ? [
+        "members are taken over with the release that they run",
+        `Set version to ${server}, and change it in a later update`,
+      ]
+    : [`pulumi-etcd needs ${OLDEST_VERSION} or later`, "Upgrade etcd on the hosts first, one minor release at a time"];
+  return [{ path: "etcd:version", value: version, rule: `${name} runs etcd ${server}, and ${rule}`, fix }];
+}
+
+/** The cluster must consist of the members on the hosts. `running`: their IDs by name, as far as they answer. */
+function memberProblems(members: Member[], running: Map<string, string | undefined>): ConfigProblem[] {
+  const outside = members.filter(({ id, name }) => !running.has(name) && ![...running.values()].includes(id));
+  const alone = [...running].filter(([, id]) => id !== undefined && !members.some((member) => member.id === id));
+  return [
+    ...outside.map(({ id, name, peerUrls }) => ({
+      path: "etcd:hosts",
+      rule: `the cluster also has the member ${name || id} (${peerUrls.join(", ")}), which runs on none of these hosts`,
+      fix: "Add its host, or remove the member with etcdctl member remove",
+    })),
+    ...alone.map(([name]) => ({
+      path: `etcd:hosts[${name}]`,
+      rule: "its etcd belongs to another cluster than the other hosts",
+      fix: "Leave the host out",
+    })),
+  ];
+}

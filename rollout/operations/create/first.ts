@@ -1,0 +1,56 @@
+import { memberName } from "../../../config";
+import type { Part, Planning } from "../../action";
+import {
+  checkRestoreSource,
+  deletedWorkloadNote,
+  demandAuthentication,
+  findTraces,
+  wrongContextProblem,
+} from "../../checks";
+import { type Observation, type PlanStep, refuse } from "../../cluster";
+import { checkVolumes, lostClusterProblems } from "../../data";
+import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
+import { oldSettingsNotes, planMigration } from "../migrate";
+import { planSize, sizePlanStep } from "../resize";
+import { callOffStep, firstRestore, planRestore } from "../restore";
+
+/**
+ * The preview of a cluster without a workload: it is new, or somebody deleted that. There are no steps before Pulumi creates
+ * it, unless the cluster gets its data from elsewhere.
+ */
+export async function planFirst(planning: Planning): Promise<Part> {
+  const { previous } = planning;
+  const { observation } = await planning.live();
+  const { cluster } = observation;
+  const { spec } = cluster;
+  const traces = previous && !spec.hosts ? await findTraces(cluster) : undefined;
+  refuse(traces ? wrongContextProblem(spec, traces) : []);
+  const review = await planning.reviewRequests(EVERY_REQUEST);
+  const restoring = await firstRestore(cluster, review.ledger);
+  if (!restoring) refuse(await checkVolumes(cluster));
+  if (!restoring && previous && !spec.migrate) refuse(await lostClusterProblems(cluster));
+  await demandAuthentication(cluster, []);
+  const asked = restoring?.phase === undefined ? restoring?.token : dueSource(review);
+  const plan = spec.migrate
+    ? await planMigration(cluster)
+    : await planData(observation, { ...review.ledger, restoring }, asked);
+  const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
+  if (spec.migrate) notes.push(...(await oldSettingsNotes(cluster)));
+  const ended = restoring ? undefined : review.ledger.restoring;
+  const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
+  return { steps, notes };
+}
+
+async function planData(
+  observation: Observation,
+  ledger: Ledger,
+  asked: string | undefined,
+): Promise<{ steps: PlanStep[]; notes: string[] }> {
+  const { cluster } = observation;
+  const plan = await planRestore(observation, cluster.spec, ledger, asked);
+  if (!plan) return { steps: [], notes: [] };
+  refuse(await checkRestoreSource(cluster));
+  const { steps, notes, members } = plan;
+  const restored = { size: { members, pods: members }, leader: memberName(cluster.spec, 0) };
+  return { steps: [...steps, ...planSize(restored, cluster.spec).steps.map(sizePlanStep)], notes };
+}

@@ -1,0 +1,162 @@
+import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, untilAnswered } from "../../cluster";
+import type { LivePod, Member } from "../../ports";
+import { changeLedger, withEntry } from "../../requests";
+import { evaluateGate, NO_SPACE } from "../../walk";
+import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
+import { maintenanceState } from "./plan";
+import { readProgress, writeProgress } from "./progress";
+import { readStorage } from "./storage";
+
+/** The members at one moment, at which all of them are healthy. */
+interface Look {
+  pods: LivePod[];
+  members: Member[];
+  state: MaintenanceState;
+}
+
+/**
+ * Compacts the history and defragments the members, one at a time: observes the cluster, does the next step, and repeats
+ * this until no step is left. The alarm NOSPACE does not stop it.
+ */
+export class Defragmentation {
+  /** The members that are defragmented; absent as long as the history is not compacted. */
+  private defragmented: string[] | undefined;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly token: string,
+    private readonly journal: Journal,
+  ) {}
+
+  async run(): Promise<void> {
+    const { ports, spec } = this.cluster;
+    const read = async () => ({ done: await readProgress(ports, spec, this.token) });
+    this.defragmented = await this.cluster.wait("the progress to be read", read);
+    while (await this.cluster.wait("the next step of the maintenance", () => this.next()));
+    await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value: this.token }));
+  }
+
+  /** Does the next step. If it fails, the members are observed again before it is repeated. */
+  private async next(): Promise<{ done: boolean } | string> {
+    const look = await this.look();
+    if (typeof look === "string") return look;
+    const step = nextMaintenanceStep(look.state);
+    if (!step) return { done: false };
+    this.journal.progress(maintenanceStepText(step));
+    await this.perform(step, look);
+    return { done: true };
+  }
+
+  /** Returns the reasons if a member is not healthy. */
+  private async look(): Promise<Look | string> {
+    const { open, reasons, members, leader } = await evaluateGate(this.cluster, undefined, [NO_SPACE]);
+    if (!open) return reasons.join("; ");
+    this.journal.leads(leader);
+    const pods = await this.cluster.pods();
+    const alarms = await this.cluster.alarms(pods);
+    const observed = { pods, members, leader, alarms, defragmented: this.defragmented };
+    return { pods, members, state: maintenanceState(this.cluster.spec, observed) };
+  }
+
+  private async perform(step: MaintenanceStep, look: Look): Promise<void> {
+    const text = maintenanceStepText(step);
+    switch (step.kind) {
+      case "compact":
+        await this.compact(step.keep, look);
+        break;
+      case "move-leader":
+        await this.moveLeader(step, look);
+        break;
+      case "defragment":
+        return this.journal.defragmented(text, await this.defragment(step.member, look));
+      case "disarm":
+        await this.disarm(look);
+    }
+    this.journal.note(text, "", "UpdateDatabase");
+  }
+
+  private async compact(keep: number, { pods }: Look): Promise<void> {
+    const { etcd } = this.cluster.ports;
+    const { revision } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
+    const oldest = revision - BigInt(keep);
+    if (oldest > 0n) {
+      await untilAnswered(
+        this.cluster,
+        this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, this.deadlineMs)),
+      );
+      await this.awaitCompaction(pods);
+    }
+    await this.keep([]);
+  }
+
+  /** The call waits for one member. The others need about the same time, during which their databases shrink. */
+  private async awaitCompaction(pods: LivePod[]): Promise<void> {
+    let before: number[] = [];
+    const look = async () => {
+      await this.renewLease();
+      const now = (await readStorage(this.cluster, pods)).map(({ sizeInUse }) => sizeInUse);
+      const isDone = now.length === before.length && now.every((size, index) => size >= before[index]!);
+      before = now;
+      return isDone ? { done: undefined } : "a member still frees space in its database";
+    };
+    await this.cluster.wait("every member to compact its history", look, { intervalMs: 500 });
+  }
+
+  private async moveLeader({ member, heir }: { member: string; heir: string }, { pods, members }: Look): Promise<void> {
+    const leader = pods.find(({ name }) => name === member);
+    const next = members.find(({ name }) => name === heir);
+    if (!leader || !next) throw new Error(`${member} leads, and ${heir} cannot take over`);
+    await this.cluster.moveLeader(leader, next.id);
+  }
+
+  /** Returns the size of the database before and after. */
+  private async defragment(member: string, { pods }: Look): Promise<string> {
+    const pod = pods.find(({ name }) => name === member)!;
+    const before = await this.cluster.storage(pod);
+    const answer = async () => {
+      await this.renewLease();
+      return { done: await this.cluster.storage(pod) };
+    };
+    const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
+    const failure = await untilAnswered(this.cluster, call).then(
+      () => undefined,
+      (error: Error) => error,
+    );
+    if (failure instanceof FatalError) throw failure;
+    // If the connection breaks, the member goes on, and answers when it is done.
+    const after = await this.cluster.wait(`${member} to answer again`, answer);
+    if (failure && after.defragmentations <= before.defragmentations) throw failure;
+    await this.keep([...(this.defragmented ?? []), member]);
+    return `database ${bytes(before.size)} -> ${bytes(after.size)}`;
+  }
+
+  /** etcd would raise the alarm again at the next write if a database still had its maximum size. */
+  private async disarm({ pods }: Look): Promise<void> {
+    const { etcd } = this.cluster.ports;
+    const all = await readStorage(this.cluster, pods);
+    const full = all.find(({ size, quota }) => quota !== undefined && size >= quota);
+    if (full) {
+      throw new FatalError(
+        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise the quota (docs/recovery.md)`,
+      );
+    }
+    await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));
+  }
+
+  /** Keeps the progress where the next update finds it if this one is killed. */
+  private async keep(members: string[]): Promise<void> {
+    const { ports, spec } = this.cluster;
+    this.defragmented = members;
+    const write = async () => ({ done: await writeProgress(ports, spec, { token: this.token, members }) });
+    await this.cluster.wait("the progress to be written", write);
+  }
+
+  private get deadlineMs(): number {
+    return this.cluster.spec.rollout.stepTimeoutSeconds * 1000;
+  }
+
+  /** Calls to members alone do not renew it, and some of them take minutes. */
+  private async renewLease(): Promise<void> {
+    await this.cluster.pods();
+  }
+}

@@ -1,0 +1,61 @@
+import type { EtcdSpec } from "../../../config";
+import { needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
+import { allSteps, memberStates, NO_SPACE } from "../../walk";
+import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
+import { readProgress } from "./progress";
+
+/** History that is kept for clients that continue a watch after a short interruption. */
+const DEFAULT_KEEP = 1000;
+
+/** The maintenance that an update does. */
+export interface MaintenancePlan {
+  token: string;
+  steps: PlanStep[];
+  notes: string[];
+  /** The expected leader afterwards; absent if it is not known. */
+  leader?: string | undefined;
+}
+
+/** Plans the maintenance for a token that is due; undefined if nothing is left to do for it. */
+export async function planMaintenance(
+  observation: Observation,
+  spec: EtcdSpec,
+  token: string,
+): Promise<MaintenancePlan | undefined> {
+  const { cluster, leader } = observation;
+  const defragmented = await readProgress(cluster.ports, spec, token);
+  const alarms = await cluster.alarms(observation.pods).catch(() => []);
+  const present = { ...spec, replicas: cluster.spec.replicas };
+  const from = maintenanceState(present, { ...observation, alarms, leader, defragmented });
+  const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);
+  if (steps.length === 0) return undefined;
+  const voters = votersOf(observation);
+  const planned = steps.map((step) => maintenancePlanStep(step, voters));
+  const notes = steps.some(({ kind }) => kind === "defragment") ? [holdNote(voters)] : [];
+  return { token, steps: planned, notes, leader: state.leader };
+}
+
+/** What was observed of the members. */
+interface Observed extends Pick<Observation, "pods" | "members">, Pick<MaintenanceState, "leader" | "defragmented"> {
+  alarms: string[];
+}
+
+export function maintenanceState(
+  spec: EtcdSpec,
+  { alarms, leader, defragmented, ...live }: Observed,
+): MaintenanceState {
+  const isFull = alarms.includes(NO_SPACE);
+  return {
+    members: memberStates(spec, live),
+    leader,
+    defragmented,
+    isFull,
+    // While nobody can write, watches that are up to date need no history.
+    keep: spec.maintenance?.keepRevisions ?? (isFull ? 0 : DEFAULT_KEEP),
+  };
+}
+
+function holdNote(voters: number): string {
+  const what = "a member holds the requests of its clients while it is defragmented (measured: 5.9 s for 1.2 GB)";
+  return needsEveryVoter(voters) ? `${what}: reads and writes pause` : `${what}; the other members answer meanwhile`;
+}

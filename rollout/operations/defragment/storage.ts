@@ -1,0 +1,47 @@
+import { bytes, type Cluster } from "../../cluster";
+import type { LivePod, MemberStorage } from "../../ports";
+
+const MIB = 1024 ** 2;
+
+/** Less free space is not worth a defragmentation. */
+const MUCH_FREE = 100 * MIB;
+
+/** From this part of its quota on, a database is about to be full. */
+const NEARLY_FULL = 0.8;
+
+const DEFRAGMENT = "set etcd:maintenance.defragment to a new value";
+
+export type NamedStorage = MemberStorage & { name: string };
+
+/** The databases of the members that answer. */
+export async function readStorage(cluster: Cluster, pods: LivePod[]): Promise<NamedStorage[]> {
+  const ready = pods.filter((pod) => pod.ready && !pod.terminating);
+  const answers = await Promise.all(
+    ready.map(async (pod) => {
+      const storage = await cluster.storage(pod).catch(() => undefined);
+      return storage && { name: pod.name, ...storage };
+    }),
+  );
+  return answers.filter((answer) => answer !== undefined);
+}
+
+/** A note on the database that needs a defragmentation most; none if no database does. */
+export function storageNotes(members: NamedStorage[]): string[] {
+  const [full] = members
+    .filter(({ size, quota }) => quota !== undefined && size >= NEARLY_FULL * quota)
+    .sort((a, b) => b.size / b.quota! - a.size / a.quota!);
+  if (full) {
+    const { name, size, sizeInUse, quota } = full;
+    return [
+      `${name}: the database has ${bytes(size)} of its quota of ${bytes(quota!)}, and needs ${bytes(sizeInUse)} of that. At the quota, etcd accepts no more writes. To free space, ${DEFRAGMENT}; or set a larger etcd:settings.quota`,
+    ];
+  }
+  const free = ({ size, sizeInUse }: MemberStorage) => size - sizeInUse;
+  const [loose] = members
+    .filter((member) => free(member) >= MUCH_FREE && free(member) > member.size / 2)
+    .sort((a, b) => free(b) - free(a));
+  if (!loose) return [];
+  return [
+    `${loose.name}: ${bytes(free(loose))} of the ${bytes(loose.size)} of its database are free. To return them to the volume, ${DEFRAGMENT}`,
+  ];
+}

@@ -1,0 +1,135 @@
+import { type ConfigProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
+import { type Cluster, FatalError, type Observation, type PlanStep, templateStorage } from "../../cluster";
+import {
+  asksOtherSize,
+  type Claim,
+  claimName,
+  isLess,
+  isMisplaced,
+  keptOrdinals,
+  ownStorage,
+  readClaim,
+} from "../../data";
+
+/**
+ * Applies nothing but the size. Another manager writes the marks: an apply of the marks alone would take the size away from
+ * its own manager.
+ */
+const SIZE_MANAGER = "pulumi-etcd-volume-size";
+
+/** Storage systems may take minutes for each volume. */
+const GROWTH_DEADLINE_MS = 15 * 60_000;
+
+/**
+ * The ordinals of members whose volumes are smaller than the spec asks, or have not grown to the end. `fresh`: the ordinals
+ * whose volumes the update makes anew, before they can grow.
+ */
+export async function smallVolumes(
+  { cluster, workload }: Pick<Observation, "cluster" | "workload">,
+  spec: EtcdSpec,
+  fresh: number[] = [],
+): Promise<number[]> {
+  const { storage } = spec;
+  if (!workload || spec.hosts) return [];
+  const next = ownStorage(workload, spec) ?? templateStorage(workload);
+  const isSmall = async (ordinal: number) => {
+    if (fresh.includes(ordinal)) return isLess(next?.size, storage.size);
+    const claim = await readClaim(cluster, ordinal);
+    // A member that moves to another StorageClass gets a volume of the right size.
+    return !isMisplaced(claim, storage) && whyUngrown(claim, storage.size) !== undefined;
+  };
+  const ordinals = [...new Set([...keptOrdinals(cluster, spec), ...fresh])].sort((a, b) => a - b);
+  const small = await Promise.all(ordinals.map(isSmall));
+  return ordinals.filter((_, index) => small[index]);
+}
+
+/** The step, for preview and record. */
+export function growthStep(spec: EtcdSpec, ordinals: number[]): PlanStep {
+  const names = ordinals.map((ordinal) => memberName(spec, ordinal));
+  return {
+    kind: "grow-volumes",
+    members: names,
+    effect: "none",
+    text: `volumes: grow to ${spec.storage.size}: ${names.join(", ")}`,
+  };
+}
+
+/** Asks the API server whether these volumes can grow: their StorageClass may not allow it, or a quota. */
+export async function growthProblems(cluster: Cluster, spec: EtcdSpec, ordinals: number[]): Promise<ConfigProblem[]> {
+  for (const ordinal of ordinals) {
+    if ((await readClaim(cluster, ordinal)) === undefined) continue;
+    try {
+      await resize(cluster, ordinal, spec.storage.size, true);
+    } catch (error) {
+      const rule = `PersistentVolumeClaim ${spec.namespace}/${claimName(spec, ordinal)} cannot grow: ${(error as Error).message}`;
+      const fix = `Set it back to what it was. If the storage system can grow volumes, set allowVolumeExpansion in the StorageClass to true`;
+      return [{ path: "etcd:storage.size", value: spec.storage.size, rule, fix }];
+    }
+  }
+  return [];
+}
+
+/**
+ * Grows the volumes, and waits until they have their size. No member restarts. If only the file system is left to grow, the
+ * kubelet does that by itself, with some drivers when the member restarts.
+ */
+export async function growVolumes(
+  cluster: Cluster,
+  { storage: { size } }: EtcdSpec,
+  ordinals: number[],
+): Promise<void> {
+  for (const ordinal of ordinals) {
+    const claim = await readClaim(cluster, ordinal);
+    // A lower request is the way back from a failed growth. Kubernetes accepts one that is above the capacity.
+    if (whyUngrown(claim, size) !== undefined && asksOtherSize(claim, size)) await resize(cluster, ordinal, size);
+    await cluster.wait(
+      `PersistentVolumeClaim ${claimName(cluster.spec, ordinal)} to grow to ${size}`,
+      async () => {
+        const growing = await readClaim(cluster, ordinal);
+        const why = whyUngrown(growing, size);
+        if (growing && why !== undefined && isInfeasible(growing)) throw infeasible(growing.metadata.name, size, why);
+        return why ?? { done: undefined };
+      },
+      { deadlineMs: GROWTH_DEADLINE_MS },
+    );
+  }
+}
+
+/** Why a volume has not the size yet; undefined if it has, or if the claim does not exist. */
+function whyUngrown(claim: Claim | undefined, size: string): string | undefined {
+  const { spec, status } = claim ?? {};
+  const asked = spec?.resources?.requests?.storage;
+  if (isLess(asked, size)) return `it asks for ${asked}`;
+  const has = status?.capacity?.storage;
+  const conditions = (status?.conditions ?? []).filter((condition) => condition.status === "True");
+  if (!isLess(has, size) || conditions.some(({ type }) => type === "FileSystemResizePending")) return undefined;
+  const reasons = conditions.map(({ type, message }) => (message ? `${type}: ${message}` : type));
+  return [`it has ${has}`, ...reasons].join("; ");
+}
+
+/** Whether the storage system has given up on the present request. Its verdict on an earlier one stays for a while. */
+function isInfeasible(claim: Claim): boolean {
+  const { allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
+  const tried = allocatedResources?.storage;
+  // Older releases of Kubernetes say "Failed".
+  const isFinal = /Resize(Infeasible|Failed)$/.test(allocatedResourceStatuses?.storage ?? "");
+  return isFinal && (tried === undefined || !asksOtherSize(claim, tried));
+}
+
+function infeasible(name: string, size: string, why: string): FatalError {
+  const rule = `the storage system refuses to grow PersistentVolumeClaim ${name} to this size: ${why}`;
+  return new FatalError(
+    describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the former one")),
+  );
+}
+
+async function resize({ ports: { kube }, spec }: Cluster, ordinal: number, storage: string, dryRun = false) {
+  const metadata = { name: claimName(spec, ordinal), namespace: spec.namespace };
+  const claim = {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata,
+    spec: { resources: { requests: { storage } } },
+  };
+  await kube.apply(claim, { fieldManager: SIZE_MANAGER, dryRun });
+}

@@ -1,0 +1,41 @@
+import { problem } from "../../../config";
+import type { Operation } from "../../action";
+import { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
+
+/** Grows volumes that are smaller than the spec asks. No member restarts. The work: their ordinals. */
+export const grow: Operation<number[]> = {
+  keepsState: true,
+
+  async due(update) {
+    const { newVolumes, grownVolumes = [] } = await update.look();
+    const found = await smallVolumes((await update.live()).observation, update.request.spec, newVolumes);
+    const small = found.filter((ordinal) => !grownVolumes.includes(ordinal));
+    return small.length > 0 ? small : undefined;
+  },
+
+  async problems(planning, small) {
+    return growthProblems((await planning.live()).observation.cluster, planning.request.spec, small);
+  },
+
+  async plan(planning, small) {
+    const { grownVolumes = [] } = await planning.look();
+    const after = { grownVolumes: [...grownVolumes, ...small] };
+    return { steps: [growthStep(planning.request.spec, small)], after, kind: "expand" };
+  },
+
+  async run(running, small) {
+    const { spec } = running.request;
+    await growVolumes((await running.look()).observation.cluster, spec, small);
+    running.journal.note(growthStep(spec, small), "", "UpdateDatabase");
+  },
+
+  *liveOnly({ storage: before }, { storage, workload }) {
+    if (before.size === storage.size) return;
+    yield problem(
+      "storage.size",
+      storage.size,
+      `cannot be changed from ${before.size} by applying YAML: Kubernetes does not change the size of volumes in a ${workload.kind}`,
+      `Keep ${before.size}, and grow the volumes themselves: kubectl edit pvc`,
+    );
+  },
+};

@@ -1,0 +1,96 @@
+import { problem } from "../../../config";
+import { type Operation, wantedCluster, withNewVolumes } from "../../action";
+import { isMigrated, refuse } from "../../cluster";
+import { changeSize, planSize, sizePlanStep } from "../resize";
+import {
+  afterJoin,
+  awaitJoinable,
+  followProblems,
+  joinProblems,
+  joinsOld,
+  leftForGoodNotes,
+  migrationNotes,
+  planRemoval,
+} from "./migration";
+import { withoutOldMembers } from "./old-members";
+import { OldMembersChange } from "./old-members-change";
+import { oldSettingsNotes } from "./old-settings";
+import { createStopped, resumeMigration } from "./workload";
+
+export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
+export { planMigration } from "./migration";
+export { oldSettingsNotes } from "./old-settings";
+export { withLiveMigration } from "./resumption";
+export { createStopped } from "./workload";
+
+/** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */
+export const joinOld: Operation<true> = {
+  due: async (update) => joinsOld((await update.look()).observation, update.request.spec) || undefined,
+
+  async problems(planning) {
+    const { cluster } = (await planning.look()).observation;
+    return (await joinProblems(cluster.withSpec(planning.request.spec))).problems;
+  },
+
+  async plan(planning) {
+    const { spec } = planning.request;
+    const { observation } = await planning.look();
+    const steps = planSize(observation, { ...spec, replicas: 1 }).steps.map(sizePlanStep);
+    return withNewVolumes(planning, { steps, after: { observation: afterJoin(observation, spec) } }, [0]);
+  },
+
+  async run(running) {
+    // The config may have changed since an interrupted update has created the workload.
+    if ((await running.look()).observation.workload!.replicas === 0) await createStopped(running);
+    const { cluster } = (await running.look()).observation;
+    // A preview cannot ask members with TLS before there is a certificate.
+    refuse((await awaitJoinable(cluster.withSpec(running.request.spec))).problems);
+    await changeSize(running, 1);
+  },
+
+  async guard(planning) {
+    return followProblems((await planning.live()).observation, planning.request.spec, planning.previous);
+  },
+
+  resume: resumeMigration,
+
+  async remarks(planning) {
+    const { cluster } = planning;
+    const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
+    return { notes: hasEnded ? leftForGoodNotes(cluster.spec) : await oldSettingsNotes(cluster), place: "last" };
+  },
+};
+
+/** Removes the members of that StatefulSet. */
+export const removeOld: Operation<true> = {
+  due: async ({ request }) => request.spec.migrate?.removeOld || undefined,
+
+  async plan(planning) {
+    const { spec } = planning.request;
+    const { observation } = await planning.look();
+    const steps = await planRemoval(observation, spec);
+    if (steps.length === 0) return {};
+    const after = { observation: withoutOldMembers(observation, spec) };
+    return {
+      steps,
+      notes: migrationNotes(spec, true),
+      after,
+      ...(!planning.did(joinOld) && { kind: "scale", health: {} }),
+    };
+  },
+
+  async run(running) {
+    const { request, journal } = running;
+    await new OldMembersChange(wantedCluster(request, await running.look()), request.spec, journal).run();
+  },
+
+  *liveOnly({ migrate: before }, { migrate }) {
+    if (!migrate?.removeOld || before?.removeOld) return;
+    yield problem(
+      "migrate.removeOld",
+      true,
+      "cannot be carried out by applying YAML: members have to be removed from the running cluster",
+      "Leave it out, and remove the old members by hand (etcdctl member remove)",
+    );
+  },
+};

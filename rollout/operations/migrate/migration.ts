@@ -1,0 +1,255 @@
+import { type ConfigProblem, describeProblem, type EtcdSpec, minorOf } from "../../../config";
+import { finalStage, peerScheme } from "../../../manifests";
+import { copyProblems } from "../../checks";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  isMigrated,
+  type Observation,
+  oldWorkload,
+  ordinalOf,
+  type PlanStep,
+  refuse,
+  withFirstMember,
+} from "../../cluster";
+import { usedVolumes } from "../../data";
+import type { LivePod, Member } from "../../ports";
+import { learnerProblem, planSize, sizePlanStep } from "../resize";
+import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
+import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
+
+/** Whether the first member has yet to join the etcd of the StatefulSet of `migrate`. */
+export function joinsOld({ workload, size }: Observation, spec: EtcdSpec): boolean {
+  return workload !== undefined && size?.members === 0 && !isMigrated(workload, spec);
+}
+
+/** The cluster with the first member, next to those that it has joined. */
+export function afterJoin(observation: Observation, spec: EtcdSpec): Observation {
+  const others = (observation.members ?? []).filter((member) => ordinalOf(spec, member) === undefined);
+  return withFirstMember(observation, finalStage(spec), others);
+}
+
+/** How the old members leave, if the config asks for it. `leader`: after the steps before. */
+export async function planRemoval(
+  { cluster, workload, members = [], leader }: Pick<Observation, "cluster" | "workload" | "members" | "leader">,
+  spec: EtcdSpec,
+): Promise<PlanStep[]> {
+  if (!spec.migrate?.removeOld || (workload && isMigrated(workload, spec))) return [];
+  const whole = cluster.withSpec(spec);
+  const old = await oldWorkload(cluster.ports.kube, spec);
+  const left = oldMembers(members, await whole.oldPods(), spec);
+  return planOldMembers({ members: left, pods: old?.replicas ?? 0, leader }, spec);
+}
+
+/** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
+export async function planMigration(cluster: Cluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
+  const { spec, ports } = cluster;
+  if (await mustResume(cluster)) {
+    const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(await cluster.oldPods()), spec) : [];
+    return { steps: [RESUME_STEP, ...removal], notes: migrationNotes(spec, spec.migrate!.removeOld === true) };
+  }
+  const { steps } = planSize({ size: { members: 0, pods: 0 } }, spec);
+  if (!(await hasCredentials(cluster))) {
+    const pods = await cluster.oldPods();
+    refuse(await podProblems(cluster, pods));
+    refuse(await plaintextProblems(cluster, pods[0]!));
+    const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(pods), spec) : [];
+    const notes = [...migrationNotes(spec, removal.length > 0), askedLater(spec)];
+    return { steps: [...steps.map(sizePlanStep), ...removal], notes };
+  }
+  const { problems, members } = await joinProblems(cluster);
+  refuse(problems);
+  const status = await cluster.askAny([], (address) => ports.etcd.status(address, CALL_DEADLINE_MS));
+  const leader = members.find(({ id }) => id === status.leader)?.name;
+  const removal = await planRemoval({ cluster, members, ...(leader && { leader }) }, spec);
+  return { steps: [...steps.map(sizePlanStep), ...removal], notes: migrationNotes(spec, removal.length > 0) };
+}
+
+/** Before the first update with TLS, there is no certificate with which the other members could be asked. */
+function hasCredentials(cluster: Cluster): Promise<boolean> {
+  if (!cluster.spec.tls) return Promise.resolve(true);
+  return cluster.loadCredentials().then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Without TLS, members answer anybody. */
+async function plaintextProblems(cluster: Cluster, pod: LivePod): Promise<ConfigProblem[]> {
+  const answer = await cluster.status({ ...pod, annotations: {} }).catch(() => undefined);
+  return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
+}
+
+/** One member in each pod. */
+function assumedMembers(pods: LivePod[]): OldMembersState {
+  const members = pods.map(({ name, ordinal }) => ({ id: name, name, ordinal }));
+  return { members: members.sort((a, b) => b.ordinal - a.ordinal), pods: pods.length };
+}
+
+function askedLater({ migrate }: EtcdSpec): string {
+  return `the members of StatefulSet ${migrate!.statefulSet} can be asked only with the client certificate, which does not exist yet: the update issues it, and checks whether they fit before it adds any member`;
+}
+
+/** Notes on the members of the other StatefulSet. */
+export function migrationNotes({ migrate }: EtcdSpec, removes: boolean): string[] {
+  const { statefulSet } = migrate!;
+  if (removes)
+    return [
+      `clients that still use the members of StatefulSet ${statefulSet} fail from then on. Its PersistentVolumeClaims are kept`,
+    ];
+  return [
+    `the members of StatefulSet ${statefulSet} stay in the cluster: do not delete them before an update with etcd:migrate.removeOld has removed them`,
+  ];
+}
+
+const PATH = "etcd:migrate.statefulSet";
+/** For how long an update waits for an answer, in milliseconds. */
+const ANSWER_DEADLINE_MS = 30_000;
+const WITHOUT_TLS = "Leave etcd:tls out, and add it once they have left (etcd:migrate.removeOld)";
+
+function refusal({ migrate }: EtcdSpec, rule: string, fix: string): ConfigProblem {
+  return { path: PATH, value: migrate!.statefulSet, rule, fix };
+}
+
+/** Why nobody can join the other StatefulSet, as far as Kubernetes knows. */
+async function podProblems({ spec, ports }: Cluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+  const down = pods.filter(({ ready }) => !ready).map(({ name }) => name);
+  if (down.length === 0 && pods.length > 0) return [];
+  if (!(await oldWorkload(ports.kube, spec))) {
+    const rule = `there is no StatefulSet ${spec.namespace}/${spec.migrate!.statefulSet}`;
+    return [refusal(spec, rule, "Write the name of the StatefulSet that runs etcd")];
+  }
+  const rule = `all its pods must be ready: ${down.join(", ") || "there is none"}`;
+  return [refusal(spec, rule, "Fix them first (kubectl describe pod, kubectl logs)")];
+}
+
+/** What an answer of the other StatefulSet's members tells. */
+interface Joinable {
+  /** Why the members of a new cluster cannot join them. */
+  problems: ConfigProblem[];
+  /** The members, if there are no problems. */
+  members: Member[];
+}
+
+/** Whether the members of a new cluster can join the etcd of the other StatefulSet. */
+export async function joinProblems(cluster: Cluster): Promise<Joinable> {
+  return findJoinable(cluster).catch((error: Error) => ({ problems: [silence(cluster.spec, error)], members: [] }));
+}
+
+/** The same in an update. The API server or a member may be unreachable for a moment: that is no reason to refuse. */
+export function awaitJoinable(cluster: Cluster): Promise<Joinable> {
+  const what = `the members of StatefulSet ${cluster.spec.migrate!.statefulSet} to answer`;
+  const explain = (error: Error) => describeProblem(silence(cluster.spec, error));
+  return cluster.wait(what, () => findJoinable(cluster).then((done) => ({ done }), explain), {
+    deadlineMs: ANSWER_DEADLINE_MS,
+  });
+}
+
+/** Throws if no member answers. */
+async function findJoinable(cluster: Cluster): Promise<Joinable> {
+  const { spec } = cluster;
+  const pods = await cluster.oldPods();
+  const found = await podProblems(cluster, pods);
+  if (found.length > 0) return { problems: found, members: [] };
+  const all = await cluster.members([]);
+  // An interrupted update may have added the first member already.
+  const members = all.filter((member) => ordinalOf(spec, member) === undefined);
+  const { version } = await cluster.status(pods[0]!);
+  const names = pods.map(({ name }) => name);
+  const problems = [...strangers(spec, members, names), ...differences(spec, members, version)];
+  problems.push(...(await copyProblems(cluster, pods)));
+  const learners = members.filter(({ isLearner }) => isLearner);
+  const learner = learnerProblem(spec, learners);
+  if (learner) problems.push(refusal(spec, learner.rule, learner.fix));
+  const used = await usedVolumes(cluster, all.length - members.length, (await cluster.workload())?.replicas ?? 0);
+  return { problems: [...problems, ...used], members };
+}
+
+function silence(spec: EtcdSpec, { message }: Error): ConfigProblem {
+  const isSecure = peerScheme(finalStage(spec)) === "https";
+  const how = isSecure ? "with the client certificate of etcd:tls" : "without TLS";
+  const fix = isSecure
+    ? `Use the CA that has signed their certificates as the issuer of etcd:tls. If they have no TLS: ${WITHOUT_TLS}`
+    : "If they have TLS, set etcd:tls with the CA that has signed their certificates as the issuer";
+  return refusal(spec, `its members must answer on port 2379 ${how}: ${message}`, fix);
+}
+
+/** Members elsewhere would stay in the cluster for ever. */
+function strangers(spec: EtcdSpec, members: Member[], pods: string[]): ConfigProblem[] {
+  const others = members.filter(({ name }) => !pods.includes(name)).map(({ name, id }) => name || id);
+  if (others.length === 0) return [];
+  const rule = `all members of its etcd must be its pods, but ${others.join(", ")} ${others.length === 1 ? "is" : "are"} not`;
+  return [refusal(spec, rule, "Remove these members first (etcdctl member remove)")];
+}
+
+/**
+ * Old and new members must speak the same protocol as long as they are in one cluster. `version`: what the old ones run.
+ */
+function differences(spec: EtcdSpec, members: Member[], version: string): ConfigProblem[] {
+  const { statefulSet } = spec.migrate!;
+  const scheme = peerScheme(finalStage(spec));
+  const problems: ConfigProblem[] = [];
+  const other = members.find(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${scheme}:`)));
+  if (other)
+    problems.push({
+      path: "etcd:tls",
+      value: spec.tls ? "set" : "absent",
+      rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and are reached by ${other.peerUrls.join(", ")}: ${scheme === "https" ? "they have no TLS" : "they have TLS"} between members`,
+      fix: `${spec.tls ? "Leave etcd:tls out" : "Set etcd:tls"}, and change that once they have left (etcd:migrate.removeOld)`,
+    });
+  if (minorOf(version) !== minorOf(spec.version))
+    problems.push({
+      path: "etcd:version",
+      value: spec.version,
+      rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and run etcd ${version}: all members must have the same minor release`,
+      fix: `Set it to the newest ${minorOf(version)}, and change it once they have left (etcd:migrate.removeOld)`,
+    });
+  return problems;
+}
+
+/** Why an update must not go on while the old members are still in the cluster. */
+export async function followProblems(
+  { cluster, workload, members = [] }: Observation,
+  spec: EtcdSpec,
+  previous: EtcdSpec | undefined,
+): Promise<ConfigProblem[]> {
+  const migrate = spec.migrate ?? previous?.migrate;
+  if (!migrate || !workload || isMigrated(workload, { ...spec, migrate })) return [];
+  if (members.length === 0)
+    return spec.migrate && workload.replicas === 0 && (await hasVoted(cluster.withSpec(spec))) ? [stopped(spec)] : [];
+  const pods = await cluster.withSpec({ ...spec, migrate }).oldPods();
+  const old = oldMembers(members, pods, spec);
+  if (old.length === 0) return spec.migrate && !previous && pods.some(({ ready }) => ready) ? [unrelated(spec)] : [];
+  if (!spec.migrate) return [forgotten(migrate.statefulSet, old)];
+  const listed = members.filter(({ id }) => old.some((each) => each.id === id));
+  return differences(spec, listed, previous?.version ?? spec.version);
+}
+
+function stopped(spec: EtcdSpec): ConfigProblem {
+  const scale = `kubectl -n ${spec.namespace} scale ${spec.workload.kind.toLowerCase()} ${spec.name} --replicas=${spec.replicas}`;
+  const rule = "its members do not answer, and new members that have joined them have volumes, but no pods";
+  return refusal(spec, rule, `Start these (${scale}), then run the update again`);
+}
+
+/** `removeOld` would stop an etcd whose data nobody has copied. */
+function unrelated(spec: EtcdSpec): ConfigProblem {
+  const rule = `its pods run, but are not in the cluster that is on the volumes of ${spec.name}`;
+  return refusal(spec, rule, "If they have left it, scale that StatefulSet to 0. Otherwise choose another etcd:name");
+}
+
+function forgotten(statefulSet: string, old: OldMember[]): ConfigProblem {
+  const names = old.map(({ name }) => name).reverse();
+  return {
+    path: "etcd:migrate",
+    rule: `is absent, but the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
+    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To give the migration up, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
+  };
+}
+
+/** For a finished migration whose last commit was reverted. */
+export function leftForGoodNotes({ migrate }: EtcdSpec): string[] {
+  if (!migrate || migrate.removeOld) return [];
+  return [
+    `the members of StatefulSet ${migrate.statefulSet} have left the cluster, and cannot come back: do not start them. Remove etcd:migrate, or set etcd:migrate.removeOld again`,
+  ];
+}

@@ -1,0 +1,97 @@
+import type { EtcdSpec } from "../../../config";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  carryOutSteps,
+  isMigrated,
+  type Journal,
+  oldWorkload,
+  recordMigration,
+  type StepwiseChange,
+  scaleOld,
+} from "../../cluster";
+import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
+import { handOver, type Members, readMembers, shutGate } from "../resize";
+import {
+  nextOldMemberStep,
+  type OldMemberStep,
+  type OldMembersState,
+  oldMemberStepText,
+  oldMembers,
+  podsFor,
+} from "./old-members";
+
+interface Look extends Members {
+  /** The other StatefulSet; absent if somebody has deleted it. */
+  old: LiveWorkload | undefined;
+  oldPods: LivePod[];
+  state: OldMembersState;
+}
+
+/** Removes the members of the StatefulSet of `migrate` from the cluster, one at a time. Its volumes stay. */
+export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly spec: EtcdSpec,
+    private readonly journal: Journal,
+  ) {}
+
+  async run(): Promise<void> {
+    const workload = await this.cluster.workload();
+    if (!workload || isMigrated(workload, this.spec)) return;
+    await carryOutSteps(this.cluster, this.journal, this);
+    await this.cluster.wait("the cluster to be healthy", async () => {
+      return (await shutGate(this.cluster)) ?? { done: undefined };
+    });
+    await recordMigration(this.cluster.ports.kube, workload, this.spec);
+  }
+
+  async look(): Promise<Look> {
+    const found = await readMembers(this.cluster, this.journal);
+    const old = await oldWorkload(this.cluster.ports.kube, this.spec);
+    const oldPods = await this.cluster.oldPods();
+    const members = oldMembers(found.members, oldPods, this.spec);
+    return { ...found, old, oldPods, state: { members, pods: old?.replicas ?? 0, leader: found.leader } };
+  }
+
+  next({ state }: Look): OldMemberStep | undefined {
+    return nextOldMemberStep(state, this.spec);
+  }
+
+  textOf(step: OldMemberStep): string {
+    return oldMemberStepText(step);
+  }
+
+  conditionOf({ kind }: OldMemberStep): ConditionType {
+    return kind === "remove" ? "UpdateDatabase" : "RestartEtcdPods";
+  }
+
+  shows({ state, oldPods }: Look, step: OldMemberStep): boolean | string {
+    if (step.kind === "move-leader") return state.leader !== step.member;
+    if (state.members.some(({ name }) => name === step.member)) return false;
+    const needed = podsFor(state.members);
+    if (state.pods > needed) return false;
+    return oldPods.some(({ ordinal }) => ordinal >= needed) ? "its pod is still there" : true;
+  }
+
+  async act(look: Look, step: OldMemberStep): Promise<string> {
+    if (step.kind === "move-leader")
+      return (await shutGate(this.cluster)) ?? handOver(this.cluster, step, { ...look, pods: look.oldPods });
+    return this.remove(look, step.member);
+  }
+
+  /** A member that is down may leave as well. All others must be healthy. */
+  private async remove({ state, pods, old, oldPods }: Look, name: string): Promise<string> {
+    const member = state.members.find((each) => each.name === name);
+    if (member) {
+      const isUp = oldPods.some((pod) => pod.name === name && pod.ready && !pod.terminating);
+      const shut = await shutGate(this.cluster, isUp ? undefined : name);
+      if (shut) return shut;
+      const { etcd } = this.cluster.ports;
+      await this.cluster.askAny(pods, (address) => etcd.removeMember(address, member.id, CALL_DEADLINE_MS));
+    }
+    const needed = podsFor(state.members.filter((each) => each !== member));
+    if (old && state.pods > needed) await scaleOld(this.cluster.ports.kube, old, needed);
+    return "it was removed a moment ago";
+  }
+}

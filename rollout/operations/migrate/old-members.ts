@@ -1,0 +1,90 @@
+import { type EtcdSpec, memberName } from "../../../config";
+import { type Effect, type Observation, ordinalOf, type PlanStep } from "../../cluster";
+import type { LivePod, Member } from "../../ports";
+import { allSteps } from "../../walk";
+
+/** A member of the StatefulSet of `migrate`. */
+export interface OldMember {
+  id: string;
+  name: string;
+  /** Ordinal of its pod; -1 if it has none. */
+  ordinal: number;
+}
+
+/** The members of the other StatefulSet while they leave. */
+export interface OldMembersState {
+  members: OldMember[];
+  /** Number of pods of the other StatefulSet. */
+  pods: number;
+  /** Name of the leader; absent if it is not known. */
+  leader?: string | undefined;
+}
+
+export type OldMemberStep =
+  | { kind: "move-leader"; member: string; heir: string }
+  /** Removes a member from the cluster, and deletes its pod. */
+  | { kind: "remove"; member: string };
+
+/** Members that belong to no pod of this cluster's workload: a member without a pod first, then from the last pod down. */
+export function oldMembers(members: Member[], pods: LivePod[], spec: EtcdSpec): OldMember[] {
+  return members
+    .filter((member) => ordinalOf(spec, member) === undefined)
+    .map(({ id, name }) => {
+      return { id, name: name || id, ordinal: pods.find((pod) => pod.name === name)?.ordinal ?? -1 };
+    })
+    .sort((a, b) => (a.ordinal < 0 ? -1 : b.ordinal < 0 ? 1 : b.ordinal - a.ordinal));
+}
+
+/** The number of pods that these members need. A StatefulSet deletes its pods from the last one down. */
+export function podsFor(members: OldMember[]): number {
+  return Math.max(-1, ...members.map(({ ordinal }) => ordinal)) + 1;
+}
+
+/** The next step until the old members have left; undefined if none is left. */
+export function nextOldMemberStep(state: OldMembersState, spec: EtcdSpec): OldMemberStep | undefined {
+  const { members, pods, leader } = state;
+  // A chart may let a member join again that finds itself removed, so its pod goes at once.
+  if (pods > podsFor(members)) return { kind: "remove", member: `${spec.migrate!.statefulSet}-${pods - 1}` };
+  const [next] = members;
+  if (!next) return undefined;
+  const { name: member } = next;
+  return leader === member ? { kind: "move-leader", member, heir: memberName(spec, 0) } : { kind: "remove", member };
+}
+
+function afterStep(state: OldMembersState, step: OldMemberStep): OldMembersState {
+  if (step.kind === "move-leader") return { ...state, leader: step.heir };
+  const gone = state.members.find(({ name }) => name === step.member);
+  const hasPod = !gone || gone.ordinal >= 0;
+  return {
+    ...state,
+    members: state.members.filter((member) => member !== gone),
+    pods: hasPod ? state.pods - 1 : state.pods,
+  };
+}
+
+/** The text of a step. A preview prints it, and an update records it. */
+export function oldMemberStepText(step: OldMemberStep): string {
+  return step.kind === "remove"
+    ? `migrate: remove ${step.member} from the cluster`
+    : `migrate: move leadership from ${step.member} to ${step.heir}`;
+}
+
+/** An old member stops after it has left, and keeps its volume. */
+const EFFECTS: Record<OldMemberStep["kind"], Effect> = {
+  "move-leader": "none",
+  remove: "none",
+};
+
+/** All steps until the old members have left. */
+export function planOldMembers(state: OldMembersState, spec: EtcdSpec): PlanStep[] {
+  const { steps } = allSteps(state, (at) => nextOldMemberStep(at, spec), afterStep);
+  return steps.map((step) => ({ ...step, effect: EFFECTS[step.kind], text: oldMemberStepText(step) }));
+}
+
+/** The cluster without the old members. */
+export function withoutOldMembers(observation: Observation, spec: EtcdSpec): Observation {
+  const { members = [], leader } = observation;
+  const own = members.filter((member) => ordinalOf(spec, member) !== undefined);
+  const isOwn = own.some(({ name }) => name === leader);
+  return { ...observation, members: own, leader: isOwn ? leader! : memberName(spec, 0) };
+}

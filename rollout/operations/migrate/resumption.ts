@@ -1,0 +1,36 @@
+import type { EtcdSpec } from "../../../config";
+import { Cluster, ordinalOf, type PlanStep } from "../../cluster";
+import { claimNames, PEER_SCHEME } from "../../data";
+
+/** Recognizes a migration whose workload was deleted while its members were in the cluster. */
+
+export const RESUME_STEP: PlanStep = {
+  kind: "resume",
+  effect: "none",
+  text: "migrate: start the members on their volumes, which have joined before",
+};
+
+/** A volume is marked before its member gets a vote, and until it has left. */
+export async function hasVoted(cluster: Cluster): Promise<boolean> {
+  const claims = await Promise.all(
+    claimNames(cluster.spec).map((name) => cluster.get("v1", "PersistentVolumeClaim", name)),
+  );
+  return claims.some((claim) => claim?.metadata.annotations?.[PEER_SCHEME] !== undefined);
+}
+
+/** Whether the members must start together: the old ones may have no quorum without them, and then cannot be asked. */
+export async function mustResume(cluster: Cluster): Promise<boolean> {
+  const { spec } = cluster;
+  if (!spec.migrate || (await cluster.workload()) || !(await hasVoted(cluster))) return false;
+  const members = await cluster.members([]).catch(() => undefined);
+  return members?.some((member) => ordinalOf(spec, member) !== undefined) ?? true;
+}
+
+/** The last spec, with `migrate` if its members were started without that key, but are in one cluster with the old ones. */
+export async function withLiveMigration({ ports, spec }: Cluster, previous?: EtcdSpec): Promise<EtcdSpec | undefined> {
+  if (!spec.migrate || !previous || previous.migrate) return previous;
+  const cluster = new Cluster(ports, { ...previous, migrate: spec.migrate });
+  const members = await cluster.members(await cluster.allPods()).catch(() => []);
+  const hasOld = (await cluster.oldPods()).some((pod) => members.some(({ name }) => name === pod.name));
+  return hasOld && members.some((member) => ordinalOf(previous, member) !== undefined) ? cluster.spec : previous;
+}

@@ -1,0 +1,158 @@
+import { describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
+import {
+  CALL_DEADLINE_MS,
+  type Cluster,
+  carryOutSteps,
+  FatalError,
+  type Journal,
+  MOST_MEMBERS,
+  ordinalOf,
+  type StepwiseChange,
+} from "../../cluster";
+import { markLeft } from "../../data";
+import type { ConditionType, LivePod } from "../../ports";
+import { NO_SPACE } from "../../walk";
+import { handOver } from "../resize";
+import { hasVoted } from "./resumption";
+import {
+  leaderOf,
+  nextWithdrawalStep,
+  oldVoters,
+  type Participant,
+  type WithdrawalStep,
+  withdrawalText,
+} from "./withdrawal-steps";
+
+/** Longer than an election, or the restart of a member. */
+const PATIENCE_MS = 30_000;
+
+interface Look {
+  /** The new pods, then the old ones. */
+  pods: LivePod[];
+  members: Participant[];
+}
+
+/**
+ * Gives a migration up: the new members leave, one at a time. The gate does not apply, because new members that are down, or
+ * have reached their quota, are reasons to give up. Only the old ones must be healthy.
+ */
+export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly journal: Journal,
+  ) {}
+
+  async run(): Promise<void> {
+    const first = await this.demandSafe();
+    if (first && this.next(first)) {
+      await carryOutSteps(this.cluster, this.journal, this);
+      this.cluster.ports.report.warn?.(farewell(this.cluster.spec, oldVoters(first.members)));
+    }
+    for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal++)
+      await this.cluster.retry("the volumes to be marked", () => markLeft(this.cluster, ordinal));
+  }
+
+  /** Undefined if nobody answers, and no new member has ever had a vote. */
+  private async demandSafe(): Promise<Look | undefined> {
+    const { cluster } = this;
+    const check = async (): Promise<{ done: Look } | string> => {
+      const look = await this.look();
+      return (await this.danger(look)) ?? { done: look };
+    };
+    try {
+      return await cluster.wait("the old members to be healthy", check, { deadlineMs: PATIENCE_MS });
+    } catch (error) {
+      if (error instanceof FatalError) throw error;
+      const { message } = error as Error;
+      if ((await hasVoted(cluster)) || (await cluster.allPods()).some(({ ready }) => ready))
+        throw cannotLeave(cluster.spec, message, "Bring all old members back, and run this again");
+      cluster.ports.report.warn?.(
+        `${message}. No new member votes. If a learner is left, remove it (etcdctl member list)`,
+      );
+      return undefined;
+    }
+  }
+
+  async look(): Promise<Look> {
+    const { cluster } = this;
+    // The probes of some charts fail while an alarm is raised, although the member answers.
+    const old = (await cluster.oldPods()).map((pod) => ({ ...pod, ready: true }));
+    const pods = [...(await cluster.allPods()), ...old];
+    const members = (await cluster.members(pods)).map(async (member): Promise<Participant> => {
+      const ordinal = ordinalOf(cluster.spec, member);
+      const name = ordinal === undefined ? member.name || member.id : memberName(cluster.spec, ordinal);
+      const pod = pods.find((each) => each.name === name && !each.terminating);
+      const status = pod && (await cluster.status(pod).catch(() => undefined));
+      return { ...member, name, ordinal, status: status?.id === member.id ? status : undefined };
+    });
+    return { pods, members: await Promise.all(members) };
+  }
+
+  /** Why the old members could not do without the new ones now. */
+  private async danger({ members, pods }: Look): Promise<string | undefined> {
+    if (members.every(({ ordinal, isLearner }) => ordinal === undefined || isLearner)) return undefined;
+    const old = oldVoters(members);
+    if (old.length === 0) throw onlyCopy(this.cluster.spec);
+    const down = old.filter(({ status }) => !status).map(({ name }) => name);
+    if (down.length > 0) return `no answer from ${down.join(", ")}`;
+    const leader = leaderOf(members);
+    if (!leader) return "no member leads";
+    for (const { name } of old) {
+      const status = await this.cluster.status(pods.find((pod) => pod.name === name)!);
+      const error = status.errors.find((each) => !each.includes(NO_SPACE));
+      if (error) return `${name} reports ${error}`;
+      if (status.leader !== leader.id || status.appliedIndex < leader.status!.raftIndex)
+        return `${name} is behind the leader`;
+    }
+    return undefined;
+  }
+
+  next({ members }: Look): WithdrawalStep | undefined {
+    return nextWithdrawalStep(members);
+  }
+
+  textOf(step: WithdrawalStep): string {
+    return withdrawalText(step);
+  }
+
+  conditionOf(): ConditionType {
+    return "UpdateDatabase";
+  }
+
+  shows({ members }: Look, { kind, member }: WithdrawalStep): boolean {
+    return kind === "remove" ? members.every(({ id }) => id !== member.id) : leaderOf(oldVoters(members)) !== undefined;
+  }
+
+  async act(look: Look, step: WithdrawalStep): Promise<string> {
+    const { cluster } = this;
+    const danger = await this.danger(look);
+    if (danger) return danger;
+    const { id, name, ordinal, isLearner } = step.member;
+    if (step.kind === "move-leader") return handOver(cluster, { member: name, heir: step.heir.name }, look);
+    // Its volume has no mark yet. If this run ends here, no update may start a new member on that data.
+    if (isLearner) await markLeft(cluster, ordinal!);
+    const old = look.pods.filter((pod) => oldVoters(look.members).some((voter) => voter.name === pod.name));
+    await cluster.askAny(old, (address) => cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
+    return "it was removed a moment ago";
+  }
+}
+
+function farewell({ migrate }: EtcdSpec, old: Participant[]): string {
+  const names = old.map(({ name }) => name).sort();
+  const isFull = old.some(({ status }) => status?.errors.some((error) => error.includes(NO_SPACE)));
+  const alarm = isFull ? `. The alarm ${NO_SPACE} is still raised (etcdctl alarm disarm)` : "";
+  return `the migration is given up: StatefulSet ${migrate!.statefulSet} has the data, and all clients must use it. Its members are now: ${names.join(", ")}${alarm}`;
+}
+
+export function onlyCopy(spec: EtcdSpec): FatalError {
+  const fix = "Finish the migration (etcd:migrate.removeOld, pulumi up): then it is a cluster like any other";
+  return cannotLeave(spec, "the old members have left, so only the new ones have the data", fix);
+}
+
+function cannotLeave({ migrate, namespace, name, workload }: EtcdSpec, reason: string, fix: string): FatalError {
+  const rule = `the new members keep running, because they cannot leave safely: ${reason}`;
+  const force = `To stop them anyway, run \`kubectl -n ${namespace} delete ${workload.kind.toLowerCase()} ${name}\` first; their volumes stay`;
+  return new FatalError(
+    describeProblem(problem("migrate.statefulSet", migrate!.statefulSet, rule, `${fix}. ${force}`)),
+  );
+}

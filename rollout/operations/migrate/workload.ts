@@ -1,0 +1,38 @@
+import type { EtcdSpec } from "../../../config";
+import { finalStage } from "../../../manifests";
+import { lookAt, type Running, renderingOf } from "../../action";
+import { observe, refuse } from "../../cluster";
+import { renderStage } from "../../walk";
+import { followProblems } from "./migration";
+import { mustResume, RESUME_STEP } from "./resumption";
+
+/** Creates the workload without members, until the first one gets its data from elsewhere. */
+export async function createStopped(running: Running): Promise<void> {
+  const { cluster, request } = running;
+  const rendering = renderingOf(request, await running.look());
+  const stopped = { ...rendering, spec: { ...rendering.spec, replicas: 0 } };
+  await cluster.ports.kube.apply(renderStage(stopped, finalStage(request.spec), true));
+  running.forget();
+}
+
+/** Recreates the workload of a migration on its volumes, if it was deleted with members in the cluster. */
+export async function resumeMigration(running: Running, settle: (spec: EtcdSpec) => Promise<void>): Promise<void> {
+  const { cluster, request, journal } = running;
+  if (!(await mustResume(cluster))) return;
+  const { spec } = request;
+  // Certificates and bootstrap settings, as for any cluster that returns to its volumes.
+  const { migrate: _, ...returning } = spec;
+  await settle(returning);
+  // Old members with TLS can be asked only now.
+  if (!(await mustResume(cluster))) return;
+  await cluster.ports.kube.apply(
+    renderStage(renderingOf(request, await lookAt(cluster, request)), finalStage(spec), false),
+  );
+  const observation = await cluster.wait("the members to have a quorum on their volumes", async () => {
+    const seen = await observe(cluster);
+    const isBack = seen.pods.length > 0 && seen.pods.filter(({ ready }) => ready).length === seen.size?.members;
+    return seen.silence ?? (isBack ? { done: seen } : "not all are ready");
+  });
+  refuse(await followProblems(observation, spec, undefined));
+  journal.note(RESUME_STEP, "", "UpdateEtcdPetSet");
+}

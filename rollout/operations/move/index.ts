@@ -1,0 +1,56 @@
+import { type EtcdSpec, memberName, problem, withoutToken } from "../../../config";
+import { type Operation, type Part, withNewVolumes } from "../../action";
+import { otherClassProblems } from "../../checks";
+import { namedOrdinal, type Observation, type Replacement } from "../../cluster";
+import { misplacedMembers } from "../../data";
+import { planReplacements, replaceEach, replacementOf } from "../replace";
+
+/** Moves members whose volumes have another StorageClass than the spec to new volumes, one at a time. */
+export const move: Operation<Replacement[]> = {
+  risksData: true,
+
+  async due(update) {
+    const { spec } = update.request;
+    const found = await update.whileAnswering((observation) => dueMoves(observation, spec));
+    const { newVolumes = [] } = await update.look();
+    const moves = found.filter((each) => !newVolumes.includes(namedOrdinal(spec, each)));
+    return moves.length > 0 ? moves : undefined;
+  },
+
+  problems: ({ cluster }) => otherClassProblems(cluster),
+
+  async plan(planning, moves) {
+    const { steps, warnings, after } = await planReplacements((await planning.look()).observation, moves);
+    const notes = [movesNote(moves.map(({ token }) => withoutToken(token)))];
+    const part: Part = { steps, notes, warnings, after, ...(steps.length > 0 && { kind: "replace", health: {} }) };
+    const ordinals = moves.map((each) => namedOrdinal(planning.request.spec, each));
+    return withNewVolumes(planning, part, ordinals);
+  },
+
+  run: (running, moves) => replaceEach(running, moves),
+
+  *liveOnly({ storage: before }, { storage, workload }) {
+    if (before.className === storage.className) return;
+    yield problem(
+      "storage.class",
+      storage.className,
+      `cannot be changed by applying YAML: Kubernetes does not change the StorageClass in a ${workload.kind}`,
+      before.className === undefined ? "Leave it out" : `Keep ${JSON.stringify(before.className)}`,
+    );
+  },
+};
+
+/** The leader comes last. */
+async function dueMoves(observation: Observation, spec: EtcdSpec): Promise<Replacement[]> {
+  const { cluster, leader } = observation;
+  const ordinals = await misplacedMembers(observation, spec);
+  const names = ordinals.map((ordinal) => memberName(cluster.spec, ordinal));
+  const ordered = [...names.filter((name) => name !== leader), ...names.filter((name) => name === leader)];
+  return Promise.all(
+    ordered.map(async (name) => ({ ...(await replacementOf(observation, spec, name)), reason: "class" as const })),
+  );
+}
+
+function movesNote(members: string[]): string {
+  return `${members.join(", ")}: one after the other copies the data of the others to a new volume, and its former volume is deleted. Meanwhile the cluster survives one failure less`;
+}

@@ -1,0 +1,52 @@
+import { problem } from "../../../config";
+import { type Operation, type Running, withNewVolumes } from "../../action";
+import { type Observation, type Replacement, readReplacement } from "../../cluster";
+import { MemberReplacement } from "./replacement";
+import { dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
+import { REPLACE } from "./request";
+
+export { planReplacements, replacementOf } from "./replacement-plan";
+
+/** Replaces the member that the config names, because its data is lost, and finishes an interrupted replacement. */
+export const replace: Operation<{ asked: string | undefined }> = {
+  requests: [REPLACE],
+  isPlannedOnce: true,
+
+  async due(update) {
+    const { replace: asked } = update.review.due;
+    const { workload } = (await update.live()).observation;
+    if (!workload || (await update.look()).hasOtherData) return undefined;
+    return asked !== undefined || readReplacement(workload).replacing ? { asked } : undefined;
+  },
+
+  async plan(planning, { asked }) {
+    const due = await dueReplacements((await planning.live()).observation, planning.request.spec, asked);
+    const { started, ...part } = await planReplacements((await planning.look()).observation, due);
+    const replaces = part.steps.length > 0;
+    return withNewVolumes(planning, { ...part, mends: replaces, kind: replaces ? "replace" : undefined }, started);
+  },
+
+  async run(running, { asked }) {
+    await forgetCalledOff((await running.look()).observation, asked);
+    const find = (observation: Observation) => dueReplacements(observation, running.request.spec, asked);
+    await replaceEach(running, await running.whileAnswering(find));
+  },
+
+  *liveOnly({ rollout: before }, { rollout }) {
+    if (rollout.replace === undefined || rollout.replace === before.replace) return;
+    yield problem(
+      "rollout.replace",
+      rollout.replace,
+      "cannot be carried out by applying YAML: a member is replaced through etcd itself",
+      "Leave it out, and replace the member by hand, as docs/recovery.md says (Replace a member by hand)",
+    );
+  },
+};
+
+export async function replaceEach(running: Running, replacements: Replacement[]): Promise<void> {
+  for (const replacement of replacements) {
+    const { observation } = await running.look();
+    await new MemberReplacement(observation.cluster, replacement, running.journal).run();
+    running.forget();
+  }
+}

@@ -1,0 +1,225 @@
+import { type ConfigProblem, type EtcdSpec, peerUrl, withoutToken } from "../../../config";
+import { PLAIN, peerScheme, stageOf } from "../../../manifests";
+import type { Part } from "../../action";
+import {
+  namedOrdinal,
+  type Observation,
+  ordinalOf,
+  type PlanStep,
+  Refusal,
+  type Replacement,
+  readReplacement,
+  writeReplacement,
+} from "../../cluster";
+import { claimName, hasLostData, isUnwanted, nextStorage, ownStorage, readClaim } from "../../data";
+import type { LivePod } from "../../ports";
+import { type Case, changeLedger, withCalledOff } from "../../requests";
+import { memberAt } from "../resize";
+import { readState, withReplaced } from "./replacement";
+import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
+import { probeFor } from "./replacement-proof";
+import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
+
+/**
+ * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of
+ * `rollout.replace`, if it is due.
+ */
+export async function dueReplacements(
+  observation: Observation,
+  spec: EtcdSpec,
+  asked: string | undefined,
+): Promise<Replacement[]> {
+  const { workload } = observation;
+  if (!workload || spec.hosts) return [];
+  const begun = begunReplacement(observation, asked);
+  const due = begun ? [await resumed(observation, spec, begun)] : dropped(observation);
+  if (asked === undefined || asked === begun?.token) return due;
+  return [...due, await replacementOf(observation, spec, asked)];
+}
+
+/** The StorageClass may have changed since a replacement began, or stopped working. */
+async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+  const fresh = await replacementOf(observation, spec, begun.token);
+  const { formerId, storage, proof } = fresh;
+  const isUntouched = formerId !== undefined && formerId === begun.formerId;
+  const claim = await readClaim(observation.cluster, namedOrdinal(spec, begun));
+  // A new value asks for more than the rest: the new member has broken, too.
+  if (begun.token !== readReplacement(observation.workload!).replacing?.token && isBroken(observation, begun))
+    return fresh;
+  const isLeftOver = claim && isUnwanted(claim, nextStorage(observation.workload!, spec), begun.storage);
+  const formerClaim = isLeftOver ? claim.metadata.uid : begun.formerClaim;
+  return { ...begun, formerClaim, storage, proof: begun.proof ?? (isUntouched ? proof : undefined) };
+}
+
+/** Whether the member has joined once, and its process fails now. */
+function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
+  const ordinal = namedOrdinal(cluster.spec, replacement);
+  const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
+  return hasJoined && pods.some((pod) => pod.ordinal === ordinal && pod.trouble !== undefined);
+}
+
+/** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
+function dropped({ workload, members }: Observation): Replacement[] {
+  const { replacing } = readReplacement(workload!);
+  return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
+}
+
+export async function replacementOf(
+  { cluster, workload, pods, members = [] }: Observation,
+  spec: EtcdSpec,
+  token: string,
+): Promise<Replacement> {
+  const ordinal = namedOrdinal(cluster.spec, { token });
+  const claim = await readClaim(cluster, ordinal);
+  const formerId = memberAt(cluster, ordinal, members)?.id;
+  // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
+  const isEmpty =
+    !claim ||
+    claim.status?.phase === "Pending" ||
+    hasLostData(pods.find((pod) => pod.ordinal === ordinal)?.trouble ?? "");
+  return {
+    token,
+    formerId,
+    formerClaim: claim?.metadata.uid,
+    storage: ownStorage(workload!, spec),
+    proof: isEmpty ? undefined : "due",
+  };
+}
+
+/**
+ * The replacement that an earlier update has begun. As long as the former member is there, it can be called off: then it
+ * is undefined.
+ */
+function begunReplacement({ workload, members }: Observation, asked: string | undefined): Replacement | undefined {
+  const { replacing } = readReplacement(workload!);
+  if (!replacing || replacing.proof === "dropped") return undefined;
+  const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
+  if (isAsked && replacing.reason === undefined) return { ...replacing, token: asked };
+  const isRemoved = !replacing.proof && members !== undefined && !members.some(({ id }) => id === replacing.formerId);
+  if (!isRemoved) return undefined;
+  // The rest of a move is all that a request for the same member needs.
+  return isAsked ? { ...replacing, token: asked, reason: undefined } : replacing;
+}
+
+/** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */
+export async function forgetCalledOff(observation: Observation, asked: string | undefined): Promise<void> {
+  const { workload, members, cluster } = observation;
+  if (!workload || !members) return;
+  const { replacing } = readReplacement(workload);
+  if (!replacing || begunReplacement(observation, asked)) return;
+  if (replacing.reason === undefined)
+    await changeLedger(cluster, (ledger) => withCalledOff(ledger, { kind: "replace", value: replacing.token }));
+  // The record of a proof stays until its probe is removed.
+  if (!replacing.proof) await writeReplacement(cluster.ports.kube, workload.object, {});
+}
+
+/** What speaks for and against a value of `rollout.replace`. */
+export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case {
+  const { workload, pods, members } = observation;
+  const { replacing } = readReplacement(workload!);
+  return {
+    isBegun: replacing?.token === token && replacing.reason === undefined && replacing.proof !== "dropped",
+    isCalledFor:
+      observation.blamed !== undefined ||
+      hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
+    async obstacle() {
+      const replacement = await replacementOf(observation, spec, token);
+      if (!members) return silentProblem(observation, replacement);
+      return obstacleTo(observation, replacement);
+    },
+  };
+}
+
+async function obstacleTo(observation: Observation, replacement: Replacement): Promise<ConfigProblem | undefined> {
+  return (
+    membershipProblem(observation, replacement) ??
+    (await unhealthyProblem(observation, replacement)) ??
+    volumeProblem(observation, replacement)
+  );
+}
+
+interface ReplacementPlan {
+  steps: PlanStep[];
+  notes: string[];
+  warnings?: string[];
+  /** The cluster afterwards. */
+  after: Observation;
+}
+
+interface ReplacementsPlan extends Part {
+  steps: PlanStep[];
+  notes: string[];
+  /** The ordinals of the members that start on a new volume. */
+  started: number[];
+}
+
+/** Plans one replacement after the other. Throws `Refusal` if one could cost the quorum or data, or cannot be carried out. */
+export async function planReplacements(before: Observation, replacements: Replacement[]): Promise<ReplacementsPlan> {
+  const plan: ReplacementsPlan = { steps: [], notes: [], started: [] };
+  let observation = before;
+  for (const replacement of replacements) {
+    const { steps, notes, warnings, after } = await planReplacement(observation, replacement);
+    plan.warnings ??= warnings;
+    plan.steps.push(...steps);
+    plan.notes.push(...notes);
+    if (steps.some(({ kind }) => kind === "start")) plan.started.push(namedOrdinal(before.cluster.spec, replacement));
+    observation = after;
+  }
+  return { ...plan, after: { observation } };
+}
+
+async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
+  const { cluster, workload, pods, leader, members, blamed } = observation;
+  const proof = replacement.proof ? [proofStep(replacement)] : [];
+  if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
+  if (!members) throw new Refusal([silentProblem(observation, replacement)]);
+  const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader, blamed }));
+  if (steps.length === 0) return { steps: proof, notes: [], after: observation };
+  const found = await obstacleTo(observation, replacement);
+  if (found) throw new Refusal([found]);
+  return {
+    steps: [...proof, ...steps.map(replacementPlanStep)],
+    warnings: replacement.proof && (await probeFor(cluster, workload!, replacement).warnings()),
+    notes: notesFor(observation, replacement, steps),
+    after: afterReplacement(observation, replacement),
+  };
+}
+
+function notesFor({ cluster, pods }: Observation, replacement: Replacement, steps: ReplacementStep[]): string[] {
+  const does = (kind: ReplacementStep["kind"]) => steps.some((step) => step.kind === kind);
+  const member = withoutToken(replacement.token);
+  const isHealthy = pods.some(({ name, ready }) => name === member && ready);
+  const claim = claimName(cluster.spec, namedOrdinal(cluster.spec, replacement));
+  return [
+    ...(does("remove") && isHealthy && replacement.reason === undefined
+      ? [
+          `${member} is healthy, and is replaced because etcd:rollout.replace names it: until it has copied the data, the cluster survives one failure less`,
+        ]
+      : []),
+    ...(does("delete-volume") ? [`PersistentVolumeClaim ${claim} is deleted, with what is left on it`] : []),
+  ];
+}
+
+/** The new member runs on the workload's present template, and is registered under the URL of that. */
+function afterReplacement(observation: Observation, replacement: Replacement): Observation {
+  const { workload, cluster, pods, members = [], leader } = observation;
+  const { templateAnnotations: annotations, updateRevision: revision } = workload!;
+  const ordinal = namedOrdinal(cluster.spec, replacement);
+  const name = withoutToken(replacement.token);
+  const scheme = peerScheme(stageOf(annotations) ?? PLAIN);
+  const urls = { peerUrls: [peerUrl(cluster.spec, ordinal, scheme)], clientUrls: [] };
+  const others = members.filter((member) => ordinalOf(cluster.spec, member) !== ordinal);
+  const pod: LivePod = { name, uid: "", ordinal, annotations, revision, ready: true, terminating: false };
+  const { leader: _, silence, blamed, ...rest } = observation;
+  const isFurther = ordinal >= cluster.spec.replicas;
+  return {
+    ...rest,
+    ...(leader !== undefined && leader !== name && { leader }),
+    ...(isFurther && {
+      cluster: withReplaced(cluster, replacement),
+      size: { members: ordinal + 1, pods: workload!.replicas },
+    }),
+    members: [...others, { id: "", name, isLearner: false, ...urls }],
+    pods: [...pods.filter((each) => each.ordinal !== ordinal), pod].sort((a, b) => a.ordinal - b.ordinal),
+  };
+}

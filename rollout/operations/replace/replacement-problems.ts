@@ -1,0 +1,140 @@
+import {
+  type ConfigProblem,
+  promotionFloor,
+  promotionRisk,
+  type RuleAndFix,
+  volumeProbeName,
+  withoutToken,
+} from "../../../config";
+import { isProbe } from "../../../manifests";
+import {
+  lastingProblem,
+  namedOrdinal,
+  type Observation,
+  ordinalOf,
+  type Replacement,
+  readReplacement,
+} from "../../cluster";
+import { may, roomProblem } from "../../data";
+import { learnerProblem, shutWithout } from "../resize";
+import { isBlamed, withReplaced } from "./replacement";
+import { mayProbe } from "./volume-probe";
+
+/** A problem of the key that asks for the replacement. */
+function problem({ cluster }: Observation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
+  const { token, reason, storage = cluster.spec.storage } = replacement;
+  if (reason === undefined) return { path: "etcd:rollout.replace", value: token, rule, fix };
+  return { path: "etcd:storage.class", value: storage.className, rule, fix };
+}
+
+/** How to do without the replacement. */
+function leave({ reason }: Replacement): string {
+  return reason === undefined ? "Leave it out" : "Set it back to what it was";
+}
+
+export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
+  const why = observation.silence ?? "no member answers";
+  if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
+  const rule = `a member is replaced only while more than half of the members answer: ${why}`;
+  const fix = `${leave(replacement)} until more than half of them run (kubectl get pods). If most volumes are lost, set etcd:rollout.recover instead, see docs/recovery.md (Most of the volumes are lost)`;
+  return problem(observation, replacement, rule, fix);
+}
+
+/** What etcd itself would refuse, or could not do safely. */
+export function membershipProblem(observation: Observation, replacement: Replacement): ConfigProblem | undefined {
+  const { cluster, members = [] } = observation;
+  const { spec } = withReplaced(cluster, replacement);
+  if (spec.replicas === 1) {
+    const rule = "the cluster has no other member that the data could be copied from";
+    const other =
+      replacement.reason === undefined
+        ? ". To restore a snapshot, set etcd:backup.restore.snapshot instead"
+        : ", or set etcd:replicas to 3 in an update of its own first";
+    return problem(observation, replacement, rule, `${leave(replacement)}${other}`);
+  }
+  const floor = promotionFloor(spec.version);
+  if (floor !== undefined) {
+    const rule = `requires etcd ${floor} or later, because ${promotionRisk(spec.version)}`;
+    const other =
+      replacement.reason === undefined
+        ? "Replace the member by hand, as docs/recovery.md says (Replace a member by hand)"
+        : `${leave(replacement)}, and raise etcd:version first`;
+    return problem(observation, replacement, rule, other);
+  }
+  const ordinal = namedOrdinal(spec, replacement);
+  const learners = members.filter((each) => each.isLearner && ordinalOf(spec, each) !== ordinal);
+  const tooMany = learnerProblem(spec, learners);
+  return tooMany && problem(observation, replacement, tooMany.rule, tooMany.fix);
+}
+
+/** Moves to another StorageClass come last, when all that was wrong is right again: the preview as a whole judges that. */
+export async function unhealthyProblem(
+  observation: Observation,
+  replacement: Replacement,
+): Promise<ConfigProblem | undefined> {
+  // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
+  if (observation.blamed)
+    return isBlamed(replacement, observation) ? undefined : silentProblem(observation, replacement);
+  if (replacement.reason === "class") return undefined;
+  const { cluster, members = [] } = observation;
+  const name = withoutToken(replacement.token);
+  const shut = await lastingProblem(cluster.ports.clock, () => shutWithout(cluster, name, members));
+  if (shut === undefined) return undefined;
+  const { rule, fix } = othersDown(observation, name) ?? {
+    rule: shut,
+    fix: `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`,
+  };
+  return problem(
+    observation,
+    replacement,
+    `${name} is replaced only while all other members are healthy: ${rule}`,
+    fix,
+  );
+}
+
+/** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
+function othersDown({ pods, members = [] }: Observation, named: string): RuleAndFix | undefined {
+  const isDown = (name: string): boolean => pods.some((pod) => pod.name === name && !pod.ready);
+  const others = members.filter(({ name }) => name !== named && isDown(name));
+  if (others.length === 0) return undefined;
+  const names = others.map(({ name }) => name).join(" and ");
+  const commands = others.map(({ id }) => `etcdctl member remove ${id}`).join("; ");
+  return {
+    rule: others.map(({ name }) => `${name}: is not ready`).join("; "),
+    fix: isDown(named)
+      ? `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`
+      : `${named} is healthy: if you mean the broken member, name ${others[0]!.name} instead`,
+  };
+}
+
+/** What speaks against the new volume even before its proof. */
+export async function volumeProblem(
+  observation: Observation,
+  replacement: Replacement,
+): Promise<ConfigProblem | undefined> {
+  const { cluster, workload } = observation;
+  const { namespace } = cluster.spec;
+  const { storage, proof } = replacement;
+  if (storage && !(await may(cluster, { group: "", resource: "persistentvolumeclaims", verb: "create", namespace }))) {
+    const rule = "the user of the kubeconfig context may not create persistentvolumeclaims";
+    return problem(observation, replacement, rule, "Grant this right as in stacks/rbac.yaml of pulumi-etcd");
+  }
+  const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNamesake(observation));
+  if (taken)
+    return problem(
+      observation,
+      replacement,
+      `the check of the new volume needs the name of ${taken}`,
+      "Delete that, if you do not need it",
+    );
+  return roomProblem(observation, (storage ?? cluster.spec.storage).size);
+}
+
+/** An object of somebody else, which the update would delete as its own probe. */
+async function probeNamesake({ cluster }: Observation): Promise<string | undefined> {
+  if (!(await mayProbe(cluster))) return undefined;
+  const name = volumeProbeName(cluster.spec);
+  const found = [await cluster.get("v1", "PersistentVolumeClaim", name), await cluster.get("batch/v1", "Job", name)];
+  const foreign = found.find((object) => object && !isProbe(object));
+  return foreign && `${foreign.kind} ${name}`;
+}

@@ -1,0 +1,74 @@
+import { describeProblem, problem, withoutToken } from "../../../config";
+import {
+  type Cluster,
+  FatalError,
+  type Journal,
+  namedOrdinal,
+  type Replacement,
+  type ReplacementRecord,
+  templateStorage,
+  writeReplacement,
+} from "../../cluster";
+import type { LiveWorkload } from "../../ports";
+import { changeLedger, type Request, skipWarning, withEntry } from "../../requests";
+import { proofStep } from "./replacement-steps";
+import { removeProbe, VolumeProbe } from "./volume-probe";
+
+/** Returns the workload that has the record. */
+export function recordReplacement(cluster: Cluster, record: ReplacementRecord): Promise<LiveWorkload> {
+  return cluster.wait("the replacement to be recorded", async () => {
+    const workload = await cluster.workload();
+    if (!workload) return "there is no workload";
+    await writeReplacement(cluster.ports.kube, workload.object, record);
+    return { done: workload };
+  });
+}
+
+export function probeFor(cluster: Cluster, workload: LiveWorkload, { storage }: Replacement): VolumeProbe {
+  return new VolumeProbe(cluster, workload, storage ?? templateStorage(workload)!);
+}
+
+/** Proves that the member of a recorded replacement can get a new volume. Otherwise ends the replacement, and throws. */
+export async function proveReplacement(
+  cluster: Cluster,
+  workload: LiveWorkload,
+  replacement: Replacement,
+  journal: Journal,
+): Promise<void> {
+  const step = proofStep(replacement);
+  journal.progress(step.text);
+  try {
+    // That of an interrupted update may have another class or size.
+    await removeProbe(cluster);
+    await probeFor(cluster, workload, replacement).run(namedOrdinal(cluster.spec, replacement));
+    await removeProbe(cluster);
+  } catch (error) {
+    throw new FatalError(await giveUp(cluster, replacement, (error as Error).message));
+  }
+  await recordReplacement(cluster, { replacing: { ...replacement, proof: undefined } });
+  journal.note(step, "", "UpdateDatabase");
+}
+
+/** Ends a replacement that has not touched its member. */
+export async function dropReplacement(cluster: Cluster): Promise<void> {
+  await removeProbe(cluster);
+  await recordReplacement(cluster, {});
+}
+
+/** Returns the message for the user. */
+async function giveUp(cluster: Cluster, replacement: Replacement, failure: string): Promise<string> {
+  const { token, reason, storage = cluster.spec.storage } = replacement;
+  // First of all: the next update would continue a replacement that counts as begun.
+  await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
+  // The Job is gone before anybody could follow the hints on how to inspect it.
+  const why = failure.replace(/\. `kubectl .*?(?=\. Kubernetes says|$)/s, "");
+  const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${why}`;
+  const fix = "Check the StorageClass, and that nodes and quotas have room for one more volume and a small pod";
+  const request: Request = { kind: "replace", value: token };
+  const ledger =
+    reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));
+  // The next update cleans up what this one cannot, and the reason above must not get lost.
+  await dropReplacement(cluster).catch(() => undefined);
+  if (ledger) return skipWarning(request, ledger, `${rule}. ${fix}`);
+  return describeProblem(problem("storage.class", storage.className, rule, `${fix}, or set it back to what it was`));
+}

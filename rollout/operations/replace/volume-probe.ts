@@ -1,0 +1,117 @@
+import { type EtcdSpec, volumeProbeName } from "../../../config";
+import { probeJob, probeMetadata } from "../../../manifests";
+import { type Cluster, claimFromTemplate, FatalError } from "../../cluster";
+import { claimName, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
+import type { LiveWorkload } from "../../ports";
+import { removeJob, runJob } from "../snapshot";
+
+const CLAIM = "PersistentVolumeClaim";
+
+/** Shows that a member can get a new volume and a pod on it, as far as the user's rights allow. */
+export class VolumeProbe {
+  private readonly name: string;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly workload: LiveWorkload,
+    private readonly storage: EtcdSpec["storage"],
+  ) {
+    this.name = volumeProbeName(cluster.spec);
+  }
+
+  /** What it cannot show, and what it cannot take away. */
+  async warnings(): Promise<string[]> {
+    const { cluster } = this;
+    const { className, isStatic, retains } = await readSupply(cluster, this.workload, this.storage);
+    if (!(await mayProbe(cluster))) return [unproven("run Jobs on PersistentVolumeClaims of their own")];
+    if (isStatic) return (await may(cluster, LIST_VOLUMES)) ? [] : [unproven("list PersistentVolumes")];
+    return retains
+      ? [
+          `StorageClass ${className} retains volumes: afterwards, delete the empty, released PersistentVolumes of the claim ${this.name}`,
+        ]
+      : [];
+  }
+
+  /** Throws why the member would not get them. The caller removes the probe. */
+  async run(ordinal: number): Promise<void> {
+    const { cluster, workload, storage } = this;
+    const { className, isStatic } = await cluster.retry("the StorageClass", () =>
+      readSupply(cluster, workload, storage),
+    );
+    if (isStatic) await this.demandSpare(ordinal, className);
+    if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
+    if (!isStatic) await this.createClaim();
+    await this.runPod(!isStatic, false).catch((error: Error) => {
+      // The words of a LimitRange that wants larger pods.
+      if (!/minimum \S+ usage per/.test(error.message)) throw error;
+      return this.runPod(!isStatic, true);
+    });
+    if (isStatic === undefined) await this.demandProvisioned();
+  }
+
+  /** A claim would leave the spare volume released, and none for the member. */
+  private async demandSpare(ordinal: number, className: string): Promise<void> {
+    const { cluster } = this;
+    const { size } = this.storage;
+    const isMissing = await cluster.retry(
+      "the PersistentVolumes",
+      async () =>
+        (await may(cluster, LIST_VOLUMES)) &&
+        !(await hasSpareVolume(cluster, claimName(cluster.spec, ordinal), { className, size })),
+    );
+    if (isMissing)
+      throw new FatalError(
+        `nothing provisions volumes of the class "${className}", and no such PersistentVolume of ${size} is available`,
+      );
+  }
+
+  private async demandProvisioned(): Promise<void> {
+    const claim = await this.cluster.retry(`${CLAIM} ${this.name}`, () => this.cluster.get("v1", CLAIM, this.name));
+    if (!claim || !hasStaticVolume(claim)) return;
+    throw new FatalError(
+      `${CLAIM} ${this.name} has taken a static PersistentVolume, perhaps the last one. Make it available again, and let the user get its StorageClass, as stacks/rbac.yaml does`,
+    );
+  }
+
+  private createClaim(): Promise<void> {
+    const { cluster, workload, name } = this;
+    const claim = { ...claimFromTemplate(workload, name, this.storage), metadata: probeMetadata(workload.object) };
+    return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
+      if (!(await cluster.get("v1", CLAIM, name))) await cluster.ports.kube.create(claim);
+    });
+  }
+
+  private runPod(mounts: boolean, isFullSize: boolean): Promise<void> {
+    const id = isFullSize ? "full-size" : "small";
+    const start = async (): Promise<void> => {
+      await this.cluster.ports.kube.apply(probeJob(this.workload.object, { id, mounts, isFullSize }));
+    };
+    const texts = { what: "a pod on a new volume", consequence: "the member stays", advice: "" };
+    return runJob(this.cluster, { name: this.name, id, start, ...texts });
+  }
+}
+
+/** Waits until Job and claim are gone: they count against the quota that the member needs. */
+export async function removeProbe(cluster: Cluster): Promise<void> {
+  const name = volumeProbeName(cluster.spec);
+  if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
+  await removeJob(cluster, name);
+  await cluster.wait(`${CLAIM} ${name} to be deleted`, async () => {
+    if (!(await cluster.get("v1", CLAIM, name))) return { done: undefined };
+    await cluster.ports.kube.delete("v1", CLAIM, cluster.spec.namespace, name);
+    return "it is still there";
+  });
+}
+
+export function mayProbe(cluster: Cluster): Promise<boolean> {
+  const { namespace } = cluster.spec;
+  return may(
+    cluster,
+    ...["get", "create", "patch", "delete"].map((verb) => ({ group: "batch", resource: "jobs", verb, namespace })),
+    ...["create", "delete"].map((verb) => ({ group: "", resource: "persistentvolumeclaims", verb, namespace })),
+  );
+}
+
+function unproven(lacks: string): string {
+  return `a member gives up its volume without proof that it gets a new one: the user of the kubeconfig context may not ${lacks}. Grant that as in stacks/rbac.yaml of pulumi-etcd`;
+}

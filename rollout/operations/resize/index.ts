@@ -1,0 +1,71 @@
+import { problem } from "../../../config";
+import { type Operation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
+import { otherClassProblems, volumeRightsProblems } from "../../checks";
+import { templateStorage } from "../../cluster";
+import { ownStorage } from "../../data";
+import { SizeChange } from "./change";
+import { sizePlanStep } from "./next-step";
+import { afterResize, planSize, type SizePlan } from "./plan";
+import { sizeProblems } from "./problems";
+
+export { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate, shutWithout } from "./members";
+export { sizePlanStep } from "./next-step";
+export { planSize } from "./plan";
+export { learnerProblem } from "./problems";
+
+/** Adds and removes members, one at a time, until there are as many as the spec has. */
+export const resize: Operation<SizePlan> = {
+  async due(update) {
+    const plan = planSize((await update.look()).observation, update.request.spec);
+    return plan.steps.length > 0 ? plan : undefined;
+  },
+
+  async problems(planning, { steps }) {
+    const { spec } = planning.request;
+    const { observation, hasOtherData } = await planning.look();
+    // The volumes that would be in the way are deleted before.
+    const problems = hasOtherData ? [] : await sizeProblems(observation, spec, steps);
+    const { workload, cluster } = (await planning.live()).observation;
+    const own = steps.some(({ kind }) => kind === "start") && workload && ownStorage(workload, spec);
+    if (problems.length > 0 || !own) return problems;
+    if (own.className !== templateStorage(workload)?.className) return otherClassProblems(cluster.withSpec(spec));
+    return volumeRightsProblems(cluster, ["create"]);
+  },
+
+  async plan(planning, plan) {
+    const { spec } = planning.request;
+    const { observation } = await planning.look();
+    const leaving = plan.steps.flatMap(({ kind, member }) => (kind === "remove" ? [member] : []));
+    const part: Part = {
+      steps: plan.steps.map(sizePlanStep),
+      notes: plan.notes,
+      after: { observation: afterResize(observation, plan, spec) },
+      kind: "scale",
+      health: { leaving },
+    };
+    const ordinals = [...Array(spec.replicas).keys()];
+    return withNewVolumes(planning, part, ordinals.slice(observation.size?.members));
+  },
+
+  run: (running) => changeSize(running),
+
+  *liveOnly({ replicas: before }, { replicas }) {
+    if (before === replicas) return;
+    yield problem(
+      "replicas",
+      replicas,
+      `cannot be changed from ${before} by applying YAML: members are added and removed through etcd itself, one at a time`,
+      `Keep ${before}, or change the members by hand (etcd's guide to runtime reconfiguration) and render the new config afterwards`,
+    );
+  },
+};
+
+/** New members start on the template that the others have by now. `target`: if it stops short of `replicas`. */
+export async function changeSize(running: Running, target?: number): Promise<void> {
+  const { request, journal } = running;
+  const state = await running.look();
+  const { cluster, workload } = state.observation;
+  const present = renderingOf(request, state);
+  const rendering = { ...present, spec: { ...present.spec, replicas: request.spec.replicas } };
+  await new SizeChange(cluster, rendering, journal, ownStorage(workload!, request.spec), target).run();
+}

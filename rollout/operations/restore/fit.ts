@@ -1,0 +1,39 @@
+import { describeProblem, problem, quantityValue } from "../../../config";
+import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, FULL, quotaOf, untilAnswered } from "../../cluster";
+import type { MemberStorage } from "../../ports";
+import type { Trial } from "./trial";
+
+/**
+ * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns
+ * these alarms.
+ */
+export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]> {
+  const { ports, spec } = cluster;
+  const { address } = trial;
+  const alarms = await cluster.retry("the alarms in the data", () => ports.etcd.alarms(address, CALL_DEADLINE_MS));
+  for (const alarm of alarms)
+    await cluster.retry(`the alarm ${alarm} to end`, () => ports.etcd.disarm(address, alarm, CALL_DEADLINE_MS));
+  const [quota, volume] = [quotaOf(spec), quantityValue(spec.storage.size)!];
+  const limit = FULL * Math.min(quota, volume);
+  if ((await storageOf(cluster, trial)).size <= limit) return alarms;
+  const size = await shrink(cluster, trial);
+  if (size <= limit) return alarms;
+  const [key, value] = quota <= volume ? ["settings.quota", spec.settings?.quota] : ["storage.size", spec.storage.size];
+  const rule = `allows ${bytes(limit / FULL)}, and the data needs ${bytes(size)} even without its history`;
+  throw new FatalError(describeProblem(problem(key, value, rule, `Raise it to ${bytes(2 * size)} or more`)));
+}
+
+/** A restore drops the history anyway. Returns the new size. */
+async function shrink(cluster: Cluster, trial: Trial): Promise<number> {
+  const { etcd } = cluster.ports;
+  const deadlineMs = cluster.spec.rollout.stepTimeoutSeconds * 1000;
+  await cluster.retry("the data to be defragmented", async () => {
+    await untilAnswered(cluster, etcd.compact(trial.address, trial.revision, deadlineMs));
+    await untilAnswered(cluster, etcd.defragment(trial.address, deadlineMs));
+  });
+  return (await storageOf(cluster, trial)).size;
+}
+
+function storageOf(cluster: Cluster, { address }: Trial): Promise<MemberStorage> {
+  return cluster.retry("the size of the data", () => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS));
+}

@@ -1,0 +1,85 @@
+import { dataSource, isRestore, isSnapshot, problem } from "../../../config";
+import { type Operation, type Part, withNewVolumes } from "../../action";
+import { checkRestoreSource } from "../../checks";
+import { MOST_MEMBERS, refuse } from "../../cluster";
+import { classProblems } from "../../data";
+import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
+import { lostQuorumWarnings } from "./lost-quorum";
+import { RECOVER, RESTORE } from "./request";
+import { DataRestore } from "./restore";
+import { planRestore } from "./restore-plan";
+import { readRestoreState } from "./restore-state";
+
+export { restores } from "./request";
+export { firstRestore, recordFirstRestore } from "./restore-first";
+export { planRestore } from "./restore-plan";
+export { callOffStep } from "./restore-steps";
+
+/** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
+export const restore: Operation<{ asked: string | undefined }> = {
+  requests: [RESTORE, RECOVER],
+  isPlannedOnce: true,
+
+  async due({ review }) {
+    const asked = dueSource(review);
+    return asked !== undefined || review.ledger.restoring ? { asked } : undefined;
+  },
+
+  async plan(planning, { asked }) {
+    const { request, review } = planning;
+    const { observation } = await planning.look();
+    const plan = await planRestore(observation, request.spec, review.ledger, asked);
+    if (!plan) return {};
+    const { steps, notes, replaces } = plan;
+    const does = (kind: string) => steps.some((step) => step.kind === kind);
+    const cluster = observation.cluster.withSpec(request.spec);
+    if (does("verify") && review.due.restore) refuse(await checkRestoreSource(cluster));
+    if (does("verify")) refuse(await classProblems(cluster));
+    const mends = steps.some(({ kind }) => kind !== "call-off");
+    const after = {
+      observation: plan.after,
+      hasOtherData: replaces,
+      startsAnew: does("start"),
+      ...(mends && { answers: true }),
+    };
+    const part: Part = { steps, notes, after, mends, kind: mends ? "restore" : undefined };
+    return withNewVolumes(planning, part, replaces ? [...Array(MOST_MEMBERS).keys()] : []);
+  },
+
+  async run(running, { asked }) {
+    const { cluster, request, journal } = running;
+    const { observation } = await running.look();
+    const { ledger, state } = await cluster.retry("the progress of the restore", async () => {
+      const ledger = await readLedger(cluster, observation.workload);
+      return { ledger, state: await readRestoreState(observation, request.spec, ledger, asked) };
+    });
+    if (!state) return;
+    await new DataRestore(observation, request.spec, state, ledger, journal).run();
+    if (asked === undefined || asked === state.goal) return;
+    // That was an unfinished one, whose data clients use.
+    running.forget();
+    await running.reviewRequests(DESTRUCTIVE);
+    const next = await restore.due(running);
+    if (next) await running.do(restore, next);
+  },
+
+  async remarks(planning) {
+    if (planning.partsOf(restore).some(({ mends }) => mends)) return {};
+    const { observation } = await planning.live();
+    return { warnings: lostQuorumWarnings(observation, planning.review.ledger), place: "first" };
+  },
+
+  *liveOnly(from, to) {
+    if (!isRestore(from, to)) return;
+    const source = dataSource(to)!;
+    const rule =
+      "cannot be carried out by applying YAML: the members have to be stopped, and their volumes deleted, in between";
+    if (isSnapshot(source)) {
+      const fix = "Leave it out, and restore the snapshot by hand, as docs/backups.md says (Restore by hand)";
+      yield problem("backup.restore.snapshot", source, rule, fix);
+    } else {
+      const fix = "Leave it out, and do it by hand, as docs/recovery.md says (Most of the volumes are lost)";
+      yield problem("rollout.recover", source, rule, fix);
+    }
+  },
+};

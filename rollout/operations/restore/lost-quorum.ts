@@ -1,0 +1,38 @@
+import { type Observation, Refusal } from "../../cluster";
+import { hasLostData } from "../../data";
+import { type Ledger, type Request, requestProblem, unused } from "../../requests";
+
+const GUIDE = "docs/recovery.md (Most of the volumes are lost)";
+
+/** So many members have lost their data that none can be replaced. */
+interface LostQuorum {
+  reason: string;
+  /** The values of `rollout.recover` that can help, as one text; empty if no member has data. */
+  values: string;
+}
+
+function lostQuorum({ cluster: { spec }, pods, members }: Observation, { entries }: Ledger): LostQuorum | undefined {
+  const lost = pods.filter(({ trouble = "" }) => hasLostData(trouble)).map(({ name }) => name);
+  if (spec.hosts || members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
+  const left = pods.filter(({ name }) => !lost.includes(name));
+  return {
+    reason: `the cluster has no quorum, because the data of ${lost.join(", ")} is gone`,
+    values: left.map(({ name }) => unused({ kind: "recover", value: name }, entries).value).join(" or "),
+  };
+}
+
+export function lostQuorumWarnings(observation: Observation, ledger: Ledger): string[] {
+  const found = lostQuorum(observation, ledger);
+  if (!found) return [];
+  const fix = found.values ? `name ${found.values} in etcd:rollout.recover` : "restore a snapshot";
+  return [`${found.reason}. If no volume comes back, ${fix}: see ${GUIDE}`];
+}
+
+/** A warning would let the update wait for minutes, for members that cannot start. */
+export function refuseUsedRecovery(observation: Observation, request: Request, ledger: Ledger): void {
+  const found = lostQuorum(observation, ledger);
+  if (!found) return;
+  const rule = `${found.reason}, but this value was used or declined before, and each value counts once`;
+  const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
+  throw new Refusal([requestProblem(request, { rule, fix: `${advice}, if no volume comes back: see ${GUIDE}` })]);
+}

@@ -1,0 +1,133 @@
+import {
+  backupClaimName,
+  describeProblem,
+  type EtcdSpec,
+  isSnapshot,
+  recoveryClaimNames,
+  withoutToken,
+} from "../../../config";
+import type { TrialSource } from "../../../manifests";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, type Observation } from "../../cluster";
+import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
+import { restoreAccounts } from "../../users";
+import { makeFit } from "./fit";
+import { hasLeader, insteadOf } from "./recovery-problems";
+import { isOnlyStaged, type RestoreState } from "./restore-state";
+import { createClaim, deleteClaims } from "./restore-volumes";
+import { givingUp, readSurvivors, type Survivor, sourceOf } from "./survivors";
+import { revisionOn, UnusableData, withTrial } from "./trial";
+
+/** Proves that the members will work on the data of a restore, before one of them is touched. */
+export class Proof {
+  /** With the etcd and the volumes of the config. */
+  private readonly cluster: Cluster;
+  private readonly goal: string;
+
+  constructor(
+    private readonly observation: Observation,
+    spec: EtcdSpec,
+    private readonly state: RestoreState,
+    private readonly ledger: Ledger,
+  ) {
+    this.cluster = observation.cluster.withSpec(spec);
+    this.goal = state.goal ?? state.restore.token;
+  }
+
+  /** Restores the data to a volume of its own, and makes it what the config says. `changes`: what that took. */
+  async stage(): Promise<{ staged: Staged; changes: string[] }> {
+    const { cluster, state } = this;
+    const into = recoveryClaimNames(cluster.spec).find((name) => name !== state.restore.staged?.claim)!;
+    const from = await cluster.retry("the source of the data", () => this.source());
+    const present = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
+    await deleteClaims(cluster, [into]);
+    await createClaim(cluster, into);
+    return withTrial(cluster, { from, into }, async (trial) => {
+      this.demandNewest(trial.revision);
+      const alarms = await makeFit(cluster, trial);
+      const users = await restoreAccounts(cluster, trial.address, present);
+      const staged = { claim: into, revision: String(trial.revision), image: cluster.spec.image };
+      return { staged, changes: [...alarms.map((alarm) => `ended its alarm ${alarm}`), ...users] };
+    }).catch((error: Error) => {
+      if (error.message.includes("no space left"))
+        throw new FatalError(
+          `${error.message}. The data must fit into etcd:storage.size (${cluster.spec.storage.size})`,
+        );
+      if (!(error instanceof UnusableData) || !this.named) throw error;
+      throw this.failure(error.message, `Name another member. ${givingUp(cluster, this.named)}`);
+    });
+  }
+
+  /** The member of a recovery. */
+  private get named(): Survivor | undefined {
+    return this.state.survivors.find(({ name }) => name === withoutToken(this.goal));
+  }
+
+  private async source(): Promise<TrialSource> {
+    const { cluster, state, ledger, named } = this;
+    if (isOnlyStaged(state)) return { claim: state.restore.staged!.claim };
+    if (named) return sourceOf(cluster, named);
+    const { backup } = cluster.spec;
+    const snapshot = withoutToken(this.goal);
+    if (!backup) throw new FatalError(`the restore of ${snapshot} is not complete: set etcd:backup as it was`);
+    const { s3, image, restore } = backup;
+    // So that the way back is one line, also after the snapshot of another cluster.
+    const isOwn = [state.restore, ...ledger.entries].some(({ saved }) => saved === snapshot);
+    const own = s3 ? { s3, image } : { claim: backupClaimName(cluster.spec), image };
+    return { snapshot, place: isOwn ? own : (restore?.from ?? own) };
+  }
+
+  private async hasAuthentication(): Promise<boolean> {
+    const { cluster, members } = this.observation;
+    if (!members || !cluster.spec.auth) return false;
+    const { on } = await cluster.retry("the members to answer", async () =>
+      cluster.askAny(await cluster.pods(), (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
+    );
+    return on;
+  }
+
+  private demandNewest(revision: bigint): void {
+    const { named } = this;
+    const { token, staged } = this.state.restore;
+    if (!named) return;
+    // etcd leaves an empty database on a new volume before it finds that it cannot join.
+    if (revision <= 1n && !named.vitals) throw new UnusableData(`the database of ${named.name} is empty`);
+    if (staged && !isSnapshot(token) && BigInt(staged.revision) > revision)
+      throw this.failure(`${withoutToken(token)} had newer data than ${named.name}`, `Write ${token} again`);
+  }
+
+  /** Reads the volumes of these members, which do not answer. One that cannot be read may have the newest data. */
+  async compare(members: string[], { revision }: Staged): Promise<void> {
+    const { cluster } = this;
+    for (const other of this.state.survivors.filter(({ name }) => members.includes(name))) {
+      const from = await cluster.retry(`the pod of ${other.name}`, () => sourceOf(cluster, other));
+      const found = await revisionOn(cluster, from).catch(({ message }: Error) => {
+        const rule = `${other.name} may have newer data, but its volume cannot be read (${message})`;
+        throw this.failure(rule, `Bring it back. ${givingUp(cluster, other)}. Then run the update again`);
+      });
+      if (found === undefined || found <= BigInt(revision)) continue;
+      await changeLedger(cluster, (ledger) => ({ ...ledger, newest: other.name }));
+      throw this.newer(other);
+    }
+  }
+
+  /** A trial takes time, in which members may come back and accept writes. */
+  async demandStillNeeded({ revision }: Staged): Promise<void> {
+    const { cluster } = this.observation;
+    const survivors = await cluster.retry("the members", () => readSurvivors(cluster, this.state.restore));
+    if (await cluster.retry("the members", () => hasLeader(cluster)))
+      throw new FatalError("the members have a quorum again");
+    const ahead = survivors.find(({ vitals, isCorrupt }) => !isCorrupt && (vitals?.revision ?? 0) > BigInt(revision));
+    if (ahead) throw this.newer(ahead);
+  }
+
+  private newer({ name }: Survivor): FatalError {
+    const member = withoutToken(this.goal);
+    if (name === member)
+      return this.failure(`${name} has got writes since its data was copied`, "Run the update again");
+    return this.failure(`${name} has newer data than ${member}`, insteadOf(name, this.ledger));
+  }
+
+  private failure(rule: string, fix: string): FatalError {
+    return new FatalError(describeProblem(requestProblem(dataRequest(this.goal), { rule, fix })));
+  }
+}

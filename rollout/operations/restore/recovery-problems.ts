@@ -1,0 +1,50 @@
+import { type RuleAndFix, withoutToken } from "../../../config";
+import { type Cluster, lastingProblem } from "../../cluster";
+import { dataRequest, type Ledger, unused } from "../../requests";
+import { compareData, type Survivor } from "./survivors";
+
+/** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
+export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
+  if (await lastingProblem(cluster.ports.clock, async () => ((await hasLeader(cluster)) ? undefined : true))) return;
+  return {
+    rule: "it is only for a cluster without a quorum, but more than half of the members run",
+    fix:
+      silence === undefined
+        ? "To replace a single member, name it in etcd:rollout.replace"
+        : `They do not answer for another reason: ${silence}`,
+  };
+}
+
+/** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
+export async function hasLeader(cluster: Cluster): Promise<boolean> {
+  const pods = await cluster.allPods();
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+  return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(() => undefined)) !== undefined;
+}
+
+/** Why the cluster must not continue with the data of this member, as far as that shows without a trial. */
+export function sourceProblem(token: string, survivors: Survivor[], ledger: Ledger): RuleAndFix | undefined {
+  const member = withoutToken(token);
+  const own = survivors.find(({ name }) => name === member);
+  const running = survivors.filter(({ vitals, isCorrupt }) => vitals && !isCorrupt);
+  const [best] = running.sort((a, b) => compareData(b.vitals!, a.vitals!));
+  const other = best ? insteadOf(best.name, ledger) : anyOf(survivors);
+  if (!own) return { rule: `${member} has lost its data`, fix: other };
+  if (own.isCorrupt) return { rule: `${member} has found damage in its data`, fix: other };
+  if (!best || (own.vitals ? compareData(best.vitals!, own.vitals) <= 0 : ledger.newest === member)) return undefined;
+  const rule = own.vitals
+    ? `${best.name} has newer data than ${member}`
+    : `must name the member whose data is kept, but ${member} does not run, while ${best.name} runs and has data`;
+  return { rule, fix: other };
+}
+
+function anyOf(survivors: Survivor[]): string {
+  const names = survivors.flatMap(({ name, isCorrupt }) => (isCorrupt ? [] : [name]));
+  if (names.length === 0) return "No other member has any: restore a snapshot";
+  return `Name a member whose volume is still there (${names.join(", ")}), or restore a snapshot`;
+}
+
+/** The advice to name another member, with a value that counts. */
+export function insteadOf(member: string, ledger: Ledger): string {
+  return `Write ${unused(dataRequest(member), ledger.entries).value} instead`;
+}

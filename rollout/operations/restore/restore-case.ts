@@ -1,0 +1,81 @@
+import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix } from "../../../config";
+import { type Observation, ordinalOf } from "../../cluster";
+import { usedVolumes } from "../../data";
+import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
+import { quorumProblem, sourceProblem } from "./recovery-problems";
+import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
+
+/** What speaks for and against a request to restore or to recover. */
+export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
+  const { cluster, members, silence } = observation;
+  const { restoring } = ledger;
+  const isOpen = restoring !== undefined && isUnderWay(observation, restoring);
+  // Without data, there is nothing that a value could destroy a second time.
+  const isEmpty = restoring?.members === 0 && restoring.phase !== "written" && request.kind === "restore";
+  const isInUse = restoring?.phase === "written" && (members !== undefined || restoring.served);
+  return {
+    isBegun: isEmpty || (isOpen && restoring.token === request.value),
+    isCalledFor: !members,
+    async obstacle() {
+      if (isOpen && !isInUse) return undefined;
+      return request.kind === "recover"
+        ? quorumProblem(cluster, silence)
+        : snapshotObstacle(observation, spec, isOpen ? restoring.members : 0);
+    },
+  };
+}
+
+/** `replaced`: number of members whose volumes an unfinished restore deletes first. */
+async function snapshotObstacle(
+  observation: Observation,
+  spec: EtcdSpec,
+  replaced: number,
+): Promise<RuleAndFix | undefined> {
+  const { cluster, workload, members, silence = "no member answers" } = observation;
+  if (workload?.replicas === 0 && (await membersWithVolumes(cluster)) === 0) return undefined;
+  if (!members && !spec.backup?.restore?.discard) {
+    return {
+      rule: `the present data cannot be saved before it is replaced: ${silence}`,
+      fix: "Fix the members first (docs/recovery.md). If you do not need their data any more, set etcd:backup.restore.discard to true",
+    };
+  }
+  const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
+  if (!stranger) return volumesInTheWay(observation, spec, replaced);
+  return {
+    rule: `the voter ${stranger.name || stranger.id} is no pod of this cluster, and would stay behind with the present data`,
+    fix: "Remove it from the cluster first",
+  };
+}
+
+/** Volumes of members that left earlier are not the restore's to delete, and would stop it at one member. */
+async function volumesInTheWay(
+  { cluster, workload }: Observation,
+  spec: EtcdSpec,
+  replaced: number,
+): Promise<RuleAndFix | undefined> {
+  const pods = workload?.replicas ?? 0;
+  if (pods === 0 || pods >= spec.replicas) return undefined;
+  return (await usedVolumes(cluster.withSpec(spec), Math.max(pods, replaced), pods))[0];
+}
+
+/** Why a cluster that serves nobody must not get this data. Nothing else could be updated, so these are refusals. */
+export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledger: Ledger): ConfigProblem[] {
+  const { restore, goal, survivors } = state;
+  if (goal === undefined || (goal === restore.token && restore.phase === "written")) return [];
+  if (!isSnapshot(goal)) {
+    const isCopied = isOnlyStaged(state) || (goal === restore.token && restore.staged !== undefined);
+    const found = isCopied ? undefined : sourceProblem(goal, survivors, ledger);
+    return found ? [requestProblem(dataRequest(goal), found)] : [];
+  }
+  const { phase, token, saved, staged, members } = restore;
+  // As long as all volumes are there, `discard` can be taken back. Releases without a trial do not record what they saved.
+  const isGivenUp = isSnapshot(token) && (isPastReturn(restore) || !staged);
+  const isSafe = phase === undefined ? state.answers : saved !== undefined || isGivenUp;
+  if (isSafe || members === 0 || backup?.restore?.discard) return [];
+  const why =
+    phase === undefined || isSnapshot(token) ? "no member answers" : `the recovery from ${token} is not complete`;
+  const rule = `the present data cannot be saved before it is replaced: ${why}`;
+  const fix =
+    "Leave etcd:backup.restore out, and bring the cluster back first. If you do not need the members' data any more, set it to true";
+  return [problem("backup.restore.discard", false, rule, fix)];
+}

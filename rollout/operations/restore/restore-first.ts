@@ -1,0 +1,47 @@
+import { problem, recoveryClaimNames } from "../../../config";
+import { type Cluster, type Journal, MOST_MEMBERS, Refusal } from "../../cluster";
+import {
+  changeLedger,
+  dataRequest,
+  entryFor,
+  isPastReturn,
+  type Ledger,
+  type Restore,
+  requestOf,
+  withCalledOff,
+} from "../../requests";
+import { memberClaims, membersWithVolumes } from "./restore-state";
+import { callOffStep } from "./restore-steps";
+import { deleteClaims } from "./restore-volumes";
+
+/**
+ * The restore with which a cluster without a workload begins: one that was interrupted, or that of the config if there is no
+ * data. Throws `Refusal` if a new value would delete the volumes of an earlier cluster.
+ */
+export async function firstRestore(cluster: Cluster, ledger: Ledger): Promise<Restore | undefined> {
+  const { spec } = cluster;
+  const request = requestOf(spec, "restore");
+  const { restoring } = ledger;
+  if (!request && !restoring) return undefined;
+  const claims = await memberClaims(cluster, MOST_MEMBERS);
+  if (isPastReturn(restoring) && claims.length > 0) return restoring;
+  if (!request) return undefined;
+  if ((await membersWithVolumes(cluster)) === 0) return { token: request.value, members: 0 };
+  if (entryFor(ledger, request)) return undefined;
+  const rule = `the volumes of an earlier cluster are still there (PersistentVolumeClaim ${claims.join(", ")})`;
+  const fix = `Leave backup.restore out to start with their data, and restore afterwards: that saves it first. If you do not need it any more, delete it: kubectl -n ${spec.namespace} delete pvc ${claims.join(" ")}`;
+  throw new Refusal([problem("backup.restore.snapshot", request.value, rule, fix)]);
+}
+
+/** Records that restore, and calls off one that has ended with its workload. Returns whether there is one. */
+export async function recordFirstRestore(cluster: Cluster, ledger: Ledger, journal: Journal): Promise<boolean> {
+  const restoring = await firstRestore(cluster, ledger);
+  const ended = ledger.restoring;
+  if (restoring) await changeLedger(cluster, (stored) => ({ ...stored, restoring }));
+  else if (ended) {
+    await deleteClaims(cluster, recoveryClaimNames(cluster.spec));
+    await changeLedger(cluster, (stored) => ({ ...withCalledOff(stored, dataRequest(ended.token)), restoring }));
+    journal.note(callOffStep(ended), "", "UpdateDatabase");
+  }
+  return restoring !== undefined;
+}

@@ -1,0 +1,104 @@
+import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
+import { type Cluster, MOST_MEMBERS, type Observation } from "../../cluster";
+import { claimName, claimNames } from "../../data";
+import type { Ledger, Restore } from "../../requests";
+import { readSurvivors, type Survivor } from "./survivors";
+
+/** A restore at one moment. */
+export interface RestoreState {
+  restore: Restore;
+  /** The snapshot or member whose data the cluster is to get. Absent: the restore is called off. */
+  goal: string | undefined;
+  /** Whether the workload has pods, or asks for some. */
+  runs: boolean;
+  /** Whether the members answer, so that their data can be saved. */
+  answers: boolean;
+  /** Whether the first member is ready. */
+  serves: boolean;
+  /** The PersistentVolumeClaims of members and trials that exist. */
+  claims: string[];
+  /** Only for a recovery. */
+  survivors: Survivor[];
+}
+
+/** The restore that is due or unfinished; undefined if there is none. `asked`: the value of a request that is due. */
+export async function readRestoreState(
+  observation: Observation,
+  spec: EtcdSpec,
+  ledger: Ledger,
+  asked: string | undefined,
+): Promise<RestoreState | undefined> {
+  const { cluster, workload, members } = observation;
+  const recorded = ledger.restoring ?? (asked === undefined ? undefined : { token: asked, members: 0 });
+  if (!recorded) return undefined;
+  const pods = await cluster.allPods();
+  const serves = pods.some(({ ordinal, ready }) => ordinal === 0 && ready);
+  const found = isUnderWay(observation, recorded) ? recorded : await fromTheStart(observation, recorded);
+  const claims = await memberClaims(cluster, Math.max(found.members, 1));
+  const restore = withVolumes(spec, found, claims);
+  const goal = goalOf(restore, asked, spec, serves);
+  const survivors = goal === undefined || isSnapshot(goal) ? [] : await readSurvivors(cluster, restore);
+  const runs = (workload?.replicas ?? 0) > 0 || pods.length > 0;
+  return { restore, goal, runs, answers: members !== undefined, serves, claims, survivors };
+}
+
+/** Members that run although they were to stop may have writes that are not saved: then all begins again. */
+export function isUnderWay({ workload, members }: Observation, { phase }: Restore): boolean {
+  if (phase === undefined) return false;
+  return phase === "written" || !workload?.replicas || (phase === "emptied" && !members);
+}
+
+/** Somebody may have scaled the workload to 0: then only the volumes tell that there is data. */
+async function fromTheStart({ cluster, workload, size }: Observation, { token, members }: Restore): Promise<Restore> {
+  const known = Math.max(members, size?.members ?? 0, workload?.replicas ?? 0);
+  return { token, members: known || (await membersWithVolumes(cluster)) };
+}
+
+/** Number of members up to the last one that has a volume. */
+export async function membersWithVolumes(cluster: Cluster): Promise<number> {
+  const claims = await memberClaims(cluster, MOST_MEMBERS);
+  return claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).findLastIndex((name) => claims.includes(name)) + 1;
+}
+
+/** The record, corrected by the volumes that are gone. */
+function withVolumes(spec: EtcdSpec, restore: Restore, claims: string[]): Restore {
+  const { phase, staged } = restore;
+  // Releases without a trial delete the first volume before they record that.
+  const hadFirst = phase === "written" || (phase === "stopped" && !staged);
+  return {
+    ...restore,
+    phase: hadFirst && !claims.includes(claimName(spec, 0)) ? "emptied" : phase,
+    staged: staged && claims.includes(staged.claim) ? staged : undefined,
+  };
+}
+
+/**
+ * A config that asks for nothing any more gets the former data back: from the volumes as long as all are there, later from
+ * the saved snapshot. Once clients use the restored data, the restore is completed.
+ */
+function goalOf(
+  restore: Restore,
+  asked: string | undefined,
+  { backup }: EtcdSpec,
+  serves: boolean,
+): string | undefined {
+  const { token, phase, saved, served } = restore;
+  if (phase === undefined || phase === "stopped") return asked;
+  const isGivenUp = asked !== undefined && backup?.restore?.discard;
+  if (phase === "written" && (serves || (served && !isGivenUp))) return token;
+  return asked ?? (backup && saved) ?? token;
+}
+
+/** Whether the volume of a trial has the only copy of the member's data that a recovery asks for. */
+export function isOnlyStaged({ restore, goal = "", survivors }: RestoreState): boolean {
+  const member = withoutToken(goal);
+  if (isSnapshot(goal) || survivors.some(({ name }) => name === member)) return false;
+  return restore.staged !== undefined && withoutToken(restore.token) === member;
+}
+
+/** Names of the PersistentVolumeClaims with the data of so many members and of trials, as far as they exist. */
+export async function memberClaims(cluster: Cluster, members: number): Promise<string[]> {
+  const names = [...claimNames({ ...cluster.spec, replicas: members }), ...recoveryClaimNames(cluster.spec)];
+  const found = await Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name)));
+  return names.filter((_, index) => found[index] !== undefined);
+}

@@ -1,0 +1,104 @@
+import { type EtcdSpec, memberName } from "../../../config";
+import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
+import { type Cluster, DeadlineError, type Observation, withTemplateStorage, writeReplacement } from "../../cluster";
+import { closeBootstrap, markVolumes } from "../../data";
+import type { LiveWorkload } from "../../ports";
+import { renderStage, templateHash } from "../../walk";
+
+/** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
+const RESTORE_MANAGER = "pulumi-etcd-restore";
+
+/** For how long members are awaited that had no quorum when they stopped. */
+const START_MS = 60_000;
+
+export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
+  const workload = await cluster.workload();
+  if (!workload) throw new Error("there is no workload");
+  return workload;
+}
+
+/** Without a number, only these annotations are removed. */
+export function scale(cluster: Cluster, wanted?: number): Promise<unknown> {
+  const { name, namespace } = cluster.spec;
+  return cluster.retry("the workload to be scaled", async () => {
+    const workload = await demandWorkload(cluster);
+    const { apiVersion, kind } = workload.object;
+    const object = { apiVersion, kind, metadata: { name, namespace }, spec: { replicas: wanted ?? workload.replicas } };
+    return cluster.ports.kube.apply(object, { fieldManager: RESTORE_MANAGER });
+  });
+}
+
+export async function stopMembers(cluster: Cluster): Promise<void> {
+  await scale(cluster, 0);
+  await cluster.wait("the members to stop", async () => {
+    const names = (await cluster.allPods()).map(({ name }) => name);
+    if (names.length === 0) return { done: undefined };
+    // Kubernetes waits for a node that does not answer, and cannot know that it never will.
+    return `pod ${names.join(", ")} is still there. If its node is gone for good: kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force`;
+  });
+}
+
+/**
+ * The trial has proven the data for the etcd and the quota of the config, so the first member starts with these. Its TLS stays
+ * as it is: the certificates of the config may not exist yet.
+ */
+function wantedWorkload({ workload, liveTls: tls }: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
+  const { annotations, templateAnnotations } = workload!;
+  const spec = { ...withTemplateStorage(wanted, workload), replicas };
+  const rendering = { spec, tls, owner: annotations[OWNER] ?? "", trustRevision: templateAnnotations[TRUST_REVISION] };
+  return renderStage(rendering, stageOf(templateAnnotations) ?? PLAIN, true);
+}
+
+/** The cluster as `startFirst` leaves it, for a preview. */
+export function withWantedTemplate(
+  observation: Observation,
+  spec: EtcdSpec,
+): Pick<Observation, "cluster" | "workload"> {
+  const { cluster, workload } = observation;
+  const { template } = wantedWorkload(observation, spec, 1).spec as { template: KubeObject };
+  return {
+    cluster: cluster.withSpec(withTemplateStorage(spec, workload)),
+    workload: { ...workload!, templateAnnotations: template.metadata.annotations! },
+  };
+}
+
+/** Starts the first member, and waits until it serves. Its data names no other member. */
+export async function startFirst(observation: Observation, spec: EtcdSpec): Promise<void> {
+  const cluster = observation.cluster.ofSize(1);
+  const { kube } = cluster.ports;
+  const wanted = wantedWorkload(observation, spec, 1);
+  await cluster.retry("the first member to be prepared", async () => {
+    // A member whose replacement was interrupted would still count.
+    await writeReplacement(kube, (await demandWorkload(cluster)).object, {});
+    await closeBootstrap(cluster);
+    await markVolumes(cluster);
+    await kube.apply(wanted);
+  });
+  await cluster.wait(`${memberName(spec, 0)} to serve the data`, async () => {
+    const [pod] = await cluster.pods();
+    if (!pod || pod.terminating) return "it has no pod yet";
+    if (pod.ready) return { done: await cluster.members([pod]) };
+    if (pod.annotations[TEMPLATE_HASH] !== templateHash(wanted)) await kube.evict(spec.namespace, pod.name, pod.uid);
+    return pod.trouble ?? "it is not ready yet";
+  });
+}
+
+/** Starts members whose volumes were not touched. `wereHealthy`: whether they can be expected to answer. */
+export async function resumeMembers(cluster: Cluster, members: number, wereHealthy: boolean): Promise<void> {
+  await scale(cluster, members);
+  const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
+  await cluster
+    .wait("the members to answer", answer, wereHealthy ? {} : { deadlineMs: START_MS })
+    .catch((error: Error) => {
+      if (wereHealthy || !(error instanceof DeadlineError)) throw error;
+    });
+}
+
+/** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */
+export function deleteWorkload(cluster: Cluster): Promise<void> {
+  const { namespace, name } = cluster.spec;
+  return cluster.retry("the workload to be deleted", async () => {
+    const { object } = (await cluster.workload()) ?? {};
+    if (object) await cluster.ports.kube.delete(object.apiVersion, object.kind, namespace, name);
+  });
+}

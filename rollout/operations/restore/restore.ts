@@ -1,0 +1,220 @@
+import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
+import { type Cluster, FatalError, type Journal, type Observation, refuse } from "../../cluster";
+import { claimName, claimNames } from "../../data";
+import {
+  changeLedger,
+  dataRequest,
+  type Ledger,
+  type Request,
+  type Restore,
+  requestOf,
+  requestText,
+  type Staged,
+  skipWarning,
+  withCalledOff,
+  withEntry,
+} from "../../requests";
+import { keepData } from "../snapshot";
+import { Proof } from "./proof";
+import { hasLeader } from "./recovery-problems";
+import { restoreProblems } from "./restore-case";
+import type { RestoreState } from "./restore-state";
+import { type RestoreStep, restoreSteps } from "./restore-steps";
+import { deleteClaims, writeFirstVolume } from "./restore-volumes";
+import { deleteWorkload, resumeMembers, scale, startFirst, stopMembers } from "./restore-workload";
+import { revisionOn } from "./trial";
+
+/** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
+const REVISIONS = 1_000_000_000n;
+
+/**
+ * Replaces the data of the cluster by that of a snapshot, or of one member. The ledger gets each phase before the change
+ * that it announces, so that the next update can continue or turn back.
+ */
+export class DataRestore {
+  /** With the etcd and the volumes of the config. */
+  private readonly cluster: Cluster;
+  private readonly proof: Proof;
+  private readonly goal: string;
+  /** As the ledger has it. */
+  private restore: Restore;
+  /** The data of the goal. Until the volume of the first member is given up for it, the record may name other data. */
+  private staged: Staged | undefined;
+
+  constructor(
+    /** The cluster before the restore. */
+    private readonly observation: Observation,
+    private readonly spec: EtcdSpec,
+    private readonly state: RestoreState,
+    private ledger: Ledger,
+    private readonly journal: Journal,
+  ) {
+    this.cluster = observation.cluster.withSpec(spec);
+    this.proof = new Proof(observation, spec, state, ledger);
+    this.restore = state.restore;
+    this.staged = state.restore.staged;
+    this.goal = state.goal ?? state.restore.token;
+  }
+
+  async run(): Promise<void> {
+    const { state, spec, journal } = this;
+    refuse(restoreProblems(state, spec, this.ledger));
+    const { token, saved } = this.restore;
+    if (this.goal === saved && token !== saved)
+      this.cluster.ports.report.warn?.(
+        `the interrupted restore of ${token} is called off: the cluster returns to the data that was saved before it, ${saved}`,
+      );
+    for (const step of restoreSteps(state, spec)) {
+      journal.progress(step.text);
+      const detail = await this.perform(step).catch((error: Error) => this.fail(step, error));
+      journal.note(step, detail ?? "", step.effect === "pause" ? "RestartEtcdPods" : "UpdateDatabase");
+    }
+  }
+
+  /** Returns what the user should know of the result. */
+  private async perform({ kind, members = [] }: RestoreStep): Promise<string | undefined> {
+    const { observation, spec, restore } = this;
+    if (kind === "verify") return this.verify();
+    if (kind === "save") return this.save();
+    const actions: Record<typeof kind, () => Promise<void>> = {
+      compare: () => this.proof.compare(members, this.staged!),
+      stop: () => this.stop(),
+      "check-unused": () => this.checkUnused(),
+      "delete-volume": () => this.empty(),
+      write: () => this.write(),
+      start: () => startFirst(observation, spec),
+      "delete-others": () => this.finish(),
+      resume: () => resumeMembers(observation.cluster, restore.members, restore.saved !== undefined),
+      "call-off": () => this.callOff(),
+    };
+    await actions[kind]();
+    return undefined;
+  }
+
+  private async verify(): Promise<string> {
+    const { goal, restore } = this;
+    const inUse = isSnapshot(goal) ? withoutToken(goal) : undefined;
+    await this.record(restore.phase === undefined ? { token: goal } : {}, { inUse });
+    const { staged, changes } = await this.proof.stage();
+    this.staged = staged;
+    return [`etcd ${this.spec.version} runs on it, at revision ${staged.revision}`, ...changes].join("; ");
+  }
+
+  private async save(): Promise<string> {
+    const saved = await keepData(this.observation, this.spec);
+    await this.record({ saved });
+    return saved;
+  }
+
+  private async stop(): Promise<void> {
+    const { cluster } = this.observation;
+    if (this.restore.phase === undefined) {
+      const pods = await cluster.retry("the members' pods", () => cluster.allPods());
+      const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+      if (!isSnapshot(this.goal)) await this.proof.demandStillNeeded(this.staged!);
+      const revision = highest(this.ledger.revision, ...vitals.map((each) => each?.revision));
+      await this.enter("stopped", { revision: String(revision) });
+    }
+    await stopMembers(cluster);
+  }
+
+  /** The first member may have served, and stopped again, while no update was looking. */
+  private async checkUnused(): Promise<void> {
+    const { spec, restore, ledger } = this;
+    const reader = this.cluster.withSpec({ ...spec, image: restore.staged?.image || spec.image });
+    const revision = await revisionOn(reader, { claim: claimName(spec, 0) });
+    if (revision === undefined || revision <= highest(ledger.revision)) return;
+    await this.record({ served: true }, { revision: String(revision) });
+    if (spec.backup?.restore?.discard && spec.backup.restore.snapshot === this.goal) return;
+    await scale(this.cluster, 1);
+    throw new FatalError(
+      `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with etcd:backup.restore.discard`,
+    );
+  }
+
+  private async empty(): Promise<void> {
+    await this.enter("emptied");
+    await deleteClaims(this.cluster, [claimName(this.spec, 0)]);
+  }
+
+  private async write(): Promise<void> {
+    const { claim, revision: own } = this.staged!;
+    const revision = highest(this.ledger.revision, own) + REVISIONS;
+    // The controller may have made a volume after the steps were planned.
+    await this.empty();
+    await writeFirstVolume(this.cluster, claim, revision - BigInt(own));
+    await this.enter("written", { revision: String(revision) });
+  }
+
+  private async finish(): Promise<void> {
+    const { cluster, spec } = this;
+    const { token, members, saved } = this.restore;
+    await scale(cluster, 1);
+    await deleteClaims(cluster, [...claimNames({ ...spec, replicas: members }).slice(1), ...recoveryClaimNames(spec)]);
+    if (this.wayBack) cluster.ports.report.warn?.(this.wayBack);
+    await this.end((ledger) =>
+      withEntry({ ...ledger, inUse: undefined, newest: undefined }, { ...dataRequest(token), saved }),
+    );
+  }
+
+  private async callOff(): Promise<void> {
+    const { token, members } = this.restore;
+    await this.undoTrial();
+    await this.end((ledger) => (members === 0 ? ledger : withCalledOff(ledger, dataRequest(token))));
+  }
+
+  private async undoTrial(): Promise<void> {
+    await deleteClaims(this.cluster, recoveryClaimNames(this.spec));
+    await (this.restore.members === 0 ? deleteWorkload(this.cluster) : scale(this.cluster));
+  }
+
+  private get wayBack(): string | undefined {
+    const { saved } = this.restore;
+    if (saved === undefined || saved === withoutToken(this.goal)) return undefined;
+    return `the data from before the restore is kept until you delete its snapshot. To return to it, set ${requestText(dataRequest(saved))}`;
+  }
+
+  /** A restore that fails while the members run is over: otherwise a scheduled update would replace their data one day. */
+  private async fail({ text, kind }: RestoreStep, { message }: Error): Promise<never> {
+    const { cluster, restore } = this;
+    if (restore.phase !== undefined || kind === "call-off")
+      throw new FatalError([`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
+    const request = await this.failedRequest();
+    if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
+    await this.undoTrial();
+    await this.end((ledger) => ledger);
+    const reason = `${message}. No member was touched`;
+    throw new FatalError(request ? skipWarning(request, this.ledger, reason) : reason);
+  }
+
+  /** The request that is declined. A cluster that serves nobody may try the same value again. */
+  private async failedRequest(): Promise<Request | undefined> {
+    const { observation, spec, goal, restore } = this;
+    if (isSnapshot(goal)) return restore.members > 0 ? requestOf(spec, "restore") : undefined;
+    const { cluster } = observation;
+    return (await cluster.retry("the members", () => hasLeader(cluster))) ? dataRequest(goal) : undefined;
+  }
+
+  private enter(phase: Restore["phase"], others?: Partial<Ledger>): Promise<void> {
+    return this.record({ phase, token: this.goal, staged: this.staged, served: undefined }, others);
+  }
+
+  private async record(changes: Partial<Restore>, others: Partial<Ledger> = {}): Promise<void> {
+    const { token } = this.restore;
+    const restoring = { ...this.restore, ...changes };
+    this.ledger = await changeLedger(this.cluster, (ledger) => ({
+      ...(token === restoring.token ? ledger : withCalledOff(ledger, dataRequest(token))),
+      ...others,
+      restoring,
+    }));
+    this.restore = restoring;
+  }
+
+  private async end(change: (ledger: Ledger) => Ledger): Promise<void> {
+    this.ledger = await changeLedger(this.cluster, (ledger) => ({ ...change(ledger), restoring: undefined }));
+  }
+}
+
+function highest(...revisions: (string | number | undefined)[]): bigint {
+  return revisions.map((revision) => BigInt(revision ?? 0)).sort((a, b) => Number(b - a))[0]!;
+}

@@ -1,0 +1,26 @@
+import type { Action, Update } from "../../action";
+import type { PlanStep } from "../../cluster";
+import { hasSnapshot, takeSnapshot } from "./take";
+
+export { awaitJob, failureOf, readJob, removeJob, runJob } from "./job";
+export { type Exit, isRunning, lastExit, podsOfJob } from "./job-pods";
+export { keepData } from "./take";
+
+const STEP: PlanStep = { kind: "take-snapshot", effect: "none", text: "take a snapshot before the first restart" };
+
+const snapshot: Action = {
+  plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
+
+  /** The CronJob's snapshots do not count: the newest data is not in them. */
+  assume: async () => ({ steps: [STEP] }),
+
+  async run(running) {
+    const { observation } = await running.look();
+    if (await takeSnapshot(observation, running.request.spec)) running.journal.note(STEP, "", "UpdateDatabase");
+  },
+};
+
+/** Takes a snapshot if the config asks for it, and this update has none yet. */
+export async function saveFirst(update: Update): Promise<void> {
+  if (update.request.spec.backup?.before && !update.did(snapshot)) await update.do(snapshot);
+}

@@ -1,0 +1,76 @@
+import type { KubeObject } from "../../../manifests";
+import type { Cluster } from "../../cluster";
+
+interface PodStatus {
+  message?: string;
+  conditions?: { type: string; status: string; message?: string }[];
+  initContainerStatuses?: ContainerStatus[];
+  containerStatuses?: ContainerStatus[];
+}
+
+interface ContainerStatus {
+  name: string;
+  state?: {
+    running?: object;
+    waiting?: { message?: string };
+    terminated?: { exitCode: number; reason?: string; message?: string };
+  };
+}
+
+/** How a container has failed. */
+export interface Exit {
+  container: string;
+  code: number;
+  reason: string;
+}
+
+export function podsOfJob({ ports, spec }: Cluster, job: string): Promise<KubeObject[]> {
+  return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
+}
+
+/** Whether a pod has got past its init containers. */
+export function isRunning(pod: KubeObject): boolean {
+  return (statusOf(pod).containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
+}
+
+/** The last container of these pods that has failed. */
+export function lastExit(pods: KubeObject[]): Exit | undefined {
+  const failed = pods.flatMap(containersOf).findLast(({ state }) => state?.terminated?.exitCode);
+  if (!failed?.state?.terminated) return undefined;
+  const { exitCode: code, reason = `exit code ${code}`, message = "" } = failed.state.terminated;
+  return { container: failed.name, code, reason: reason === "OOMKilled" ? reason : reasonIn(message) || reason };
+}
+
+/** etcd's programs print stacks and further log lines after the reason. */
+function reasonIn(log: string): string {
+  const lines = log.trim().split("\n");
+  const logged = /"error": ?"((?:[^"\\]|\\.)*)"/.exec(lines.findLast((line) => /fatal|panic/.test(line)) ?? "")?.[1];
+  const grave = /"level":"(?:fatal|panic)".*?"msg":"([^"]*)"/.exec(log)?.[1];
+  const printed = lines.findLast((line) => /^(Error|panic|fatal error): /.test(line));
+  return printed?.replace(/^Error: /, "") ?? logged?.replaceAll("\\", "") ?? grave ?? lines.at(-1)!;
+}
+
+/** What Kubernetes says about a Job that does not get on; undefined if nothing, or if its Events may not be read. */
+export async function holdUp(cluster: Cluster, job: KubeObject): Promise<string | undefined> {
+  const { ports, spec } = cluster;
+  const pods = await podsOfJob(cluster, job.metadata.name);
+  const conditions = pods.flatMap((pod) => statusOf(pod).conditions ?? []);
+  const unscheduled = conditions.find(({ type, status }) => type === "PodScheduled" && status === "False");
+  const waiting = pods.flatMap(containersOf).find(({ state }) => state?.waiting?.message);
+  const said = unscheduled?.message ?? waiting?.state?.waiting?.message ?? pods.map(statusOf).at(-1)?.message;
+  if (said !== undefined) return said;
+  const uids = [job, ...pods].map(({ metadata }) => metadata.uid);
+  const events = await ports.kube.list("v1", "Event", spec.namespace).catch(() => []);
+  const isWarning = ({ type, involvedObject }: KubeObject) =>
+    type === "Warning" && uids.includes((involvedObject as { uid?: string }).uid);
+  return events.findLast(isWarning)?.message as string | undefined;
+}
+
+function statusOf({ status }: KubeObject): PodStatus {
+  return (status ?? {}) as PodStatus;
+}
+
+function containersOf(pod: KubeObject): ContainerStatus[] {
+  const { initContainerStatuses = [], containerStatuses = [] } = statusOf(pod);
+  return [...initContainerStatuses, ...containerStatuses];
+}

@@ -1,0 +1,124 @@
+import { describeProblem, type EtcdSpec } from "../../config";
+import { type Cluster, FatalError, type Journal, type Observation } from "../cluster";
+import { type Entry, entryFor, type Ledger, withConfigs, withEarlier, withEntry } from "./ledger";
+import { type Request, type RequestKind, requestOf, requestProblem } from "./request";
+import { type Case, declineStep, judge, usedWarning } from "./review";
+import { changeLedger, readLedger } from "./store";
+
+/** What an update does about the one-time requests of its config. */
+export interface Review {
+  ledger: Ledger;
+  /** The values that it carries out. */
+  due: Partial<Record<RequestKind, string>>;
+  declined: Entry[];
+  /** Requests that come too early. They count as used. */
+  early: Request[];
+  warnings: string[];
+  /** Whether it ends after declining: members are down, so it would only wait for them. */
+  ends: boolean;
+}
+
+export const NO_REQUESTS: Review = {
+  ledger: { entries: [] },
+  due: {},
+  declined: [],
+  early: [],
+  warnings: [],
+  ends: false,
+};
+
+/** The config of an update, and that of the last one if it is known. */
+export interface Configs {
+  spec: EtcdSpec;
+  previous: EtcdSpec | undefined;
+}
+
+/** A request, and all that is known when it is reviewed. */
+export interface Asking extends Configs {
+  request: Request;
+  observation: Observation;
+  /** With the requests before it. */
+  review: Review;
+}
+
+/** What an operation knows about one kind of requests. */
+export interface RequestRule {
+  kind: RequestKind;
+  /** Whether the cluster is too new for it. */
+  isTooEarly(asking: Asking): boolean;
+  /** Whether the creation of the cluster decides on such a request. */
+  isForCreation?(asking: Asking): Promise<boolean>;
+  caseOf(asking: Asking): Case;
+  /** Whether the update goes on although members are down, because this brings them back. */
+  mends?(review: Review, observation: Observation): boolean;
+  /** Throws `Refusal` if the value was used, and only a new one can bring the members back. */
+  demandUnused?(asking: Asking): void;
+}
+
+/** Reviews the requests of these kinds, in their order. */
+export async function reviewRequests(
+  rules: RequestRule[],
+  observation: Observation,
+  configs: Configs,
+  kinds: readonly RequestKind[],
+): Promise<Review> {
+  const { spec, previous } = configs;
+  const { cluster, workload, pods, members } = observation;
+  const ledger = withConfigs(await readLedger(cluster, workload), kinds, spec, previous);
+  const review: Review = { ledger, due: {}, declined: [], early: [], warnings: [], ends: false };
+  const asked = kinds.flatMap((kind) => {
+    const [request, rule] = [requestOf(spec, kind), rules.find((each) => each.kind === kind)];
+    return request && rule ? [{ rule, asking: { ...configs, request, observation, review } }] : [];
+  });
+  for (const { rule, asking } of asked) await (rule.isTooEarly(asking) ? passOver : decide)(rule, asking);
+  if (rules.some((rule) => rule.mends?.(review, observation))) return review;
+  for (const { rule, asking } of asked) rule.demandUnused?.(asking);
+  if (review.declined.length === 0) return review;
+  const ready = pods.filter((pod) => pod.ready && !pod.terminating);
+  return { ...review, ends: !members || ready.length < cluster.spec.replicas };
+}
+
+async function decide(rule: RequestRule, asking: Asking): Promise<void> {
+  const { request, review, previous } = asking;
+  const { isDue, declined, warning } = await judge(request, rule.caseOf(asking), review.ledger, previous !== undefined);
+  if (isDue) review.due[request.kind] = request.value;
+  if (declined) review.declined.push(declined);
+  if (warning) review.warnings.push(warning);
+}
+
+/** The last config is not enough to remember such a value: that of the first half may be older. */
+async function passOver(rule: RequestRule, asking: Asking): Promise<void> {
+  if (await rule.isForCreation?.(asking)) return;
+  const { request, review, spec } = asking;
+  const entry = entryFor(review.ledger, request);
+  const warning = entry ? usedWarning(entry, review.ledger) : earlyWarning(request);
+  if (warning) review.warnings.push(warning);
+  // New hosts have no place for a ledger yet, and their updates have one half.
+  if (!spec.hosts) review.early.push(request);
+}
+
+function earlyWarning(request: Request): string {
+  const rule = "is not carried out by the update that creates the cluster, or takes it over";
+  return describeProblem(requestProblem(request, { rule, fix: "Leave it out, or write a new value afterwards" }));
+}
+
+/** The snapshot or the member whose data the cluster is to get. */
+export function dueSource({ due }: Pick<Review, "due">): string | undefined {
+  return due.restore ?? due.recover;
+}
+
+/** Writes a review into the ledger. Throws if the update ends with that. */
+export async function recordReview(
+  cluster: Cluster,
+  { ledger: { entries }, declined, early, warnings, ends }: Review,
+  { spec, previous }: Configs,
+  kinds: readonly RequestKind[],
+  journal: Journal,
+): Promise<void> {
+  if (entries.length + declined.length + early.length === 0) return;
+  await changeLedger(cluster, (ledger) =>
+    declined.reduce(withEntry, withEarlier(withConfigs(ledger, kinds, spec, previous), early)),
+  );
+  for (const entry of declined) journal.note(declineStep(entry), entry.declined ?? "", "UpdateDatabase");
+  if (ends) throw new FatalError(warnings.join("\n"));
+}

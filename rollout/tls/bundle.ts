@@ -1,0 +1,66 @@
+import type { EtcdSpec } from "../../config";
+import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
+import { type Action, hasTlsMembers, type Update } from "../action";
+import { refreshApplications } from "../certificates";
+import { FatalError, readTrustedCas, writeBundle } from "../cluster";
+import { issuersOf, learnCa, settledBundle } from "../sources";
+import type { Trust } from "../x509";
+import { foreseeCas } from "./foreseen-cas";
+import { askStep, bundleSteps, UNKNOWN_CA } from "./steps";
+
+/** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
+export const learnCas: Action<EtcdSpec, Trust | undefined> = {
+  keepsState: true,
+
+  async plan(planning, spec) {
+    const { cluster, request, previous } = planning;
+    const { trust, warnings } = await foreseeCas(cluster.withSpec(spec), request, previous);
+    const mayRestart = trust === undefined && hasTlsMembers((await planning.live()).observation);
+    const steps = issuersOf(spec).map((ref) => ({ ...askStep(ref), mayRestart }));
+    return { steps, warnings, notes: mayRestart ? [UNKNOWN_CA] : [], result: trust };
+  },
+
+  assume: async ({ request: { ca } }) => ({ result: ca === undefined ? undefined : { pem: ca } }),
+
+  async run(running, spec) {
+    const cluster = running.cluster.withSpec(spec);
+    const further = (await readTrustedCas(cluster)).join("\n");
+    const pem = await settledBundle(cluster, running.request.ca, async (ref) => {
+      const ca = await learnCa(cluster, ref, further);
+      running.journal.note(askStep(ref), "", "CertificateSynced");
+      return ca;
+    });
+    if (pem === undefined) throw new FatalError(`${spec.namespace}/${spec.name}: the cluster's own CA was not created`);
+    return { pem };
+  },
+};
+
+export const setBundle: Action<Trust> = {
+  plan: async (planning, bundle) => ({
+    steps: bundleSteps(await planning.look(), bundle),
+    after: { bundle, lacksBundle: false },
+  }),
+
+  async run(running, bundle) {
+    const steps = bundleSteps(await running.look(), bundle);
+    await writeBundle(running.cluster, bundle.pem!);
+    if (steps.length > 0) await refreshApplications(running.cluster);
+    for (const step of steps) running.journal.note(step, "", "CertificateSynced");
+  },
+
+  script(script, bundle, { steps = [] }) {
+    if (steps.length === 0) return;
+    script.begin("trust");
+    const { [TRUST_BUNDLE_KEY]: _, ...earlier } = (script.objects.trustBundle?.data ?? {}) as { [key: string]: string };
+    script.apply({ trustBundle: renderTrustBundle(script.to, bundle.pem!, earlier) });
+  },
+};
+
+/**
+ * Writes the trust bundle again if somebody has deleted it. Without it, no member can start, and the update would not
+ * know what the members trust.
+ */
+export async function restoreBundle(update: Update): Promise<void> {
+  const { bundle, lacksBundle } = await update.look();
+  if (bundle && lacksBundle) await update.do(setBundle, bundle);
+}

@@ -1,0 +1,41 @@
+import type { CaSpec, EtcdSpec } from "../../config";
+import type { UpdateRequest } from "../action";
+import { deletedIssuerText } from "../checks";
+import { type Cluster, readTrustedCas } from "../cluster";
+import { peekCa, settledBundle, subjectOf } from "../sources";
+import type { Trust } from "../x509";
+
+interface Foreseen {
+  /** Absent if only the issuer can tell. */
+  trust?: Trust;
+  warnings: string[];
+}
+
+/** What the trust bundle will hold in the end, as far as a preview can know. That includes a CA which the update creates. */
+export async function foreseeCas(
+  cluster: Cluster,
+  request: UpdateRequest,
+  previous: EtcdSpec | undefined,
+): Promise<Foreseen> {
+  const { ports, spec } = cluster;
+  const pem = await settledBundle(cluster, request.ca, (ref) => peekCa(ports, spec.namespace, ref));
+  if (pem !== undefined) return { trust: { pem }, warnings: [] };
+  const { ca, issuer, issuerRef } = spec.tls ?? {};
+  if (issuer && issuerRef && previous?.tls?.issuerRef?.name === issuerRef.name) {
+    const live = await ports.kube.issuer(issuerRef.kind, spec.namespace, issuerRef.name, issuerRef.apiGroup);
+    return { warnings: live ? [] : [deletedIssuerText(spec, issuerRef.name)] };
+  }
+  // If another issuer signs the CA, members trust the root of that one.
+  const coming = ca ?? (issuer?.issuerRef ? undefined : issuer);
+  if (!coming) return { warnings: [] };
+  const others = (await readTrustedCas(cluster)).join("\n");
+  const renewed = ca !== undefined && !request.createsCaKey && keepsKey(previous?.tls?.ca, ca);
+  const trust = { ...(others !== "" && { pem: others }), coming: { subject: subjectOf(coming), keepsKey: renewed } };
+  return { trust, warnings: [] };
+}
+
+/** Whether the cluster's own CA is only renewed, with the same name and key. */
+function keepsKey(before: CaSpec | undefined, ca: CaSpec): boolean {
+  const identity = ({ generation, privateKey }: CaSpec): string => JSON.stringify([generation, privateKey]);
+  return before !== undefined && identity(before) === identity(ca) && subjectOf(before) === subjectOf(ca);
+}

@@ -1,0 +1,107 @@
+import { applicationOf, classify } from "../../config";
+import { type Action, hasTlsMembers, type Update } from "../action";
+import { awaitServing, movedSecrets, notServing, refreshApplications, writePlaceholders } from "../certificates";
+import { demandSecretRights } from "../checks";
+import { guardBootstrap } from "../data";
+import { currentStage } from "../repair";
+import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
+import type { Trust } from "../x509";
+import { SERVE_STEP, SWEEP_STEP } from "./steps";
+
+/** Deletes the throwaway certificates that a killed update left behind. */
+export const sweepProbes: Action = {
+  isPlannedOnce: true,
+  keepsState: true,
+  plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [SWEEP_STEP] : [] }),
+  assume: async () => ({}),
+
+  async run({ cluster, journal }) {
+    if (await deleteProbes(cluster)) journal.note(SWEEP_STEP, "", "CertificateSynced");
+  },
+};
+
+/** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
+export const syncLeaves: Action<Trust | undefined, boolean> = {
+  async plan({ cluster, previous }, settled) {
+    const steps = await sourceOf(cluster.spec).preview(cluster, { previous, settled: settled?.pem });
+    return { steps, result: steps.length > 0 };
+  },
+
+  async assume({ previous, request }) {
+    const steps = reissueSteps(previous!, request.spec);
+    return { steps, result: steps.length > 0 };
+  },
+
+  run: ({ cluster, previous, journal }, settled) =>
+    sourceOf(cluster.spec).sync(cluster, { previous, settled: settled?.pem }, journal),
+
+  script(script, _, { steps = [] }) {
+    if (steps.length > 0) script.begin("certificates");
+    for (const step of steps) script.tell(step);
+  },
+};
+
+/** Puts the certificates that members serve now under the Secret names of the spec, so that a walk can mount these. */
+export const copyLeaves: Action = {
+  keepsState: true,
+
+  async plan({ cluster }) {
+    await demandSecretRights(cluster);
+    return {};
+  },
+
+  assume: async (planning) => ({
+    steps: movedSecrets((await planning.look()).observation).map(({ from, secretName }) => ({
+      kind: "copy-secret",
+      effect: "none",
+      text: `copy Secret ${from} to ${secretName}, unless that exists`,
+    })),
+  }),
+
+  run: async (running) => writePlaceholders((await running.look()).observation),
+};
+
+/** Waits until every member serves the certificates that are in its Secrets. */
+export const serveLeaves: Action = {
+  plan: async () => ({ steps: [SERVE_STEP], after: { answers: true } }),
+
+  async run(running) {
+    const { observation } = await running.look();
+    // A member that is down starts only if its bootstrap settings are there.
+    await guardBootstrap(observation.cluster, currentStage(observation).peer);
+    await Promise.all([awaitServing(observation.cluster), refreshApplications(running.cluster)]);
+    running.journal.note(SERVE_STEP, "", "CertificateSynced");
+  },
+};
+
+/** Whether they do so already. */
+const checkServing: Action<void, boolean> = {
+  keepsState: true,
+  plan: async (planning) => ({ result: await isServing(planning) }),
+  assume: async () => ({ result: true }),
+  run: isServing,
+};
+
+async function isServing(update: Update): Promise<boolean> {
+  return (await notServing((await update.live()).observation.cluster)).length === 0;
+}
+
+/**
+ * Whether to wait until members serve new certificates. Certificates that cert-manager renewed by itself need no wait,
+ * unless their old CA is about to be dropped.
+ */
+export async function mustServe(
+  update: Update,
+  { isNew, drops }: { isNew: boolean; drops: boolean },
+): Promise<boolean> {
+  const { spec } = update.request;
+  if (!spec.tls || !hasTlsMembers((await update.look()).observation)) return false;
+  const operation = classify(update.previous, spec);
+  // If a change that adds TLS was interrupted and continues with another issuer, some members serve certificates of the
+  // first issuer.
+  if (operation.kind === "add") return drops;
+  const reissues =
+    ["reissue", "scale"].includes(operation.kind) && operation.aliases.some((alias) => !applicationOf(alias));
+  if (isNew || operation.kind === "rotate" || reissues) return true;
+  return drops && !(await update.do(checkServing));
+}

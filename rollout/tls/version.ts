@@ -1,0 +1,81 @@
+import { memberName, minorOf } from "../../config";
+import { type Action, type Planned, type Planning, wantedCluster } from "../action";
+import { refuse } from "../cluster";
+import {
+  awaitAnswer,
+  type LiveVersions,
+  type Plan,
+  planVersions,
+  prepareVersion,
+  readVersions,
+  restarts,
+  settleVersion,
+  silenceProblem,
+  type VersionStep,
+  versionNotes,
+  versionPlanStep,
+  versionProblems,
+} from "../walk";
+import { repairTrust } from "./repair";
+
+const UNKNOWN_VERSION =
+  "no member reports its etcd version now: further steps for the change of etcd:version are known when the members trust each other again";
+
+/** Prepares the cluster for another etcd version, before the first member runs it. The result: the steps for afterwards. */
+export const beforeVersion: Action<Plan, VersionStep[]> = {
+  keepsState: true,
+  plan: (planning, plan) => planPreparation(planning, plan, reportedVersions),
+  assume: (planning, plan) => planPreparation(planning, plan, assumedVersions),
+  run: async (running, plan) =>
+    prepareVersion(
+      wantedCluster(running.request, await running.look()),
+      plan,
+      running.journal,
+      running.previous?.version,
+    ),
+};
+
+/** Does those steps, and waits until the cluster speaks the new version. */
+export const afterVersion: Action<VersionStep[]> = {
+  keepsState: true,
+  plan: async (_, left) => ({ steps: left.map(versionPlanStep) }),
+  run: async (running, left) =>
+    settleVersion(wantedCluster(running.request, await running.look()), left, running.journal),
+};
+
+async function planPreparation(
+  planning: Planning,
+  plan: Plan,
+  ask: typeof reportedVersions,
+): Promise<Planned<VersionStep[]>> {
+  const { startsAnew, answers, isPrepared = false } = await planning.look();
+  if (startsAnew) return { result: [] };
+  const { spec } = planning.request;
+  const isRepaired = planning.did(repairTrust);
+  const restarting = restarts(plan) || isPrepared;
+  const live = await ask(planning, restarting && !isRepaired);
+  const silence = silenceProblem(spec, live, planning.previous?.version);
+  const { before, after } = planVersions(spec, live, restarting);
+  if (restarting) refuse([...versionProblems(spec, live), ...(isRepaired ? [] : silence)]);
+  const result = answers ? after.filter(({ kind }) => kind !== "ask") : after;
+  if (isPrepared) return { result };
+  const notes = isRepaired && silence.length > 0 ? [UNKNOWN_VERSION] : versionNotes(spec, live, restarting);
+  return { steps: before.map(versionPlanStep), notes, after: { isPrepared: restarts(plan) }, result };
+}
+
+/** `isNeeded`: whether the members' silence would refuse the update. */
+async function reportedVersions(planning: Planning, isNeeded: boolean): Promise<LiveVersions> {
+  const { cluster, pods } = (await planning.live()).observation;
+  const live = await readVersions(cluster, pods);
+  const refuses = isNeeded && silenceProblem(planning.request.spec, live, planning.previous?.version).length > 0;
+  return (refuses && (await awaitAnswer(cluster))) || live;
+}
+
+async function assumedVersions({ previous }: Planning): Promise<LiveVersions> {
+  const { version: server, replicas } = previous!;
+  const minor = minorOf(server);
+  const names = Array.from({ length: replicas }, (_, ordinal) => memberName(previous!, ordinal));
+  // Nobody knows whether members have a snapshot, so the step that makes them write one is in the plan.
+  const versions = { server, cluster: minor, storage: `${minor}.0`, snapshots: 0 };
+  return { members: names.map((name) => ({ name, ...versions })), silent: [] };
+}

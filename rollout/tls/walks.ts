@@ -1,0 +1,113 @@
+import { classify } from "../../config";
+import { finalStage } from "../../manifests";
+import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
+import { saveFirst } from "../operations/snapshot";
+import { currentStage } from "../repair";
+import { afterWalk, type Plan, planWalk, type Rendering, renderStage, restarts, sameStage, walk } from "../walk";
+import { beyond, revisionOf, type Trust } from "../x509";
+import { admitsAlready, admittingBoth } from "./admission";
+import { copyLeaves } from "./leaves";
+import { mountsFor, mountsWanted, trustsAlready } from "./mounts";
+import { afterVersion, beforeVersion } from "./version";
+
+interface Walk {
+  plan: Plan;
+  rendering: Rendering;
+  /** Whether its last template is the one that Pulumi applies as well. */
+  isFinal?: boolean;
+}
+
+/** Restarts the members by a plan. */
+const restartMembers: Action<Walk> = {
+  async plan(planning, { plan, rendering }) {
+    const { observation, hasOtherLeader } = await planning.look();
+    const { steps, notes, leaderNote } = plan;
+    const after = { observation: afterWalk(observation, plan, rendering) };
+    return {
+      steps,
+      place: "pass",
+      ...(hasOtherLeader ? { notes: notes.filter((note) => note !== leaderNote) } : { notes, leaderNote }),
+      ...(restarts(plan)
+        ? { after: { ...after, answers: true }, health: { restarts: true }, kind: "template" }
+        : { after }),
+    };
+  },
+
+  async run(running, { plan, rendering, isFinal = false }) {
+    const { observation } = await running.look();
+    const cluster = observation.cluster.withSpec(rendering.spec);
+    await walk({ ...observation, cluster }, rendering, plan, running.journal, isFinal);
+  },
+
+  script(script, { plan, rendering }) {
+    for (const { purpose, to, steps } of plan.passes) {
+      script.begin(purpose ?? (sameStage(to, finalStage(script.from)) ? "restart" : to.peer));
+      for (const step of steps) {
+        if (step.kind === "template") script.apply({ workload: renderStage(rendering, to, true) });
+        else script.tell(step);
+      }
+    }
+  },
+};
+
+/**
+ * Members read the trust bundle when they start. They stay on their stage. Members that trust the CAs already are not
+ * restarted, unless they have to mount other Secrets before the CA of their certificates is dropped.
+ */
+export async function walkOntoBundle(update: Update, bundle: Trust, settled: Trust): Promise<void> {
+  const { observation } = await update.look();
+  if (!hasTlsMembers(observation)) return;
+  const { owner } = update.request;
+  const { spec } = observation.cluster;
+  const mounts = await mountsFor(observation, bundle);
+  const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
+  if (!mustMove && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
+  const tls = mounts.tls && admittingBoth(mounts.tls, spec);
+  const rendering = { spec, owner, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
+  const plan = planWalk(observation, rendering, currentStage(observation), { label: "widen" });
+  if (plan.steps.length > 0 && mounts.change) await update.do(copyLeaves);
+  await walkEarly(update, { plan, rendering });
+}
+
+/** Restarts members that could not mount the Secrets of the spec earlier. Returns whether there are any. */
+export async function walkOntoSecrets(update: Update): Promise<boolean> {
+  const state = await update.look();
+  const { observation } = state;
+  if (mountsWanted(observation)) return false;
+  const rendering = renderingOf({ ...update.request, spec: observation.cluster.spec }, state);
+  const plan = planWalk(observation, rendering, finalStage(update.request.spec), { label: "move" });
+  await walkEarly(update, { plan, rendering });
+  return true;
+}
+
+/**
+ * Restarts members before the last walk, with the etcd release that they run. After a reverted upgrade that is not the release
+ * of the spec: the cluster has to be prepared for it before the first restart.
+ */
+async function walkEarly(update: Update, { plan, rendering }: Walk): Promise<void> {
+  if (restarts(plan)) await saveFirst(update);
+  const isWanted = rendering.spec.version === update.request.spec.version;
+  if (plan.steps.length > 0 && isWanted) await update.do(beforeVersion, plan);
+  await update.do(restartMembers, { plan, rendering });
+}
+
+/** The last walk. `drops`: whether members stop trusting a CA. */
+export async function walkToSpec(update: Update, drops: boolean): Promise<void> {
+  const { plan, rendering } = planFinal(update.request, await update.look(), drops ? { label: "settle" } : {});
+  if (restarts(plan) && (drops || changesTlsOrVersion(update))) await saveFirst(update);
+  const left = await update.do(beforeVersion, plan);
+  await update.do(restartMembers, { plan, rendering, isFinal: true });
+  await update.do(afterVersion, left);
+}
+
+/** Apart from changes of the trusted CAs, which come first. */
+function changesTlsOrVersion({ previous, request: { spec } }: Update): boolean {
+  const { kind } = classify(previous, spec);
+  return ["add", "remove", "reissue", "rotate"].includes(kind) || previous?.version !== spec.version;
+}
+
+/** What is left to do until every member runs the template of the spec. */
+export function planFinal(request: UpdateRequest, state: State, options: { label?: string } = {}): Walk {
+  const rendering = renderingOf(request, state);
+  return { rendering, plan: planWalk(state.observation, rendering, finalStage(request.spec), options) };
+}

@@ -1,0 +1,142 @@
+import { classify, type EtcdSpec, type OperationKind } from "../../config";
+import { stageOf } from "../../manifests";
+import {
+  type Action,
+  hasTlsMembers,
+  lookAt,
+  type Part,
+  type Planning,
+  type Update,
+  type UpdateRequest,
+} from "../action";
+import { deleteUnusedSecrets, hasUnusedSecrets } from "../certificates";
+import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
+import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf } from "../cluster";
+import { planFirst } from "../operations/create";
+import { planSize, sizePlanStep } from "../operations/resize";
+import { DROP_STEP, planFinal } from "../tls";
+import { memberStates, refuseUnhealthy } from "../walk";
+import { mergeTrust, type Trust } from "../x509";
+import { Execution } from "./execution";
+import { OPERATIONS, settle } from "./order";
+import { demandQuota } from "./quota";
+
+/** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
+export type FirstHalf = () => Promise<Trust | undefined>;
+
+/** An update from its first check to its last. Returns what it is called. */
+export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed = false): Promise<OperationKind> {
+  // Problems of the config alone come first.
+  const { kind } = classify(update.previous, update.request.spec);
+  const start = await update.do(begin, firstHalf);
+  if (start === "planned") return kind;
+  await settle(update, await firstHalf(), renewed);
+  return update.do(conclude, { kind, isNew: start === "new" });
+}
+
+/** The result: whether the cluster has a workload. Without one, a preview has no more to plan. */
+const begin: Action<FirstHalf, "running" | "new" | "planned"> = {
+  keepsState: true,
+
+  async plan(planning) {
+    const { cluster, request, previous } = planning;
+    const { spec } = request;
+    // Without the kinds and rights that are missing, nothing below can be asked.
+    refuse(await checkPrerequisites(cluster, previous));
+    const { observation } = await planning.live();
+    if (!observation.workload) return { ...(await planFirst(planning)), result: "planned" };
+    refuse(checkOwnership(spec, request, observation.workload, previous));
+    refuse(checkReplacement(spec, observation.workload, previous));
+    for (const { guard } of OPERATIONS) refuse((await guard?.(planning)) ?? []);
+    await demandAuthentication(observation.cluster, observation.pods);
+    await demandQuota(observation, spec, previous);
+    return { result: "running" };
+  },
+
+  async run(running, firstHalf) {
+    const { cluster, request, previous, journal } = running;
+    if (await refuseForeign(cluster, request, previous)) return "running";
+    const settleAs = async (spec: EtcdSpec): Promise<void> =>
+      settle(new Execution(cluster.withSpec(spec), { ...request, spec }, undefined, journal), await firstHalf());
+    for (const { resume } of OPERATIONS) await resume?.(running, settleAs);
+    return (await cluster.workload()) ? "running" : "new";
+  },
+};
+
+const conclude: Action<{ kind: OperationKind; isNew: boolean }, OperationKind> = {
+  async plan(planning, { kind }) {
+    const { cluster, previous } = planning;
+    if (await hasUnusedSecrets(cluster, previous)) planning.add({ steps: [DROP_STEP] });
+    await demandHealth(planning);
+    for (const { remarks } of OPERATIONS) if (remarks) planning.add(await remarks(planning));
+    if (!planning.shown.some((part) => part.steps?.length && part.kind !== "none")) return { result: kind };
+    if (losesUnknownTls((await planning.live()).observation, cluster.spec, previous))
+      return { notes: [unknownTls(cluster.spec)], place: "first", result: "remove" };
+    return { result: kind === "none" ? kindOf(planning.parts) : kind };
+  },
+
+  async run({ cluster, request, previous, journal }, { kind, isNew }) {
+    if (!isNew) {
+      await demandSettled(cluster, request);
+      if (request.spec.tls) await pruneBundle(cluster);
+      if (await deleteUnusedSecrets(cluster, previous)) journal.note(DROP_STEP, "", "CertificateSynced");
+      journal.condition("UpdateDatabase", "every member matches the spec");
+    }
+    journal.succeeded(kind);
+    return kind;
+  },
+};
+
+/** The gravest first. */
+const KINDS: OperationKind[] = ["restore", "scale", "replace", "template", "expand"];
+
+/** For an unchanged config: an interrupted update has left something, or somebody has changed the cluster. */
+function kindOf(parts: readonly Part[]): OperationKind {
+  return KINDS.find((kind) => parts.some((part) => part.kind === kind)) ?? "template";
+}
+
+/** Throws `Refusal` if the plan needs healthy members, and neither finds nor makes them so. */
+async function demandHealth(planning: Planning): Promise<void> {
+  const needing = planning.parts.filter(({ health }) => health);
+  if (needing.length === 0 || planning.parts.some(({ mends }) => mends)) return;
+  const restart = needing.find(({ health }) => health?.restarts);
+  const earlier = needing.slice(0, restart && needing.indexOf(restart)).map(({ health }) => health!);
+  const { observation, bundle } = await planning.live();
+  // The update adds CAs to the trust bundle first. Members may serve certificates of these already.
+  const pem = mergeTrust(bundle, restart && (restart.before.bundle ?? bundle))?.pem;
+  const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
+  const leaving = restart ? undefined : earlier.flatMap((health) => health.leaving ?? []);
+  const tolerated = earlier.flatMap((health) => health.disarms ?? []);
+  await refuseUnhealthy(cluster, leaving, tolerated);
+}
+
+/**
+ * Whether the update would remove TLS that neither config nor state know, because they are older than the cluster (a
+ * backup, an old commit).
+ */
+function losesUnknownTls(observation: Observation, spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
+  // If a change that adds TLS was interrupted and is reverted, only some members have it.
+  const all = observation.pods.every(({ annotations }) => stageOf(annotations)?.peer === "tls");
+  return !spec.tls && !previous?.tls && hasTlsMembers(observation) && all;
+}
+
+function unknownTls({ namespace, name }: EtcdSpec): string {
+  return `the members of ${namespace}/${name} run TLS, which neither this config nor the stack's state has: the update removes it. If config or state are older than the cluster, set etcd:tls as in the running cluster`;
+}
+
+/**
+ * Throws if steps are left: somebody may have changed the workload or the members during the last pass. A member whose
+ * pod somebody else has just removed is awaited: it comes back from the new template.
+ */
+async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<void> {
+  const left = await cluster.wait("every member to be back after the last step", async () => {
+    const state = await lookAt(cluster, request);
+    const { observation } = state;
+    const { steps } = planFinal(request, state).plan;
+    const lines = textsOf([...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)]);
+    const down = memberStates(observation.cluster.spec, observation).find(({ ready }) => !ready);
+    return lines.length > 0 && down ? `${down.name} is not ready` : { done: lines };
+  });
+  if (left.length > 0)
+    throw new FatalError(`the update has ended, but these steps are left: ${left.join("; ")}. Run the update again`);
+}

@@ -1,0 +1,58 @@
+import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
+import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
+import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
+import { evaluateGate, NO_SPACE } from "./gate";
+import { memberStates } from "./member-states";
+import { isCutOff } from "./next-step";
+
+/**
+ * Refuses an update in preview if it could not start. A short problem that ends within some seconds does not count.
+ * `leaving`: the members that leave the cluster, if no member is restarted. The first of them may be down. `tolerated`:
+ * alarms that the update itself ends.
+ */
+export async function refuseUnhealthy(cluster: Cluster, leaving?: string[], tolerated: string[] = []): Promise<void> {
+  const reasons = await lastingProblem(cluster.ports.clock, () => whatShuts(cluster, leaving, tolerated));
+  if (reasons) throw new Refusal([unhealthy(cluster.spec, reasons)]);
+}
+
+/** Why the gate is shut; undefined if it is open, or if the update itself opens it. */
+async function whatShuts(
+  cluster: Cluster,
+  leaving: string[] | undefined,
+  tolerated: string[],
+): Promise<string[] | undefined> {
+  const { spec } = cluster;
+  const latest = await observe(cluster);
+  const down = memberStates(spec, latest).filter(({ ready }) => !ready);
+  const target = { peerUrl: (ordinal: number, scheme: Scheme) => peerUrl(spec, ordinal, scheme) };
+  // Members that are only registered under a wrong URL are no problem: the update registers them first, and then asks
+  // the gate.
+  if (down.length > 0 && down.every((member) => isCutOff(member, target))) return undefined;
+  if (await waitsForConfigMap(cluster, latest.pods)) return undefined;
+  if (await waitsForCertificate(cluster, latest.pods)) return undefined;
+  // If one member is down, the update may be what fixes it.
+  const exempt = leaving ? down.find(({ name }) => name === leaving[0])?.name : await fixedByRestart(cluster, down);
+  const { open, reasons } = await evaluateGate(cluster, exempt, tolerated);
+  return open ? undefined : reasons;
+}
+
+function unhealthy(spec: EtcdSpec, reasons: string[]): ConfigProblem {
+  return {
+    path: "etcd:name",
+    value: spec.name,
+    rule: `members cannot be restarted, defragmented, added or removed while the cluster is not healthy: ${reasons.join("; ")}`,
+    fix: fixFor(spec, reasons),
+  };
+}
+
+function fixFor({ tls, hosts }: EtcdSpec, reasons: string[]): string {
+  if (reasons.every((reason) => reason.includes(NO_SPACE)))
+    return "Set etcd:maintenance.defragment to a new value in an update of its own, then run this update again";
+  if (reasons.some((reason) => reason.includes(CORRUPT))) return "Do that first, then run this update again";
+  if (!tls && reasons.some((reason) => /secret "\S+" not found/.test(reason)))
+    return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
+  const look = hosts
+    ? `systemctl status ${hosts.service}, journalctl -u ${hosts.service}`
+    : "kubectl describe pod, kubectl logs";
+  return `Fix these members first (${look}), then run the update again`;
+}

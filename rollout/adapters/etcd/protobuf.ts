@@ -1,7 +1,7 @@
-/** The part of protobuf's wire format that is needed for etcd messages which the client library lacks. */
+/** The part of protobuf's wire format that is needed for the head of etcd's log on a host. */
 
 /** A field's value: a number, or the bytes of a text or message. */
-export type Field = bigint | Buffer;
+type Field = bigint | Buffer;
 
 /** The last value of every field, by field number. */
 export function decode(message: Buffer): Map<number, Field> {
@@ -34,20 +34,4 @@ export function decode(message: Buffer): Map<number, Field> {
     fields.set(Number(tag >> 3n), field());
   }
   return fields;
-}
-
-/** Encodes a message of small numbers and texts, by field number. */
-export function encode(fields: Record<number, number | string>): Buffer {
-  return Buffer.concat(
-    Object.entries(fields).flatMap(([number, value]) => {
-      const tag = Number(number) << 3;
-      if (typeof value === "number") return [Buffer.from([tag, ...varint(value)])];
-      const text = Buffer.from(value);
-      return [Buffer.from([tag | 2, ...varint(text.length)]), text];
-    }),
-  );
-}
-
-function varint(value: number): number[] {
-  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7)];
 }

@@ -2,28 +2,21 @@ import type { CallOptions, Client, Metadata } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import { minorOf } from "../../../config";
 import type { MemberVersions } from "../../ports";
-import { decode, encode, type Field } from "./protobuf";
+import { decodeAs, encodeAs } from "./messages";
 
-/** Field numbers of etcd's StatusResponse and DowngradeInfo. The client library lacks the newer fields. */
-const STATUS = { version: 2, storageVersion: 11, downgradeInfo: 13 };
-const DOWNGRADE_INFO = { enabled: 1, targetVersion: 2 };
-
-/** Field numbers of etcd's DowngradeRequest: the action and the minor release to downgrade to. */
-const DOWNGRADE = { action: 1, version: 2 };
+/** The actions of a DowngradeRequest. */
 const ACTIONS = { enable: 1, cancel: 2 };
 
 /** The versions in a member's Status. */
 export type StatusVersions = Pick<MemberVersions, "server" | "storage" | "downgradeTo">;
 
 export async function statusVersions(client: Etcd3, options: CallOptions): Promise<StatusVersions> {
-  const status = decode(await call(client, "Status", Buffer.alloc(0), options));
-  const info = status.get(STATUS.downgradeInfo);
-  const downgrade = info instanceof Buffer ? decode(info) : undefined;
-  const isEnabled = Number(downgrade?.get(DOWNGRADE_INFO.enabled) ?? 0) === 1;
+  const answer = await call(client, "Status", Buffer.alloc(0), options);
+  const { version, storageVersion, downgrade } = decodeAs("Status", answer);
   return {
-    server: text(status.get(STATUS.version)),
-    storage: text(status.get(STATUS.storageVersion)) || undefined,
-    downgradeTo: isEnabled ? text(downgrade?.get(DOWNGRADE_INFO.targetVersion)) : undefined,
+    server: version,
+    storage: storageVersion || undefined,
+    downgradeTo: downgrade?.enabled ? downgrade.target : undefined,
   };
 }
 
@@ -38,14 +31,8 @@ export function clusterVersion({ storage, server }: StatusVersions): string | un
 
 /** Enables a downgrade to a minor release, such as `3.6`. With `undefined` it cancels the enabled downgrade. */
 export async function setDowngrade(client: Etcd3, version: string | undefined, options: CallOptions): Promise<void> {
-  const request: Record<number, number | string> = version
-    ? { [DOWNGRADE.action]: ACTIONS.enable, [DOWNGRADE.version]: version }
-    : { [DOWNGRADE.action]: ACTIONS.cancel };
-  await call(client, "Downgrade", encode(request), options);
-}
-
-function text(field: Field | undefined): string {
-  return field instanceof Buffer ? field.toString() : "";
+  const request = version ? { action: ACTIONS.enable, version } : { action: ACTIONS.cancel };
+  await call(client, "Downgrade", encodeAs("DowngradeRequest", request), options);
 }
 
 interface Connection {

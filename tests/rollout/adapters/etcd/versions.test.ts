@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { minorOf, nextMinor } from "../../../../config";
 import { FLAGS, flagProblem } from "../../../../config/rules/etcd-flags";
 import { EtcdAdapter } from "../../../../rollout/adapters";
-import { decode, encode } from "../../../../rollout/adapters/etcd/protobuf";
+import { decode } from "../../../../rollout/adapters/etcd/protobuf";
 import type { MemberAddress, MemberVersions } from "../../../../rollout/ports";
 import {
   describeWithEtcd,
@@ -124,7 +124,7 @@ function run(path: string, ...args: string[]): string {
 }
 
 test("decode reads the known fields and skips the others", () => {
-  const message = encode({ 1: 2, 2: "3.6", 13: "x".repeat(200), 4: 300 });
+  const message = Buffer.from(`\x08\x02\x12\x033.6\x20\xac\x02\x6a\xc8\x01${"x".repeat(200)}`, "latin1");
   const fields = decode(Buffer.concat([message, Buffer.from([0x4d, 1, 2, 3, 4, 0x51, 1, 2, 3, 4, 5, 6, 7, 8])]));
   expect([fields.get(1), fields.get(4)]).toEqual([2n, 300n]);
   expect(String(fields.get(2))).toBe("3.6");

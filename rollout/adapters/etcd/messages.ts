@@ -1,0 +1,30 @@
+import type { Root, Type } from "protobufjs";
+
+/** What the client library lacks of etcd's messages. Only the fields in use: the decoder skips the others. */
+const DEFINITIONS = `
+  syntax = "proto3";
+  message Status { string version = 2; string storageVersion = 11; DowngradeInfo downgrade = 13; }
+  message DowngradeInfo { bool enabled = 1; string target = 2; }
+  message DowngradeRequest { int32 action = 1; string version = 2; }
+`;
+
+interface Messages {
+  Status: { version: string; storageVersion: string; downgrade: { enabled: boolean; target: string } | null };
+  DowngradeRequest: { action: number; version?: string };
+}
+
+export function decodeAs<Name extends keyof Messages>(name: Name, bytes: Uint8Array): Messages[Name] {
+  return typeOf(name).decode(bytes) as unknown as Messages[Name];
+}
+
+export function encodeAs<Name extends keyof Messages>(name: Name, message: Messages[Name]): Buffer {
+  return Buffer.from(typeOf(name).encode(message).finish());
+}
+
+let root: Root | undefined;
+
+/** Loads the library on first use, like the client library, which needs it too. */
+function typeOf(name: keyof Messages): Type {
+  root ??= (require("protobufjs") as typeof import("protobufjs")).parse(DEFINITIONS).root;
+  return root.lookupType(name);
+}

@@ -1,6 +1,6 @@
 import type { Unwrap } from "@pulumi/pulumi";
 import type { Construct } from "constructs";
-import type { EtcdClusterArgs } from "../components/args";
+import type { EtcdClusterArgs } from "../components/arguments/args";
 import { ConfigError, type ConfigProblem, orFault, PemError, parseSpec, problem, readCas } from "../config";
 import { foreignDataKey, trustOf } from "./objects";
 import { type Settled, SettledCluster } from "./settled-cluster";

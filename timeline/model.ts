@@ -1,4 +1,4 @@
-import type { LastOperation, RestartRecord, TimedStep, Timeline } from "../components/outputs";
+import type { LastOperation, RestartRecord, TimedStep, Timeline } from "../components/state/outputs";
 import type { Found } from "./record";
 import { estimate } from "./untimed";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { UserError } from "../command";
-import type { LastOperation } from "../components/outputs";
+import type { LastOperation } from "../components/state/outputs";
 
 const restart = z.object({ member: z.string(), pass: z.string(), durationMs: z.number(), wasLeader: z.boolean() });
 

@@ -1,4 +1,4 @@
-import type { LastOperation, Timeline } from "../components/outputs";
+import type { LastOperation, Timeline } from "../components/state/outputs";
 
 const MOVE = /: move leadership from (\S+) to (\S+)$/;
 

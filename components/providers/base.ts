@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type EtcdSpec } from "../../config";
 import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Ports, Refusal } from "../../rollout";
-import { fromWire, isOldForm, toWire, wireName } from "../wire";
+import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
 import { EngineReport } from "./report";

@@ -16,8 +16,8 @@ import {
   verifyMembership,
 } from "../../rollout";
 import { Memory, openHosts } from "../../rollout/adapters";
-import type { LastOperation } from "../outputs";
-import { same } from "../same";
+import type { LastOperation } from "../state/outputs";
+import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";

@@ -18,7 +18,7 @@ import {
   trustOutputs,
   verifyMembership,
 } from "../../rollout";
-import { same } from "../same";
+import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { giveUpMigration } from "../../rollout";
-import { same } from "../same";
+import { same } from "../state/same";
 import { holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";

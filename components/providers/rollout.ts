@@ -10,8 +10,8 @@ import {
   unforeseenCost,
   withLiveMigration,
 } from "../../rollout";
-import type { LastOperation } from "../outputs";
-import { same } from "../same";
+import type { LastOperation } from "../state/outputs";
+import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";

@@ -10,8 +10,8 @@ import {
   type TrustRequest,
   widenTrust,
 } from "../../rollout";
-import { issuedFor } from "../issued-for";
-import { same } from "../same";
+import { issuedFor } from "../state/issued-for";
+import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { rememberTrust, warnOf } from "./page";

@@ -1,7 +1,7 @@
 import { clusterConfig, hostsSchema, isDeciding, isDecidingForIssuer, issuerConfig, schemaOf } from "../input";
 import { argsTypes } from "./args-types";
 
-/** Content of `components/args.ts`. */
+/** Content of `components/arguments/args.ts`. */
 export function clusterArgsTypes(): string {
   return argsTypes(schemaOf(clusterConfig), {
     name: "EtcdClusterArgs",
@@ -10,7 +10,7 @@ export function clusterArgsTypes(): string {
   });
 }
 
-/** Content of `components/hosts-args.ts`. */
+/** Content of `components/arguments/hosts-args.ts`. */
 export function hostArgsTypes(): string {
   return argsTypes(hostsSchema(), {
     name: "EtcdHostsKeys",
@@ -20,7 +20,7 @@ export function hostArgsTypes(): string {
   });
 }
 
-/** Content of `components/issuer-args.ts`. */
+/** Content of `components/arguments/issuer-args.ts`. */
 export function issuerArgsTypes(): string {
   return argsTypes(schemaOf(issuerConfig), {
     name: "EtcdIssuerArgs",

@@ -11,9 +11,9 @@ function main(repository: string | undefined): void {
   write("config/schema.json", `${JSON.stringify(jsonSchema(), undefined, 2)}\n`);
   write("docs/reference/keys.md", keysTable());
   write("docs/reference/hosts-keys.md", hostsKeysTable());
-  write("components/args.ts", clusterArgsTypes());
-  write("components/hosts-args.ts", hostArgsTypes());
-  write("components/issuer-args.ts", issuerArgsTypes());
+  write("components/arguments/args.ts", clusterArgsTypes());
+  write("components/arguments/hosts-args.ts", hostArgsTypes());
+  write("components/arguments/issuer-args.ts", issuerArgsTypes());
 }
 
 main(process.argv[2]);

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs, EtcdHosts, type EtcdHostsArgs, type TlsArgs } from "../../components";
-import { deferredValues } from "../../components/inputs";
+import { deferredValues } from "../../components/arguments/inputs";
 import { parseHosts, parseSpec } from "../../config";
 
 const name = pulumi.output("made by the program");

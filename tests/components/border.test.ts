@@ -1,7 +1,7 @@
 import { identity, rollout, trustBundle } from "../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../components/providers/connection";
 import { lastRun, pageLines, pageOf, planLines, rememberTrust } from "../../components/providers/page";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 import { finalStage } from "../../manifests";
 import type { PlanStep, Ports } from "../../rollout";
 import { askStep, SERVE_STEP } from "../../rollout/tls/steps";

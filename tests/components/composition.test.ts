@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../components";
-import { deferredValues } from "../../components/inputs";
-import { secretProblems } from "../../components/secrets";
-import { fromWire, toWire } from "../../components/wire";
+import { deferredValues } from "../../components/arguments/inputs";
+import { secretProblems } from "../../components/arguments/secrets";
+import { fromWire, toWire } from "../../components/state/wire";
 import type { EtcdSpec } from "../../config";
 
 interface Registered {

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { demandTrusted } from "../../components/only-trusted";
-import { fromWire, toWire } from "../../components/wire";
-import { demandWalked } from "../../components/workload";
+import { demandTrusted } from "../../components/cluster/only-trusted";
+import { demandWalked } from "../../components/cluster/workload";
+import { fromWire, toWire } from "../../components/state/wire";
 import { type EtcdSpec, parseSpec } from "../../config";
 import { renderCertificates } from "../../manifests";
 

@@ -3,7 +3,7 @@ import { EtcdHosts } from "../../components";
 import { hosts as provider } from "../../components/providers";
 import { UNKNOWN } from "../../components/providers/base";
 import { EngineReport } from "../../components/providers/report";
-import { fromWire, toWire } from "../../components/wire";
+import { fromWire, toWire } from "../../components/state/wire";
 import { parseHosts } from "../../config";
 import { CA_A, CA_B } from "../manifests/pem";
 import { Authority } from "../world/pki";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdHosts, type EtcdHostsArgs, hostSans } from "../../components";
-import { readHosts } from "../../components/read-hosts";
+import { readHosts } from "../../components/arguments/read-hosts";
 import { isDeciding } from "../../config";
 import { CA_A, CA_B } from "../manifests/pem";
 import { Authority } from "../world/pki";

@@ -1,5 +1,5 @@
 import { certificateSecret, leafSecret, rollout, trustBundle } from "../../components/providers";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 import { trustBundleName } from "../../config";
 import type { Ports } from "../../rollout";
 import { OWNER, Scenario, tlsSpec } from "../world";

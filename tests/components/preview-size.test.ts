@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 import { plainSpec, Scenario, tlsSpec } from "../world";
 import { provideSecrets } from "../world/given";
 import { preview } from "../world/program";

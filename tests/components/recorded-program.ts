@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts, readStackConfig } from "../../components";
-import { fromWire, toWire } from "../../components/wire";
+import { fromWire, toWire } from "../../components/state/wire";
 import {
   type RecordedResource,
   type RecordedState,

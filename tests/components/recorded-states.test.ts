@@ -1,5 +1,5 @@
 import * as providers from "../../components/providers";
-import { fromWire, toWire } from "../../components/wire";
+import { fromWire, toWire } from "../../components/state/wire";
 import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../manifests";
 import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets } from "./recorded-program";
 import { type RecordedResource, type RecordedState, recordedStates, stackOf } from "./recorded-state";

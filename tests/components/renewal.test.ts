@@ -1,4 +1,4 @@
-import { renewalNotice } from "../../components/renewal";
+import { renewalNotice } from "../../components/certificates/renewal";
 
 const notice = (now: string) =>
   renewalNotice(

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { LastOperation } from "../../components/outputs";
-import { lastOperation } from "../../components/rollout-outputs";
+import { lastOperation } from "../../components/resources/rollout-outputs";
+import type { LastOperation } from "../../components/state/outputs";
 import { recorded } from "../timeline/fixtures";
 
 /** The output of a program whose rollout has this record. */

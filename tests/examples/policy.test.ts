@@ -1,7 +1,7 @@
 import type { PolicyPackArgs, ResourceValidationPolicy } from "@pulumi/policy";
 import { UNKNOWN } from "../../components/providers/base";
 import { kubernetesProviders } from "../../components/providers/kubernetes";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 import type { EtcdSpec } from "../../config";
 import { plainSpec, Scenario } from "../world";
 

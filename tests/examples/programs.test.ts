@@ -2,7 +2,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 import { CA_A } from "../manifests/pem";
 
 const ROOT = join(__dirname, "../..");

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { fromWire, toWire } from "../../components/wire";
+import { fromWire, toWire } from "../../components/state/wire";
 import { Deployment } from "../world/pulumi";
 
 /**

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { transformSync } from "@swc/core";
-import { toWire } from "../../components/wire";
+import { toWire } from "../../components/state/wire";
 
 const ALWAYS = ["endpoints", "members", "trust", "conditions", "lastOperation"];
 const WITH_TLS = ["clientSecretName", "caBundle", "trustHoldsUntil"];

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LastOperation } from "../../components/outputs";
+import type { LastOperation } from "../../components/state/outputs";
 
 /** The outputs of a cluster that got certificates of another CA; see fixtures/README.md. */
 export const REISSUE = join(__dirname, "fixtures/reissue.json");

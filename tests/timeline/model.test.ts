@@ -1,4 +1,4 @@
-import type { LastOperation } from "../../components/outputs";
+import type { LastOperation } from "../../components/state/outputs";
 import { type Model, modelOf } from "../../timeline/model";
 import { recordedStates } from "../components/recorded-state";
 import { type Outputs, recorded, untimed } from "./fixtures";

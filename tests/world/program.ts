@@ -1,5 +1,5 @@
-import { fingerprint } from "../../components/fingerprint";
 import { UNKNOWN } from "../../components/providers/base";
+import { fingerprint } from "../../components/state/fingerprint";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../config";
 import { finalStage, type KubeObject, ownerText, renderCertificates, renderWorkload } from "../../manifests";
 import type { Cost, Ports, RestartRecord } from "../../rollout";

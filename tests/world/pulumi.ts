@@ -1,6 +1,6 @@
 import { UNKNOWN } from "../../components/providers/base";
 import { kubernetesProviders } from "../../components/providers/kubernetes";
-import { fromWire, toWire } from "../../components/wire";
+import { fromWire, toWire } from "../../components/state/wire";
 import { type Ports, Refusal } from "../../rollout";
 import { frozen } from "./frozen";
 

@@ -7,7 +7,7 @@ import { CA_A } from "../../manifests/pem";
 import { CLUSTERS, HOSTS } from "./samples";
 
 // Every case declares the same cluster.
-jest.mock("../../../components/declared", () => ({ declareOnce: () => {} }));
+jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
 
 jest.setTimeout(30_000);
 

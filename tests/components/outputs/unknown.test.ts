@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../components";
 
-jest.mock("../../../components/declared", () => ({ declareOnce: () => {} }));
+jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
 jest.setTimeout(30_000);
 
 /** The inputs in a preview, in which those that are not known are absent. */

@@ -6,8 +6,8 @@ import { keysTable } from "../../../config/generate/keys";
 import { clusterConfig, type SchemaNode, schemaOf } from "../../../config/input";
 
 test.each([
-  ["components/args.ts", clusterArgsTypes],
-  ["components/hosts-args.ts", hostArgsTypes],
+  ["components/arguments/args.ts", clusterArgsTypes],
+  ["components/arguments/hosts-args.ts", hostArgsTypes],
   ["docs/reference/keys.md", keysTable],
 ])("%s matches the schema (`make schema` writes it)", (file, text) => {
   expect(readFileSync(join(__dirname, "../../..", file), "utf8")).toBe(text());

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fingerprint } from "../../../components/fingerprint";
 import { copiedSecret } from "../../../components/providers/copied-secret";
+import { fingerprint } from "../../../components/state/fingerprint";
 import { type EtcdSpec, parseSpec, type SavedFile } from "../../../config";
 import { Cluster, readTrustedCas } from "../../../rollout/cluster";
 import type { Ports } from "../../../rollout/ports";

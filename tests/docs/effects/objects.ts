@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { OwnCa } from "../../../components/own-ca";
+import { OwnCa } from "../../../components/certificates/own-ca";
 import { certificateOf, type EtcdSpec, parseSpec } from "../../../config";
 import { allObjects, settledObjects } from "../../../construct/objects";
 import { normalizeTrust } from "../../../manifests";

@@ -1,4 +1,4 @@
-import type { LastOperation } from "../../../components/outputs";
+import type { LastOperation } from "../../../components/state/outputs";
 import type { EtcdSpec } from "../../../config";
 import { Scenario, tlsSpec } from "../../world";
 

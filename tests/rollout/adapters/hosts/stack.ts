@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { UNKNOWN } from "../../../../components/providers/base";
 import { hosts as provider } from "../../../../components/providers/hosts";
 import { EngineReport } from "../../../../components/providers/report";
-import { fromWire, toWire } from "../../../../components/wire";
+import { fromWire, toWire } from "../../../../components/state/wire";
 import { parseHosts } from "../../../../config";
 import { installScript } from "../../../../manifests";
 import { eventually, findEtcd } from "../etcd/etcd-process";

@@ -1,0 +1,116 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { isDeferred, mapInput } from "./inputs";
+import { filledIn } from "./placeholder";
+import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
+import { blurred, NOT_KNOWN, type Sketch, sketchOf } from "./sketch";
+
+/** Adds a check to the object. It is not applied to an outline with placeholder values. */
+export type Guard = (object: KubeObject, spec: EtcdSpec) => KubeObject;
+
+/** The keys on which the values of `from` depend: the names of objects, and those in certificates. */
+const IN_NAMES = ["tls", "clusterDomain", "workload"];
+
+/** The validated arguments of a cluster. */
+export class ClusterArgs {
+  private constructor(
+    /**
+     * The spec with placeholders for Outputs. The fields that decide which resources exist always have their real
+     * values.
+     */
+    readonly shape: EtcdSpec,
+    readonly spec: pulumi.Input<EtcdSpec>,
+    readonly protect: boolean,
+    readonly adopt: string | undefined,
+    /** See `ReadArgs`. */
+    readonly awaits: true | undefined,
+    /** Only in a preview with Outputs. */
+    private readonly sketch: pulumi.Output<Sketch | undefined> | undefined,
+  ) {}
+
+  /** Validates as `readArgs`. `component`: its name; `opts`: its options. */
+  static read(
+    component: string,
+    args: Args,
+    opts: pulumi.ComponentResourceOptions | undefined,
+    warn: Reader<ParsedConfig>["warn"],
+  ): ClusterArgs {
+    // If the namespace comes from another resource, that resource creates it.
+    const whole = isDeferred(args.namespace) ? { createNamespace: false, ...args } : args;
+    const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
+    const { shape, real, awaits } = readArgs(whole, opts, reader);
+    const spec = mapInput(real, (parsed) => parsed.spec);
+    const sketch = isDeferred(real) && pulumi.runtime.isDryRun() ? sketchOf(whole, decidingOnly(whole)) : undefined;
+    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, sketch);
+  }
+
+  /** With a spec that declares the same resources. */
+  withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
+    const changed = (sketch: Sketch) => change(sketch.args, sketch.spec).apply((spec) => ({ ...sketch, spec }));
+    const sketch = this.sketch?.apply(
+      (found) => (found?.lacks.length === 0 ? changed(found) : found) as Sketch | undefined,
+    );
+    return new ClusterArgs(this.shape, change(args, this.spec), this.protect, this.adopt, this.awaits, sketch);
+  }
+
+  /** Renders an object. Its fields are Outputs if the spec is one. */
+  object(render: (spec: EtcdSpec) => KubeObject, guard: Guard = (object) => object): KubeObject {
+    const outline = render(this.shape);
+    if (!isDeferred(this.spec)) return guard(outline, this.shape);
+    const { apiVersion, kind, ...fields } = outline;
+    const real = this.orSketched(
+      mapInput(this.spec, (spec) => guard(render(spec), spec)),
+      ({ spec, lacks }) => (lacks.length > 0 ? blurred(render(spec)) : render(spec)),
+    ) as pulumi.Output<KubeObject>;
+    // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
+    const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
+    return { apiVersion, kind, ...Object.fromEntries(opened) } as KubeObject;
+  }
+
+  /** Derives a value from the spec. */
+  from<T>(map: (spec: EtcdSpec) => T): pulumi.Input<T> {
+    const real = mapInput(this.spec, map);
+    return this.orSketched(real, ({ spec, lacks }) => (lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec)));
+  }
+
+  private orSketched<T>(real: pulumi.Input<T>, draw: (sketch: Sketch) => unknown): pulumi.Input<T> {
+    if (!this.sketch) return real;
+    const unknown = pulumi.output(this.spec).apply(() => "");
+    return this.sketch.apply((sketch) => (sketch ? filledIn(draw(sketch), NOT_KNOWN, unknown) : real) as T);
+  }
+}
+
+function decidingMonitoring({ podMonitor, rules }: Args): Args {
+  return { ...(podMonitor !== undefined && { podMonitor: {} }), ...(rules !== undefined && { rules: {} }) };
+}
+
+function decidingBackup({ volume, s3 }: Args): Args {
+  const { claim } = (volume ?? {}) as Args;
+  return {
+    schedule: "@daily",
+    ...(claim !== undefined && { volume: { claim } }),
+    ...(s3 != null && { s3: { bucket: "bucket" } }),
+  };
+}
+
+function decidingAuth({ enabled, users }: Args): Args {
+  return { secretName: "secret", enabled, ...(users != null && { users: [] }) };
+}
+
+function decidingOnly(args: Args): Args {
+  const { name, replicas, workload, createNamespace, protect, adopt, namespace } = args;
+  const { service, networkPolicy, monitoring, backup, auth } = args;
+  const kind = typeof workload === "object" && workload !== null ? (workload as Args).kind : workload;
+  const plain = isDeferred(namespace) ? "namespace" : namespace;
+  return {
+    ...{ name, replicas, createNamespace, protect, adopt, namespace: plain },
+    ...(kind !== undefined && { workload: { kind } }),
+    ...(service != null && { service: { perMember: (service as Args).perMember } }),
+    ...(networkPolicy != null && { networkPolicy: {} }),
+    ...(monitoring != null && { monitoring: decidingMonitoring(monitoring as Args) }),
+    ...(backup != null && { backup: decidingBackup(backup as Args) }),
+    ...(auth != null && { auth: decidingAuth(auth as Args) }),
+    ...decidingTls(args),
+  };
+}

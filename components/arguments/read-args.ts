@@ -1,0 +1,112 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isDeciding, type ParsedConfig } from "../../config";
+import { deferredValues } from "./inputs";
+import { readingArgsOf } from "./run-error";
+import { refuse, secretProblems } from "./secrets";
+
+export type Args = Record<string, unknown>;
+
+/** What differs between the components in reading their arguments. */
+export interface Reader<T> {
+  /** Name of the component. */
+  component: string;
+  /** @throws ConfigError */
+  parse(args: Args): T;
+  /** The arguments that decide which resources exist, with placeholders for the other required arguments. */
+  decidingOnly(args: Args): Args;
+  /** Whether the value at a path decides that. Default: as for the keys of a cluster. */
+  isDeciding?(path: string): boolean;
+  /** Why a secret is refused as an argument, and what to do instead. */
+  secretRule: string;
+  warn(problem: ParsedConfig["warnings"][number]): void;
+}
+
+/** The validated arguments of a component. */
+export interface ReadArgs<T> {
+  /** Has placeholders for Outputs. What decides which resources exist always has its real value. */
+  shape: T;
+  /** An Output if an argument is one. */
+  real: pulumi.Input<T>;
+  /**
+   * True if the program itself may create what the cluster needs, such as its issuer or its hosts: an argument is an
+   * Output, or the component has `dependsOn`. A preview does not find them yet.
+   */
+  awaits: true | undefined;
+}
+
+/**
+ * Throws `RunError` with every invalid key. Outputs are validated once they are known: in the preview, or in the update
+ * if they come from a new resource.
+ */
+export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
+  args: Args,
+  opts: pulumi.ComponentResourceOptions | undefined,
+  { component, parse, decidingOnly, isDeciding: decides, secretRule, warn }: Reader<T>,
+): ReadArgs<T> {
+  const read = (known: Args) => {
+    const parsed = readingArgsOf(component, () => parse(known));
+    parsed.warnings.forEach(warn);
+    return parsed;
+  };
+  const deferred = deferredValues(args);
+  if (deferred.length === 0) {
+    const parsed = read(args);
+    return { shape: parsed, real: parsed, awaits: hasDependencies(opts) || undefined };
+  }
+  refuseDeciding(component, deferred, decides);
+  const shape = readingArgsOf(component, () => parse(decidingOnly(args)));
+  const refuseAll = (problems: string[]) => readingArgsOf(component, () => refuse(problems));
+  const real = pulumi
+    .all([pulumi.output(args), pulumi.output(secretProblems(deferred, secretRule)).apply(refuseAll)])
+    .apply(([known]) => read(known as Args)) as pulumi.Output<T>;
+  return { shape, real, awaits: true };
+}
+
+/** Throws `RunError` with every Output that decides which resources exist. */
+export function refuseDeciding(
+  component: string,
+  deferred: [path: string, value: unknown][],
+  decides: (path: string) => boolean = isDeciding,
+): void {
+  const rule = "must be known when the program runs, because it decides which resources exist. Use a plain value";
+  const paths = deferred.map(([path]) => path);
+  const problems = paths.filter((path) => decides(path)).map((path) => `etcd:${path} = an Output: ${rule}`);
+  readingArgsOf(component, () => refuse(problems));
+}
+
+/** The part of `tls` that decides which resources exist, for `Reader.decidingOnly`. */
+export function decidingTls({ tls }: Args): Args {
+  if (tls === undefined || tls === null) return {};
+  const { ca, secrets, issuer, issuerRef, certificates, clients, rotate } = tls as Args;
+  const made = (certificates ?? []) as Args[];
+  return {
+    tls: {
+      ...(ca !== undefined && { ca }),
+      ...(rotate !== undefined && { rotate }),
+      ...(secrets !== undefined && {
+        secrets: Object.fromEntries(
+          Object.entries(secrets as Args).map(([alias, name]) => [alias, name == null ? name : "secret"]),
+        ),
+      }),
+      ...(issuer !== undefined && { issuer: decidingIssuer(issuer) }),
+      ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }),
+      ...(clients !== undefined && {
+        clients: Array.isArray(clients) ? clients.map(({ name }: Args) => ({ name })) : clients,
+      }),
+      ...(certificates !== undefined && {
+        certificates: made.map(({ alias, sameAs }) => ({ alias, ...(sameAs !== undefined && { sameAs }) })),
+      }),
+    },
+  };
+}
+
+function decidingIssuer(issuer: unknown): unknown {
+  if (typeof issuer !== "object" || issuer === null) return issuer;
+  const { generation, issuerRef } = issuer as Args;
+  return { generation, ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }) };
+}
+
+function hasDependencies(opts: pulumi.ComponentResourceOptions | undefined): boolean {
+  const given = opts?.dependsOn;
+  return given !== undefined && !(Array.isArray(given) && given.length === 0);
+}

@@ -1,0 +1,27 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ConfigError } from "../../config";
+
+/**
+ * An error that Pulumi prints without a stack trace. Its message is final: if an Output fails, the SDK would put the name
+ * of every property before it that needs the Output.
+ */
+export function runError(message: string): pulumi.RunError {
+  return Object.defineProperty(new pulumi.RunError(message), "message", { get: () => message, set: () => {} });
+}
+
+/** The stack program has one cluster, whose name is the prefix of the config keys in errors. */
+const STACK_PROGRAM = "etcd";
+
+/**
+ * Reads arguments. Invalid ones throw `RunError`, which Pulumi prints without a stack trace.
+ *
+ * @param component Name of the component. A program may declare several, so the error begins with it.
+ */
+export function readingArgsOf<T>(component: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ConfigError || error instanceof pulumi.RunError)) throw error;
+    throw runError(component === STACK_PROGRAM ? error.message : `${component}: ${error.message}`);
+  }
+}

@@ -1,0 +1,22 @@
+import * as pulumi from "@pulumi/pulumi";
+import { IN_KUBERNETES } from "../../config";
+import { runError } from "./run-error";
+
+/** As `IN_KUBERNETES`, for members on hosts. */
+export const ON_HOSTS =
+  "must not be a secret, because it would appear in plaintext on the hosts, in the state and in previews";
+
+/** Problems of the arguments that are Pulumi secrets, by their paths. */
+export async function secretProblems(
+  values: [path: string, value: unknown][],
+  rule = IN_KUBERNETES,
+): Promise<string[]> {
+  const secret = await Promise.all(values.map(([, value]) => pulumi.isSecret(pulumi.output(value))));
+  const paths = values.flatMap(([path], index) => (secret[index] ? [path] : []));
+  return paths.map((path) => `etcd:${path} = [secret]: ${rule}. If the value is no secret, pass pulumi.unsecret(...)`);
+}
+
+/** Throws `RunError` if there are problems: the program fails without a stack trace. */
+export function refuse(problems: string[]): void {
+  if (problems.length > 0) throw runError(problems.join("\n"));
+}

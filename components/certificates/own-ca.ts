@@ -1,0 +1,168 @@
+import * as pulumi from "@pulumi/pulumi";
+import * as tls from "@pulumi/tls";
+import {
+  type CaSpec,
+  hoursOf,
+  type KeySpec,
+  type LeafAlias,
+  type LeafSpec,
+  ownCertificates,
+  type SubjectSpec,
+  type TlsSpec,
+} from "../../config";
+import { isDeferred, mapInput } from "../arguments/inputs";
+import { announceRenewal } from "./renewal";
+
+const NEVER_ROTATED = "";
+
+/** A leaf certificate of the cluster's own CA. The key is a Pulumi secret. */
+export interface OwnLeaf {
+  alias: LeafAlias;
+  certificate: pulumi.Output<string>;
+  key: pulumi.Output<string>;
+}
+
+/**
+ * The cluster's own CA and its leaf certificates. All keys are in Pulumi's state, encrypted. The leaf certificates'
+ * keys are also in their Secrets.
+ *
+ * The names of the CA's resources contain its generation. So Pulumi creates a new CA next to the old one, and deletes
+ * the old one only at the end of a successful update: until then the config can be reverted.
+ */
+export class OwnCa {
+  readonly certificate: pulumi.Output<string>;
+  /** Identifies the CA's key. A preview does not know it if the update creates a new key. */
+  readonly keyId: pulumi.Output<string>;
+  readonly leaves: OwnLeaf[];
+  readonly #opts: pulumi.CustomResourceOptions;
+  readonly #key: tls.PrivateKey;
+
+  /**
+   * @param made Decides, with `ca`, which resources exist.
+   * @param leaf Returns the spec of an alias's certificate.
+   */
+  constructor(
+    name: string,
+    made: Pick<TlsSpec, "certificates" | "clients" | "rotate">,
+    ca: CaSpec,
+    opts: pulumi.CustomResourceOptions,
+    leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
+  ) {
+    this.#opts = opts;
+    const title = `${name}-ca-${ca.generation}`;
+    this.#key = new tls.PrivateKey(title, keyArgs(ca.privateKey), this.#opts);
+    const signed = new tls.SelfSignedCert(
+      title,
+      {
+        privateKeyPem: this.#key.privateKeyPem,
+        subject: subjectArgs(ca.commonName, ca.subject),
+        isCaCertificate: true,
+        allowedUses: ["cert_signing", "crl_signing", "digital_signature"],
+        setSubjectKeyId: true,
+        ...lifetime(ca),
+      },
+      this.#opts,
+    );
+    this.certificate = signed.certPem;
+    this.keyId = this.#key.id;
+    announceRenewal(signed, `the CA ${ca.commonName}`, ca);
+    this.leaves = ownCertificates(made).map(({ alias }) =>
+      this.#leaf(`${name}-${alias}`, alias, leaf(alias), made.rotate),
+    );
+  }
+
+  #leaf(title: string, alias: LeafAlias, spec: pulumi.Input<LeafSpec>, rotate: string | undefined): OwnLeaf {
+    const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
+    // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
+    // set, because Pulumi ignores a change from no trigger to a first one.
+    const key = new tls.PrivateKey(title, fieldsOf(of((leaf) => keyArgs(leaf.privateKey))), {
+      ...this.#opts,
+      replacementTrigger: rotate ?? NEVER_ROTATED,
+    });
+    const request = new tls.CertRequest(
+      title,
+      {
+        privateKeyPem: key.privateKeyPem,
+        subject: of(({ commonName, subject }) => subjectArgs(commonName, subject)),
+        dnsNames: of(({ dnsNames }) => dnsNames),
+        ipAddresses: of(({ ipAddresses }) => ipAddresses),
+        uris: of(({ uris }) => uris),
+      },
+      this.#opts,
+    );
+    const ends = of(({ duration, renewBefore }) => ({ duration: duration!, renewBefore: renewBefore! }));
+    const signed = new tls.LocallySignedCert(
+      title,
+      {
+        certRequestPem: request.certRequestPem,
+        caPrivateKeyPem: this.#key.privateKeyPem,
+        caCertPem: this.certificate,
+        allowedUses: of(({ usages }) => usages.map(allowedUse)),
+        setSubjectKeyId: true,
+        validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
+        earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
+      },
+      this.#opts,
+    );
+    announceRenewal(signed, `the ${alias} certificate`, ends);
+    const pem = pulumi
+      .all([of(({ privateKey }) => privateKey.encoding), key.privateKeyPem, key.privateKeyPemPkcs8])
+      .apply(([encoding, pkcs1, pkcs8]) => (encoding === "PKCS8" ? pkcs8 : pkcs1));
+    return { alias, certificate: signed.certPem, key: pulumi.secret(pem) };
+  }
+}
+
+/** The arguments of a key, each as an Output if `args` is one: the resource needs an object. */
+function fieldsOf(args: pulumi.Input<tls.PrivateKeyArgs>): tls.PrivateKeyArgs {
+  if (!isDeferred(args)) return args as tls.PrivateKeyArgs;
+  const field = <K extends keyof tls.PrivateKeyArgs>(key: K) => pulumi.output(args).apply((each) => each[key]);
+  return {
+    algorithm: field("algorithm") as pulumi.Input<string>,
+    rsaBits: field("rsaBits") as pulumi.Input<number>,
+    ecdsaCurve: field("ecdsaCurve") as pulumi.Input<string>,
+  };
+}
+
+function lifetime({ duration, renewBefore }: Pick<CaSpec, "duration" | "renewBefore">) {
+  return { validityPeriodHours: hoursOf(duration), earlyRenewalHours: hoursOf(renewBefore) };
+}
+
+function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
+  switch (algorithm) {
+    case "RSA":
+      return { algorithm, rsaBits: size };
+    case "ECDSA":
+      return { algorithm, ecdsaCurve: `P${size}` };
+    case "Ed25519":
+      return { algorithm: "ED25519" };
+  }
+}
+
+function subjectArgs(commonName: string, subject: SubjectSpec) {
+  return {
+    commonName: commonName || undefined,
+    country: subject.countries?.[0],
+    organization: subject.organizations?.[0],
+    organizationalUnit: subject.organizationalUnits?.[0],
+    locality: subject.localities?.[0],
+    province: subject.provinces?.[0],
+    postalCode: subject.postalCodes?.[0],
+    streetAddresses: subject.streetAddresses,
+    serialNumber: subject.serialNumber,
+  };
+}
+
+/** Key usages by cert-manager's name, if @pulumi/tls's name is not the same with underscores. */
+const ALLOWED_USES: Record<string, string> = {
+  signing: "digital_signature",
+  "cert sign": "cert_signing",
+  "crl sign": "crl_signing",
+  any: "any_extended",
+  "s/mime": "email_protection",
+  "microsoft sgc": "microsoft_server_gated_crypto",
+  "netscape sgc": "netscape_server_gated_crypto",
+};
+
+function allowedUse(usage: string): string {
+  return ALLOWED_USES[usage] ?? usage.replaceAll(" ", "_");
+}

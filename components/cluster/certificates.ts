@@ -1,0 +1,105 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { certificateName, certificateOf, type LeafAlias, ownCertificates } from "../../config";
+import { renderCertificates } from "../../manifests";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { OwnCa } from "../certificates/own-ca";
+import { declareOwnIssuer } from "../issuer/issuer";
+import {
+  CertificateSecret,
+  CopiedSecret,
+  type DynamicOptions,
+  LeafSecret,
+  type Place,
+  TrustBundle,
+} from "../resources/dynamic";
+import { declareObject } from "../resources/kubernetes-resource";
+import { Part } from "../resources/parts";
+import { fingerprint } from "../state/fingerprint";
+import { onlyTrusted } from "./only-trusted";
+
+/** The resources that must exist before Rollout, and its inputs from them. */
+export interface DeclaredTls {
+  bundle?: TrustBundle;
+  certificates: pulumi.Resource[];
+  /** The cluster's own CA, PEM. */
+  ca?: pulumi.Input<string> | undefined;
+  caKey?: pulumi.Input<string> | undefined;
+  /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
+  leaves?: Record<string, pulumi.Output<string>>;
+}
+
+/** Declares the trust bundle, then the certificates: members must trust a new CA before its certificates are issued. */
+export function declareTls(
+  place: Place,
+  cluster: ClusterArgs,
+  owner: pulumi.Output<string>,
+  prerequisites: pulumi.Resource[],
+): DeclaredTls {
+  const { tls } = cluster.shape;
+  if (!tls) return { certificates: [] };
+  const { name, parent, connection } = place;
+  const issuer = declareOwnIssuer(place, cluster, prerequisites);
+  const { within } = new Part("EtcdCertificates", place);
+  const own =
+    tls.ca && new OwnCa(name, tls, tls.ca, within, (alias) => cluster.from((spec) => certificateOf(spec.tls, alias)!));
+  const { certificate: ca, keyId: caKey } = own ?? {};
+  const { spec, awaits } = cluster;
+  const bundle = new TrustBundle(
+    name,
+    { spec, owner, awaits, ca, caKey },
+    { parent, connection, dependsOn: [...prerequisites, ...issuer] },
+  );
+  const declared = { name, cluster, opts: { ...within, connection, dependsOn: [bundle] } };
+  if (own) return { bundle, ca, caKey, ...ownLeaves(declared, own) };
+  if (tls.secrets) return { bundle, ...copies(declared) };
+  return { bundle, certificates: issued(declared, bundle) };
+}
+
+interface Declared {
+  /** The component's name. */
+  name: string;
+  cluster: ClusterArgs;
+  opts: DynamicOptions;
+}
+
+/** cert-manager's Certificates. Each depends on the resource for its Secret. */
+function issued({ name, cluster, opts }: Declared, bundle: TrustBundle): pulumi.Resource[] {
+  const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
+  const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
+  return aliases.map((alias, index) =>
+    declareObject(
+      `${name}-${alias}`,
+      cluster,
+      (spec) => renderCertificates(spec)[index]!,
+      { parent: opts.parent, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
+      (certificate, spec) => onlyTrusted(certificate, bundle.spec, spec),
+    ),
+  );
+}
+
+function ownLeaves({ name, cluster, opts }: Declared, own: OwnCa) {
+  const certificates = own.leaves.map(({ alias, certificate, key }) => {
+    const args = { ...secretArgs(cluster, alias), cluster: cluster.from((spec) => spec.name) };
+    return new LeafSecret(`${name}-${alias}`, { ...args, certificate, key, ca: own.certificate }, opts);
+  });
+  const leaves = own.leaves.map(({ alias, certificate }) => [alias, certificate.apply(fingerprint)] as const);
+  return { certificates, leaves: Object.fromEntries(leaves) };
+}
+
+function copies({ name, cluster, opts }: Declared) {
+  const { spec, awaits, shape } = cluster;
+  const aliases = (shape.tls?.certificates ?? []).map(({ alias }) => alias);
+  const certificates = aliases.map(
+    (alias) => new CopiedSecret(`${name}-${alias}`, { ...secretArgs(cluster, alias), spec, awaits, alias }, opts),
+  );
+  const leaves = aliases.map((alias, index) => [alias, certificates[index]!.fingerprint] as const);
+  return { certificates, leaves: Object.fromEntries(leaves) };
+}
+
+function secretArgs(cluster: ClusterArgs, alias: LeafAlias) {
+  return {
+    namespace: cluster.from(({ namespace }) => namespace),
+    secretName: cluster.from((spec) => certificateOf(spec.tls, alias)!.secretName),
+    certificateName: cluster.from((spec) => certificateName(spec, alias)),
+  };
+}

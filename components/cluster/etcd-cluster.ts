@@ -1,0 +1,268 @@
+import * as pulumi from "@pulumi/pulumi";
+import { applicationSecrets, describeProblem, type EtcdSpec, trustBundleName } from "../../config";
+import {
+  CLIENT_STAGE,
+  finalStage,
+  PEER_STAGE,
+  renderDisruptionBudget,
+  renderMemberServices,
+  renderNamespace,
+  renderNetworkPolicy,
+  renderServices,
+  renderWorkload,
+  TEMPLATE_HASH,
+} from "../../manifests";
+import type { EtcdClusterArgs } from "../arguments/args";
+import { ClusterArgs } from "../arguments/cluster-args";
+import { atVersion, offeredVersion } from "../arguments/default-version";
+import type { Inferring, TlsOutput } from "../arguments/tls-types";
+import { connectionOf } from "../resources/connection";
+import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
+import { declareObject, kubernetesResource } from "../resources/kubernetes-resource";
+import { onceThere } from "../resources/once-there";
+import { Part } from "../resources/parts";
+import { lastOperation, stackName } from "../resources/rollout-outputs";
+import type { Condition, LastOperation, Member } from "../state/outputs";
+import { declareAuthentication } from "./authentication";
+import { declareBackup, declareBackupClaim } from "./backup";
+import { declareTls } from "./certificates";
+import { declareOnce } from "./declared";
+import { declareMigration } from "./migration";
+import { declareMonitoring } from "./monitoring";
+import { Protection } from "./protection";
+import { onlyAfterWalk, withOwner, workloadArgs } from "./workload";
+
+const OUTPUTS = [
+  "endpoints",
+  "members",
+  "namespace",
+  "serviceName",
+  "workloadName",
+  "clientSecretName",
+  "clientSecretNames",
+  "trustBundleName",
+  "caBundle",
+  "trustHoldsUntil",
+  "trust",
+  "lastBackup",
+  "conditions",
+  "lastOperation",
+] as const;
+
+/**
+ * Fields of the workload that follow from its flags, or hold notes of the engine. `pulumi preview --diff` names them if they
+ * change, without their content. `--json` and the state have the content. The revision of the trust bundle is not among them:
+ * Pulumi prints the whole object if all of its changes are hidden.
+ */
+const FOLLOWING = [
+  "metadata.annotations",
+  ...[CLIENT_STAGE, PEER_STAGE, TEMPLATE_HASH].map((name) => `spec.template.metadata.annotations["${name}"]`),
+  "spec.template.spec.containers[0].volumeMounts",
+  "spec.template.spec.volumes",
+];
+
+/**
+ * Kubernetes changes no claim template in a workload, so Pulumi would replace the workload if `storage.size` changes. Rollout
+ * grows the volumes themselves.
+ */
+const KEPT = ["spec.volumeClaimTemplates"];
+
+/**
+ * An etcd cluster on Kubernetes. Its TLS can be added, changed and removed while the cluster runs.
+ *
+ * An update goes through its children in this order: new CAs are added to the trust bundle, certificates are issued,
+ * the members are restarted one at a time with the new template, and Pulumi applies the same template to the workload.
+ *
+ * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
+ */
+export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResource {
+  /** Client URLs of the Service and of every member, in this order. */
+  readonly endpoints: pulumi.Output<string[]>;
+  /** The etcd members with their registered URLs. */
+  readonly members: pulumi.Output<Member[]>;
+  readonly namespace: pulumi.Output<string>;
+  /** Name of the Service for clients. */
+  readonly serviceName: pulumi.Output<string>;
+  /** Name of the StatefulSet or PetSet. */
+  readonly workloadName: pulumi.Output<string>;
+  /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
+  readonly clientSecretName: TlsOutput<Given>;
+  /** Names of the Secrets of `tls.clients`, by the names of the applications. */
+  readonly clientSecretNames: pulumi.Output<Record<string, string>>;
+  /**
+   * Name of the ConfigMap whose key `ca.crt` has the CA certificates that clients must trust. Undefined without TLS.
+   */
+  readonly trustBundleName: TlsOutput<Given>;
+  /** The CA certificates that clients must trust, PEM. Undefined without TLS. */
+  readonly caBundle: TlsOutput<Given>;
+  /**
+   * Until when the members and clients trust each other if no update runs, RFC 3339. Undefined without TLS. Updates and
+   * `pulumi refresh` determine it again.
+   */
+  readonly trustHoldsUntil: pulumi.Output<string | undefined>;
+  /**
+   * The expiry of each certificate and CA, and when it is renewed and by whom. Updates and `pulumi refresh` determine
+   * it again.
+   */
+  readonly trust: pulumi.Output<string[]>;
+  /**
+   * When the last good snapshot of `backup` was taken, RFC 3339. Undefined if there is none. Updates of the members and
+   * `pulumi refresh` determine it again.
+   */
+  readonly lastBackup: pulumi.Output<string | undefined>;
+  /** Conditions of the last operation, with KubeDB's condition types. */
+  readonly conditions: pulumi.Output<Condition[]>;
+  readonly lastOperation: pulumi.Output<LastOperation>;
+
+  /**
+   * @param args The same keys as in the stack config.
+   * @param opts `provider` or `providers` select the Kubernetes cluster. Default: the cluster of the stack config
+   * (`kubernetes:*`), else that of kubectl. `protect` is used if `args.protect` is absent.
+   * @throws RunError with every invalid key, before any resource is declared.
+   */
+  constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
+    super("etcd:index:EtcdCluster", name, {}, opts);
+    const { protect = opts?.protect, ...others } = args;
+    const given = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
+      pulumi.log.warn(describeProblem(problem), this),
+    );
+    void pulumi.output(given.from(declareOnce));
+    const place = { name, parent: this, connection: connectionOf(this, name) };
+    const offered = offeredVersion(args);
+    const identity = this.declareIdentity(place, given, offered);
+    const cluster = offered
+      ? given.withSpec(args, (each, spec) => atVersion(name, each, spec, identity.defaultVersion))
+      : given;
+    const { namespace, services, objects } = this.declareSurroundings(place, given, identity);
+    const prerequisites = [identity, ...namespace, ...services, ...objects];
+    const { owner } = identity;
+    const { bundle, certificates, ca, caKey, leaves } = declareTls(place, cluster, owner, prerequisites);
+    const { awaits, adopt } = cluster;
+    const needed = [...prerequisites, ...certificates];
+    const migration = declareMigration(place, cluster, args.migrate, needed);
+    const rollout = new Rollout(
+      name,
+      { spec: cluster.spec, owner, awaits, adopt, settled: bundle?.settled, ca, caKey, leaves },
+      { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
+    );
+    const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);
+    const membership = new Membership(
+      name,
+      { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
+      { parent: this, connection: place.connection, dependsOn: [workload] },
+    );
+    this.declareFollowers(place, cluster, membership);
+    const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
+    this.namespace = onceThere(spec.namespace, namespace);
+    this.serviceName = onceThere(spec.name, services);
+    this.workloadName = onceThere(spec.name, [workload]);
+    this.trustBundleName = (
+      bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
+    ) as TlsOutput<Given>;
+    this.endpoints = membership.endpoints;
+    this.members = membership.members;
+    const { tls, backup } = cluster.shape;
+    this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
+    this.clientSecretNames = tls?.clients
+      ? onceThere(cluster.from(applicationSecrets), [rollout])
+      : pulumi.output<Record<string, string>>({});
+    this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
+    this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
+    this.trust = membership.trust.apply((lines) => lines ?? []);
+    this.lastBackup = onlyWith(backup, membership.lastBackup);
+    this.conditions = rollout.conditions;
+    this.lastOperation = lastOperation(rollout);
+    this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
+  }
+
+  private declareIdentity(
+    { name, connection }: Place,
+    cluster: ClusterArgs,
+    defaultVersion: pulumi.Input<string | undefined>,
+  ): Identity {
+    const { shape, adopt, spec: coming } = cluster;
+    const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
+    const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, defaultVersion };
+    return new Identity(name, args, { parent: this, connection });
+  }
+
+  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. */
+  private declareSurroundings(place: Place, cluster: ClusterArgs, identity: Identity) {
+    const { name } = place;
+    const namespace = cluster.shape.createNamespace
+      ? [
+          kubernetesResource(name, cluster.object(renderNamespace), {
+            parent: this,
+            dependsOn: [identity],
+            // Deleting the namespace would delete the members' volumes.
+            retainOnDelete: true,
+            ...protection(cluster.protect),
+          }),
+        ]
+      : [];
+    const opts = { parent: this, dependsOn: [identity, ...namespace] };
+    const services = [name, `${name}-pods`].map((child, index) =>
+      declareObject(child, cluster, (spec) => renderServices(spec)[index]!, opts),
+    );
+    const memberServices = renderMemberServices(cluster.shape).map((_, ordinal) =>
+      declareObject(`${name}-${ordinal}`, cluster, (spec) => renderMemberServices(spec)[ordinal]!, opts),
+    );
+    const policies = renderNetworkPolicy(cluster.shape).map((_, index) =>
+      declareObject(name, cluster, (spec) => renderNetworkPolicy(spec)[index]!, opts),
+    );
+    const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
+    const claims = declareBackupClaim(name, cluster, opts);
+    return { namespace, services, objects: [...memberServices, ...policies, budget, ...claims] };
+  }
+
+  /** What comes after the verified members. */
+  private declareFollowers(place: Place, cluster: ClusterArgs, membership: Membership): void {
+    const { name } = place;
+    const dependsOn = [
+      membership,
+      ...declareAuthentication(place, cluster, membership),
+      ...declareMonitoring(name, cluster, membership, this),
+      ...declareBackup(name, cluster, membership, this),
+    ];
+    new Protection(name, { parent: this, dependsOn, ...protection(cluster.protect) });
+  }
+
+  private declareWorkload(
+    place: Place,
+    cluster: ClusterArgs,
+    rollout: Rollout,
+    owner: pulumi.Output<string>,
+    opts: pulumi.CustomResourceOptions,
+  ): pulumi.Resource {
+    const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
+    const render = (spec: EtcdSpec) => {
+      const rendered = (trustRevision: string | undefined) =>
+        renderWorkload(spec, { stage: finalStage(spec), trustRevision });
+      return withOwner(workloadArgs(rendered, revision), owner);
+    };
+    return declareObject(
+      place.name,
+      cluster,
+      render,
+      {
+        ...new Part("EtcdWorkload", place).within,
+        dependsOn: [rollout],
+        hideDiffs: FOLLOWING,
+        ignoreChanges: KEPT,
+        ...opts,
+        ...protection(cluster.protect),
+      },
+      (object, spec) => onlyAfterWalk(object, rollout.spec, spec),
+    );
+  }
+}
+
+/** `protect: false` would override the option of a protected component, so it is left out. */
+function protection(protect: boolean): pulumi.CustomResourceOptions {
+  return protect ? { protect } : {};
+}
+
+/** An output of Membership that only some clusters have: previews of the others do not show it as unknown. */
+function onlyWith(section: object | undefined, output: pulumi.Output<string | undefined>) {
+  return section ? output.apply((value) => value || undefined) : pulumi.output(undefined);
+}

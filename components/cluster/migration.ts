@@ -1,0 +1,29 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { EtcdClusterArgs } from "../arguments/args";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { Migration, type Place } from "../resources/dynamic";
+
+export interface DeclaredMigration {
+  resources: pulumi.Resource[];
+  /** Options for the workload. */
+  workload: pulumi.CustomResourceOptions;
+}
+
+/** Declares what lets `pulumi destroy` give a migration up. See docs/adr/0021. */
+export function declareMigration(
+  { name, parent, connection }: Place,
+  cluster: ClusterArgs,
+  migrate: EtcdClusterArgs["migrate"],
+  dependsOn: pulumi.Resource[],
+): DeclaredMigration {
+  if (!migrate) return { resources: [], workload: {} };
+  const removeOld: unknown = migrate.removeOld;
+  const oldStay = !removeOld || removeOld === "false";
+  // With `removeOld`, the next update may remove `migrate`, and this resource with it.
+  const opts = { parent, connection, dependsOn, ...(oldStay && cluster.protect && { protect: true }) };
+  return {
+    resources: [new Migration(name, { spec: cluster.spec }, opts)],
+    // Migration deletes it, when its members have left.
+    workload: oldStay ? { retainOnDelete: true } : {},
+  };
+}

@@ -1,0 +1,36 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { type KubeObject, renderMonitoring } from "../../manifests";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { filledIn } from "../arguments/placeholder";
+import type { Membership } from "../resources/dynamic";
+import { declareObject } from "../resources/kubernetes-resource";
+
+/** Replaced by the time at which the trust ends. */
+const PLACEHOLDER = "end-of-the-trust";
+
+/**
+ * Declares the PodMonitor and the PrometheusRule, if the config asks for them. They follow the members: a port with TLS
+ * is open only after the walk, and an alert needs the date that the verification finds.
+ */
+export function declareMonitoring(
+  name: string,
+  cluster: ClusterArgs,
+  membership: Membership,
+  parent: pulumi.Resource,
+): pulumi.Resource[] {
+  const end = membership.trustHoldsUntil.apply(secondsOf);
+  return renderMonitoring(cluster.shape).map((_, index) =>
+    declareObject(
+      name,
+      cluster,
+      (spec) => renderMonitoring(spec, PLACEHOLDER)[index]!,
+      { parent, dependsOn: [membership] },
+      (object) => filledIn(object, PLACEHOLDER, end) as KubeObject,
+    ),
+  );
+}
+
+/** For PromQL. The date is empty if the verification could not read it. */
+function secondsOf(date: string | undefined): string {
+  return date ? String(Math.floor(Date.parse(date) / 1000)) : "Inf";
+}

@@ -1,0 +1,152 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  certificateOf,
+  describeProblem,
+  type EtcdSpec,
+  type LeafAlias,
+  type ParsedHosts,
+  type TrustedCa,
+} from "../../config";
+import { cloudInit, type HostMaterial, installScript } from "../../manifests";
+import { offeredVersion } from "../arguments/default-version";
+import type { EtcdHostsKeys } from "../arguments/hosts-args";
+import { mapInput } from "../arguments/inputs";
+import type { ReadArgs } from "../arguments/read-args";
+import { readHosts } from "../arguments/read-hosts";
+import type { Inferring, TlsOutput } from "../arguments/tls-types";
+import { OwnCa } from "../certificates/own-ca";
+import { HostRollout, Identity } from "../resources/dynamic";
+import { lastOperation, stackName } from "../resources/rollout-outputs";
+import type { Condition, LastOperation, Member } from "../state/outputs";
+import { handedCa, handedLeaves } from "./handed-pem";
+
+export interface HostCertificate {
+  /** PEM, with the intermediate certificates in any order. */
+  certificate: pulumi.Input<string>;
+  /** PEM. */
+  key: pulumi.Input<string>;
+}
+
+/**
+ * The keys of `hostsSchema()`, and the certificates. With `tls.ca` the program creates the certificates. With `tls`
+ * alone, `certificates` and `ca` are required, and each certificate must have the names of every host (`hostSans`).
+ */
+export interface EtcdHostsArgs extends EtcdHostsKeys {
+  /** `peer` and `client` default to the server's certificate. Pulumi keeps them as secrets. */
+  certificates?: { server: HostCertificate; peer?: HostCertificate; client?: HostCertificate };
+  /** The CA certificates that members accept, PEM. Members trust a new CA before its certificates are served. */
+  ca?: pulumi.Input<string>;
+}
+
+/**
+ * An etcd cluster on hosts without Kubernetes: each host runs a member as a systemd service. Its TLS can be added,
+ * changed and removed while the cluster runs.
+ *
+ * Updates connect to the hosts over SSH, with the keys of an SSH agent or of a file. `installScripts` and `cloudInits`
+ * install the members without SSH.
+ */
+export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
+  /** The client URL of each host. */
+  readonly endpoints: pulumi.Output<string[]>;
+  readonly members: pulumi.Output<Member[]>;
+  /** The CA certificates that members accept after the update, PEM. Undefined without TLS. */
+  readonly caBundle: TlsOutput<Given>;
+  /** Shell scripts that install the members, by member name. Secrets, because with TLS they contain private keys. */
+  readonly installScripts: pulumi.Output<Record<string, string>>;
+  /** User data for cloud-init that installs the members, by member name. Secrets, too. */
+  readonly cloudInits: pulumi.Output<Record<string, string>>;
+  readonly conditions: pulumi.Output<Condition[]>;
+  readonly lastOperation: pulumi.Output<LastOperation>;
+
+  /**
+   * @throws RunError with every invalid key, before any resource is declared. Outputs are validated once they are known.
+   */
+  constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
+    // The type in releases before 0.1.0.
+    const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
+    super("etcd:index:EtcdHosts", name, {}, { ...opts, aliases });
+    const { certificates, ca: _, ...keys } = args;
+    const hosts = readHosts(name, keys, certificates, opts, (problem) =>
+      pulumi.log.warn(describeProblem(problem), this),
+    );
+    const { ca, leaves } = this.declareTls(name, args, hosts);
+    const spec = mapInput(hosts.real, (real) => real.spec);
+    const access = mapInput(hosts.real, (real) => real.access);
+    const identity = new Identity(name, { stack: stackName() }, { parent: this });
+    const { owner } = identity;
+    // `protect: false` would override the option of a protected component.
+    const protection = hosts.shape.access.protect && { protect: true };
+    const rollout = new HostRollout(
+      name,
+      { spec, access, owner, awaits: hosts.awaits, leaves, ca, defaultVersion: offeredVersion(keys) },
+      { parent: this, additionalSecretOutputs: ["__leaves"], ...protection },
+    );
+    this.endpoints = rollout.endpoints;
+    this.members = rollout.members;
+    this.caBundle = pulumi.output(ca) as TlsOutput<Given>;
+    this.conditions = rollout.conditions;
+    this.lastOperation = lastOperation(rollout);
+    const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
+    const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
+    this.installScripts = scripts(spec, ca, leaves, owner, rollCall);
+    this.cloudInits = this.installScripts.apply((all) => mapValues(all, cloudInit));
+    this.registerOutputs({ endpoints: this.endpoints, members: this.members, conditions: this.conditions });
+  }
+
+  /** The members' CA and certificates: those of the cluster's own CA, or those that the program provides. */
+  private declareTls(name: string, { certificates, ca }: EtcdHostsArgs, { shape, real }: ReadArgs<ParsedHosts>): Tls {
+    const { spec, own } = shape;
+    if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
+    const leafOf = (alias: LeafAlias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
+    const made = own?.ca && new OwnCa(name, own, own.ca, { parent: this }, leafOf);
+    const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
+    const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
+    return {
+      ca: made ? bundle(made.certificate, trusted) : handedCa(name, ca),
+      leaves: pulumi.secret(leaves) as pulumi.Output<HandedLeaves>,
+    };
+  }
+}
+
+type HandedLeaves = HostMaterial["leaves"];
+
+interface Tls {
+  /** PEM. */
+  ca?: pulumi.Input<string> | undefined;
+  leaves: pulumi.Output<HandedLeaves>;
+}
+
+/** On hosts, trusted CAs are always given as PEM. */
+function bundle(ca: pulumi.Output<string>, trusted: pulumi.Input<TrustedCa[]>): pulumi.Output<string> {
+  const pems = (all: TrustedCa[]) => all.flatMap((each) => ("pem" in each ? each.pem : []));
+  return pulumi.all([ca, trusted]).apply(([own, others]) => [own, ...pems(others as TrustedCa[])].join("\n"));
+}
+
+function byAlias({ leaves }: OwnCa): Record<string, HostCertificate> {
+  return Object.fromEntries(leaves.map(({ alias, certificate, key }) => [alias, { certificate, key }]));
+}
+
+function scripts(
+  spec: pulumi.Input<EtcdSpec>,
+  ca: Tls["ca"],
+  leaves: Tls["leaves"],
+  owner: pulumi.Output<string>,
+  rollCall: pulumi.Output<boolean>,
+): pulumi.Output<Record<string, string>> {
+  const render = ([known, pem, material, by, calls]: [EtcdSpec, string | undefined, HandedLeaves, string, boolean]) =>
+    Object.fromEntries(
+      known.hosts!.members.map(({ name }, ordinal) => [
+        name,
+        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by, calls),
+      ]),
+    );
+  return pulumi.secret(
+    pulumi
+      .all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner, rollCall])
+      .apply(render),
+  );
+}
+
+function mapValues(all: Record<string, string>, map: (value: string) => string): Record<string, string> {
+  return Object.fromEntries(Object.entries(all).map(([key, value]) => [key, map(value)]));
+}

@@ -1,0 +1,60 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  describeProblem,
+  IN_KUBERNETES,
+  isDecidingForIssuer,
+  issuerRefOf,
+  type ParsedIssuer,
+  parseIssuer,
+} from "../../config";
+import { isDeferred, mapInput } from "../arguments/inputs";
+import type { EtcdIssuerArgs } from "../arguments/issuer-args";
+import { type Args, type Reader, readArgs } from "../arguments/read-args";
+import { connectionOf } from "../resources/connection";
+import { onceThere } from "../resources/once-there";
+import { stackName } from "../resources/rollout-outputs";
+import type { IssuerReference } from "../state/outputs";
+import { declareIssuer } from "./issuer";
+
+/**
+ * A cert-manager issuer with a CA that suits etcd: it is long-lived, and keeps its key. Several clusters can share one. For
+ * one cluster alone, `tls.issuer` is shorter.
+ */
+export class EtcdIssuer extends pulumi.ComponentResource {
+  /** For `tls.issuerRef` of a cluster. Each generation has another name. */
+  readonly issuerRef: pulumi.Output<IssuerReference>;
+
+  /**
+   * @param opts `provider` or `providers` select the Kubernetes cluster.
+   * @throws RunError with every invalid key, before any resource is declared.
+   */
+  constructor(name: string, args: EtcdIssuerArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("etcd:index:EtcdIssuer", name, {}, opts);
+    const reader: Reader<ParsedIssuer> = {
+      component: name,
+      parse: (known) => parseIssuer(name, known),
+      decidingOnly,
+      isDeciding: isDecidingForIssuer,
+      secretRule: IN_KUBERNETES,
+      warn: (problem) => pulumi.log.warn(describeProblem(problem), this),
+    };
+    const { shape, real, awaits } = readArgs({ ...args }, opts, reader);
+    const objects = declareIssuer(
+      { name, parent: this, connection: connectionOf(this, name) },
+      {
+        shape: shape.spec,
+        from: (map) => mapInput(real, ({ spec }) => map(spec)),
+        path: "",
+        stack: stackName(),
+        awaits,
+      },
+    );
+    this.issuerRef = onceThere(issuerRefOf(shape.spec), objects);
+    this.registerOutputs({ issuerRef: this.issuerRef });
+  }
+}
+
+function decidingOnly({ name, kind, generation, namespace, issuerRef }: Args): Args {
+  const plain = isDeferred(namespace) ? "namespace" : namespace;
+  return { name, kind, generation, namespace: plain, ...(issuerRef != null && { issuerRef: { name: "issuer" } }) };
+}

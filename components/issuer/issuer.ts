@@ -1,0 +1,52 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
+import { type KubeObject, OWNER, renderIssuer } from "../../manifests";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { IssuerSecret, type IssuerSecretArgs, type Place } from "../resources/dynamic";
+import { kubernetesResource } from "../resources/kubernetes-resource";
+import { Part } from "../resources/parts";
+
+/** The validated settings of an issuer. */
+interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits"> {
+  /** Has placeholders for Outputs, but the real names of all objects. */
+  shape: IssuerSpec;
+  from<T>(map: (issuer: IssuerSpec) => T): pulumi.Input<T>;
+}
+
+/**
+ * Declares the objects of an issuer, and returns them. Their names have the generation, so Pulumi creates the next CA beside
+ * the present one, and deletes that only at the end of an update that has succeeded.
+ */
+export function declareIssuer(
+  { name, parent, connection }: Place,
+  { shape, from, ...facts }: Settings,
+  dependsOn: pulumi.Resource[] = [],
+): pulumi.Resource[] {
+  const title = `${name}-${shape.generation}`;
+  const namespace = from((issuer) => issuer.namespace);
+  const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
+  const issuer = from((each) => each);
+  const declared: pulumi.Resource[] = [
+    new IssuerSecret(title, { ...secret, issuer, ...facts }, { parent, connection, dependsOn }),
+  ];
+  for (const [index, { metadata, ...outline }] of renderIssuer(shape).entries()) {
+    const annotations = { ...metadata.annotations, ...(facts.stack !== undefined && { [OWNER]: facts.stack }) };
+    const object = {
+      ...outline,
+      metadata: { ...metadata, annotations, ...(metadata.namespace !== undefined && { namespace }) },
+      spec: from((each) => renderIssuer(each)[index]!.spec),
+    } as KubeObject;
+    const isRoot = metadata.name !== secret.secretName;
+    declared.push(kubernetesResource(isRoot ? `${name}-root` : title, object, { parent, dependsOn: [...declared] }));
+  }
+  return declared;
+}
+
+/** The issuer of `tls.issuer`; none if the cluster has another source of certificates. */
+export function declareOwnIssuer(place: Place, cluster: ClusterArgs, dependsOn: pulumi.Resource[]): pulumi.Resource[] {
+  const shape = ownIssuerOf(cluster.shape);
+  if (!shape) return [];
+  const from: Settings["from"] = (map) => cluster.from((spec) => map(ownIssuerOf(spec)!));
+  const parent = new Part("EtcdIssuer", place);
+  return declareIssuer({ ...place, parent }, { shape, from, path: "tls.issuer", awaits: cluster.awaits }, dependsOn);
+}

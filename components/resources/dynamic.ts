@@ -1,0 +1,309 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { EtcdSpec, HostsAccess, IssuerSpec } from "../../config";
+import { ownerText } from "../../manifests";
+import type { Connection } from "../providers";
+import type { Condition, LastOperation, Member } from "../state/outputs";
+import { toWire, wireName } from "../state/wire";
+import { loader, type ProviderName } from "./loader";
+
+/** Outputs that stay secrets even if a provider returns them as plain values. */
+const SECRETS = ["connection", "key"].map(wireName);
+
+/**
+ * A dynamic resource of this package, of type `pulumi-nodejs:dynamic/etcd:<Type>`. Its provider gets the resource's own
+ * URN, to report progress, and the Kubernetes cluster of an explicit provider.
+ */
+class EtcdDynamicResource extends pulumi.CustomResource {
+  constructor(
+    provider: ProviderName,
+    type: string,
+    name: string,
+    props: pulumi.Inputs,
+    { connection, ...opts }: DynamicOptions,
+  ) {
+    const token = `pulumi-nodejs:dynamic/etcd:${type}`;
+    const resourceUrn = pulumi.createUrn(name, token, opts.parent);
+    const dryRun = pulumi.runtime.isDryRun();
+    const inputs = toWire({ ...props, resourceUrn: withoutDependencies(resourceUrn), dryRun, connection });
+    const additionalSecretOutputs = [...(opts.additionalSecretOutputs ?? []), ...SECRETS];
+    super(token, name, { ...inputs, __provider: loader(provider) }, { ...opts, additionalSecretOutputs });
+  }
+
+  /** An output by its name without the prefix for hidden fields. */
+  protected output<T>(field: string): pulumi.Output<T> {
+    return (this as unknown as Record<string, pulumi.Output<T>>)[wireName(field)]!;
+  }
+}
+
+export interface DynamicOptions extends pulumi.CustomResourceOptions {
+  /** See `connectionOf`. */
+  connection?: pulumi.Input<Connection> | undefined;
+}
+
+/** What all children of a component need. */
+export interface Place extends Pick<DynamicOptions, "connection"> {
+  /** The component's name. The children's names begin with it. */
+  name: string;
+  parent: pulumi.Resource;
+}
+
+export interface IdentityArgs {
+  stack: string;
+  place?: pulumi.Input<Pick<EtcdSpec, "name" | "namespace" | "workload">>;
+  /** See `CommonInputs`. */
+  coming?: pulumi.Input<EtcdSpec>;
+  createNamespace?: boolean;
+  defaultVersion?: pulumi.Input<string | undefined>;
+  adopt?: string | undefined;
+}
+
+/** The owner of a cluster: an ID in the stack's state. */
+export class Identity extends EtcdDynamicResource {
+  constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
+    super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined }, opts);
+  }
+
+  /** The version of etcd if the arguments have none. */
+  get defaultVersion(): pulumi.Output<string | undefined> {
+    return this.output("defaultVersion");
+  }
+
+  get rollCall(): pulumi.Output<boolean | undefined> {
+    return this.output("rollCall");
+  }
+
+  /** The text for the workload's annotation. */
+  get owner(): pulumi.Output<string> {
+    return pulumi
+      .all([this.output<string>("stack"), this.output<string>("ownerId")])
+      .apply(([stack, id]) => ownerText(stack, id));
+  }
+}
+
+/**
+ * The value without its dependencies. Otherwise the resource would depend on its parent, and so on all children of the
+ * parent, including itself.
+ */
+function withoutDependencies(output: pulumi.Output<string>): Promise<string> {
+  return new Promise((resolve) => output.apply(resolve));
+}
+
+export interface TrustBundleArgs {
+  spec: pulumi.Input<EtcdSpec>;
+  owner: pulumi.Input<string>;
+  awaits?: boolean | undefined;
+  /** The cluster's own CA, PEM. */
+  ca?: pulumi.Input<string> | undefined;
+  /** Identifies the key of the cluster's own CA. */
+  caKey?: pulumi.Input<string> | undefined;
+}
+
+/** The CA certificates that members accept. It adds a new CA before a certificate of that CA is issued. */
+export class TrustBundle extends EtcdDynamicResource {
+  constructor(name: string, args: TrustBundleArgs, opts: DynamicOptions) {
+    super("trustBundle", "TrustBundle", name, { ...args, settled: undefined }, opts);
+  }
+
+  /** The spec whose issuers all members trust. */
+  get spec(): pulumi.Output<EtcdSpec> {
+    return this.output("spec");
+  }
+
+  /** The final trust bundle, without CAs that no certificate needs any more, PEM. */
+  get settled(): pulumi.Output<string> {
+    return this.output("settled");
+  }
+}
+
+/** Outputs that a preview does not know. */
+const WALK_RECORD = {
+  operation: undefined,
+  plan: undefined,
+  steps: undefined,
+  conditions: undefined,
+  restarts: undefined,
+  durationMs: undefined,
+  completedAt: undefined,
+  timeline: undefined,
+  trustRevision: undefined,
+};
+
+/** A resource that restarts members, on Kubernetes or on hosts. */
+class WalkResource extends EtcdDynamicResource {
+  declare readonly operation: pulumi.Output<LastOperation["operation"]>;
+  declare readonly steps: pulumi.Output<string[]>;
+  declare readonly conditions: pulumi.Output<Condition[]>;
+  declare readonly restarts: pulumi.Output<LastOperation["restarts"]>;
+  declare readonly durationMs: pulumi.Output<number>;
+  declare readonly completedAt: pulumi.Output<string>;
+  declare readonly __timeline: pulumi.Output<LastOperation["__timeline"]>;
+}
+
+export interface RolloutArgs {
+  spec: pulumi.Input<EtcdSpec>;
+  owner: pulumi.Input<string>;
+  adopt?: string | undefined;
+  awaits?: boolean | undefined;
+  /** The final trust bundle from TrustBundle, PEM. */
+  settled?: pulumi.Input<string> | undefined;
+  /** The cluster's own CA, PEM. */
+  ca?: pulumi.Input<string> | undefined;
+  /** Identifies the key of the cluster's own CA. */
+  caKey?: pulumi.Input<string> | undefined;
+  /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
+  leaves?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
+}
+
+/** Restarts the members one at a time until they match the spec. */
+export class Rollout extends WalkResource {
+  constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
+    super("rollout", "Rollout", name, { ...args, ...WALK_RECORD }, { ...opts, hideDiffs: ["cost"] });
+  }
+
+  /** The spec that all members match. */
+  get spec(): pulumi.Output<EtcdSpec> {
+    return this.output("spec");
+  }
+
+  get trustRevision(): pulumi.Output<string | undefined> {
+    return this.output("trustRevision");
+  }
+}
+
+/** If the stack is destroyed, it takes the members out of the etcd that they have joined. */
+export class Migration extends EtcdDynamicResource {
+  constructor(name: string, args: { spec: pulumi.Input<EtcdSpec> }, opts: DynamicOptions) {
+    super("migration", "Migration", name, { ...args }, opts);
+  }
+}
+
+export interface MembershipArgs {
+  spec: pulumi.Input<EtcdSpec>;
+  rolloutCompletedAt: pulumi.Input<string>;
+}
+
+/** Outputs that a preview does not know. */
+const VERIFIED = {
+  endpoints: undefined,
+  members: undefined,
+  clientSecretName: undefined,
+  caBundle: undefined,
+  trustHoldsUntil: undefined,
+  trust: undefined,
+  lastBackup: undefined,
+};
+
+/** The members of the verified cluster. */
+export class Membership extends EtcdDynamicResource {
+  declare readonly endpoints: pulumi.Output<string[]>;
+  declare readonly members: pulumi.Output<Member[]>;
+  declare readonly clientSecretName: pulumi.Output<string | undefined>;
+  /** Absent in the state of earlier releases. */
+  declare readonly trustHoldsUntil: pulumi.Output<string | undefined>;
+  declare readonly trust: pulumi.Output<string[] | undefined>;
+  declare readonly lastBackup: pulumi.Output<string | undefined>;
+
+  constructor(name: string, args: MembershipArgs, opts: DynamicOptions) {
+    super("membership", "Membership", name, { ...args, ...VERIFIED, drift: undefined }, opts);
+  }
+
+  get caBundle(): pulumi.Output<string | undefined> {
+    return this.output("caBundle");
+  }
+}
+
+/** etcd's users and roles, and whether authentication is on. Pulumi changes nothing in etcd if it deletes this resource. */
+export class Authentication extends EtcdDynamicResource {
+  constructor(
+    name: string,
+    args: { spec: pulumi.Input<EtcdSpec>; awaits?: boolean | undefined },
+    opts: DynamicOptions,
+  ) {
+    super("authentication", "Authentication", name, { ...args }, opts);
+  }
+}
+
+export interface CertificateSecretArgs {
+  namespace: pulumi.Input<string>;
+  secretName: pulumi.Input<string>;
+  certificateName: pulumi.Input<string>;
+}
+
+/** The Secret of a cert-manager Certificate. It is deleted after the Certificate, once no pod mounts it. */
+export class CertificateSecret extends EtcdDynamicResource {
+  constructor(name: string, args: CertificateSecretArgs, opts: DynamicOptions) {
+    super("certificateSecret", "CertificateSecret", name, { ...args }, opts);
+  }
+}
+
+export interface IssuerSecretArgs extends CertificateSecretArgs {
+  issuer: pulumi.Input<IssuerSpec>;
+  path: string;
+  stack?: string | undefined;
+  awaits?: boolean | undefined;
+}
+
+/** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
+export class IssuerSecret extends EtcdDynamicResource {
+  constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
+    super("issuerSecret", "IssuerSecret", name, { ...args }, opts);
+  }
+}
+
+export interface LeafSecretArgs extends CertificateSecretArgs {
+  /** Name of the etcd cluster. */
+  cluster: pulumi.Input<string>;
+  /** PEM. */
+  certificate: pulumi.Input<string>;
+  /** PEM. Must be a Pulumi secret. */
+  key: pulumi.Input<string>;
+  /** PEM. */
+  ca: pulumi.Input<string>;
+}
+
+/** A Secret with a leaf certificate of the cluster's own CA. It is updated in place. */
+export class LeafSecret extends EtcdDynamicResource {
+  constructor(name: string, args: LeafSecretArgs, opts: DynamicOptions) {
+    super("leafSecret", "LeafSecret", name, { ...args }, opts);
+  }
+}
+
+export interface CopiedSecretArgs extends CertificateSecretArgs {
+  spec: pulumi.Input<EtcdSpec>;
+  awaits?: boolean | undefined;
+  alias: string;
+}
+
+/** A copy of a Secret that the user maintains. Members and clients mount the copy. */
+export class CopiedSecret extends EtcdDynamicResource {
+  constructor(name: string, args: CopiedSecretArgs, opts: DynamicOptions) {
+    super("copiedSecret", "CopiedSecret", name, { ...args, fingerprint: undefined }, opts);
+  }
+
+  /** Fingerprint of the copied certificate. */
+  get fingerprint(): pulumi.Output<string> {
+    return this.output("fingerprint");
+  }
+}
+
+export interface HostRolloutArgs {
+  spec: pulumi.Input<EtcdSpec>;
+  access: pulumi.Input<HostsAccess>;
+  defaultVersion?: pulumi.Input<string | undefined>;
+  owner: pulumi.Input<string>;
+  awaits?: boolean | undefined;
+  ca?: pulumi.Input<string> | undefined;
+  /** A Pulumi secret. */
+  leaves: pulumi.Input<Record<string, { certificate: string; key: string }>>;
+}
+
+/** Installs, restarts and verifies the members on hosts. */
+export class HostRollout extends WalkResource {
+  declare readonly endpoints: pulumi.Output<string[]>;
+  declare readonly members: pulumi.Output<Member[]>;
+
+  constructor(name: string, args: HostRolloutArgs, opts: DynamicOptions) {
+    const outputs = { ...WALK_RECORD, endpoints: undefined, members: undefined };
+    super("hosts", "HostRollout", name, { ...args, ...outputs }, { ...opts, hideDiffs: ["cost"] });
+  }
+}

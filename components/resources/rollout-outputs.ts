@@ -1,0 +1,22 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { LastOperation } from "../state/outputs";
+
+type RolloutOutputs = { [Field in keyof LastOperation]-?: pulumi.Output<LastOperation[Field]> };
+
+/** Organization, project and stack. */
+export function stackName(): string {
+  return `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+}
+
+/** Collects the outputs of a rollout. */
+export function lastOperation(rollout: RolloutOutputs): pulumi.Output<LastOperation> {
+  return pulumi.output({
+    operation: rollout.operation,
+    steps: rollout.steps,
+    durationMs: rollout.durationMs,
+    completedAt: rollout.completedAt,
+    restarts: rollout.restarts,
+    // A preview takes a field that the state of an earlier release lacks for unknown, and would show a change.
+    ...(!pulumi.runtime.isDryRun() && { __timeline: rollout.__timeline }),
+  });
+}

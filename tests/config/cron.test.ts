@@ -21,6 +21,13 @@ test.each([
   // With both fields restricted, one of them is enough.
   ["0 0 1 * mon", 7 * DAY],
   ["0 0 29 2 *", (4 * 365 + 1) * DAY],
+  // Kubernetes takes these, but some cron libraries for Node do not.
+  ["@midnight", DAY],
+  ["0 3,1-5 * * *", 20 * HOUR],
+  ["*/90 * * * *", HOUR],
+  // `*` in a list leaves the field unrestricted; with a step above 1 it restricts.
+  ["0 0 1,* * mon", 7 * DAY],
+  ["0 0 */2 * mon", 2 * DAY],
 ])("the longest pause of %s is %d s", (schedule, seconds) => expect(longestPause(schedule)).toBe(seconds));
 
 test.each([
@@ -39,4 +46,13 @@ test.each([
   "0 0 31 2 *",
   "0 0 * * someday",
   "TZ=UTC 0 0 * * *",
+  // Extensions of other cron dialects.
+  "@DAILY",
+  "@weekdays",
+  "H 3 * * *",
+  "0 0 L * *",
+  "0 0 15W * *",
+  "0 0 * * 1#2",
+  "0 0 * * 1-7",
+  "0 0 * * thu-sun",
 ])("%j is no schedule", (schedule) => expect(longestPause(schedule)).toBeUndefined());

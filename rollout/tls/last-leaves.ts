@@ -36,7 +36,7 @@ export async function lastLeaves(
   // Members that still accept each other would refuse each other's certificates of a CA that is new to them.
   const peer = certificateOf(observation.liveTls, "peer");
   if (!peer || !(await hasExpired(cluster, peer.secretName))) return undefined;
-  return { spec, ca: new TemporaryCa(`${spec.name} temporary CA`, cluster.ports.clock.now()) };
+  return { spec, ca: await TemporaryCa.create(`${spec.name} temporary CA`, cluster.ports.clock.now()) };
 }
 
 async function haveCertificates(cluster: Cluster, spec: EtcdSpec): Promise<boolean> {
@@ -59,7 +59,7 @@ export async function issueTemporary(
   journal: Journal,
 ): Promise<void> {
   for (const [secretName, alias] of await mountedSecrets(observation)) {
-    const material = { ...ca.issue(certificateOf(spec.tls, alias)!), ca: ca.certificate };
+    const material = { ...(await ca.issue(certificateOf(spec.tls, alias)!)), ca: ca.certificate };
     await writeLeaf(observation.cluster, { secretName, madeFor: certificateName(spec, alias), material });
     journal.note(temporaryStep(secretName), "", "CertificateSynced");
   }

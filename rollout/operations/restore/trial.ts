@@ -34,12 +34,12 @@ export async function withTrial<T>(
   }
 }
 
-function start(cluster: Cluster, name: string, task: { from: TrialSource; into?: string }): Promise<Trial> {
+async function start(cluster: Cluster, name: string, task: { from: TrialSource; into?: string }): Promise<Trial> {
   const { ports, spec } = cluster;
   const id = randomUUID();
-  const ca = new TemporaryCa(name, ports.clock.now());
+  const ca = await TemporaryCa.create(name, ports.clock.now());
   const privateKey = { algorithm: "ECDSA", size: 256, encoding: "PKCS8", rotationPolicy: "Always" } as const;
-  const root = ca.issue({ commonName: ROOT, dnsNames: [], ipAddresses: [], privateKey });
+  const root = await ca.issue({ commonName: ROOT, dnsNames: [], ipAddresses: [], privateKey });
   return awaitJob(cluster, name, "the trial restore", async () => {
     const job = await readJob(cluster, name);
     if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: ca.certificate }));

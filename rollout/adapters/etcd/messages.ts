@@ -1,4 +1,4 @@
-import type { Root, Type } from "protobufjs";
+import type { Long, Root, Type } from "protobufjs";
 
 /** What the client library lacks of etcd's messages. Only the fields in use: the decoder skips the others. */
 const DEFINITIONS = `
@@ -6,11 +6,15 @@ const DEFINITIONS = `
   message Status { string version = 2; string storageVersion = 11; DowngradeInfo downgrade = 13; }
   message DowngradeInfo { bool enabled = 1; string target = 2; }
   message DowngradeRequest { int32 action = 1; string version = 2; }
+  message LogRecord { int64 kind = 1; bytes data = 3; }
+  message LogOwner { uint64 cluster = 2; }
 `;
 
 interface Messages {
   Status: { version: string; storageVersion: string; downgrade: { enabled: boolean; target: string } | null };
   DowngradeRequest: { action: number; version?: string };
+  LogRecord: { kind: Long; data: Uint8Array };
+  LogOwner: { cluster: Long };
 }
 
 export function decodeAs<Name extends keyof Messages>(name: Name, bytes: Uint8Array): Messages[Name] {

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OWNER } from "../../../manifests";
 import type { HostFacts, KeptData } from "../../ports";
-import { decode } from "../etcd";
+import { decodeAs } from "../etcd";
 import type { Host } from "./host";
 import { HostError } from "./host-error";
 
@@ -46,9 +46,10 @@ function keptIn(text: string, host: Host): KeptData {
 function clusterIdIn(head: Buffer): string | undefined {
   try {
     const second = 8 + 8 * Math.ceil(head.readUInt32LE(0) / 8);
-    const record = decode(head.subarray(second + 8, second + 8 + head.readUInt32LE(second)));
-    const id = record.get(1) === 1n ? decode(record.get(3) as Buffer).get(2) : undefined;
-    return typeof id === "bigint" ? id.toString(16) : undefined;
+    const { kind, data } = decodeAs("LogRecord", head.subarray(second + 8, second + 8 + head.readUInt32LE(second)));
+    const id = String(kind) === "1" ? BigInt(String(decodeAs("LogOwner", data).cluster)) : 0n;
+    // A missing field is read as 0.
+    return id === 0n ? undefined : id.toString(16);
   } catch {
     // A damaged log still counts as data.
     return undefined;

@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import { minorOf, nextMinor } from "../../../../config";
 import { FLAGS, flagProblem } from "../../../../config/rules/etcd-flags";
 import { EtcdAdapter } from "../../../../rollout/adapters";
-import { decode } from "../../../../rollout/adapters/etcd/protobuf";
 import type { MemberAddress, MemberVersions } from "../../../../rollout/ports";
 import {
   describeWithEtcd,
@@ -122,20 +121,3 @@ function run(path: string, ...args: string[]): string {
   const { stdout, stderr } = spawnSync(path, args, { encoding: "utf8" });
   return stdout + stderr;
 }
-
-test("decode reads the known fields and skips the others", () => {
-  const message = Buffer.from(`\x08\x02\x12\x033.6\x20\xac\x02\x6a\xc8\x01${"x".repeat(200)}`, "latin1");
-  const fields = decode(Buffer.concat([message, Buffer.from([0x4d, 1, 2, 3, 4, 0x51, 1, 2, 3, 4, 5, 6, 7, 8])]));
-  expect([fields.get(1), fields.get(4)]).toEqual([2n, 300n]);
-  expect(String(fields.get(2))).toBe("3.6");
-  expect(String(fields.get(13))).toBe("x".repeat(200));
-  expect(fields.get(9)).toEqual(Buffer.from([1, 2, 3, 4]));
-});
-
-test.each([
-  ["a number", [0x08, 0x80], /middle of a number/],
-  ["a field", [0x12, 0x05, 0x33], /middle of a field/],
-  ["a group", [0x0b], /unknown kind 3/],
-])("decode fails if a message ends in %s", (_, bytes, message) => {
-  expect(() => decode(Buffer.from(bytes))).toThrow(message);
-});

@@ -104,7 +104,7 @@ const DOORS = [
 
 const ROOMS = "^(config|manifests|rollout|components|construct|command|synth|timeline|index[.]ts)";
 
-/** `rollout/ports.ts` is what every room of the engine speaks to the world by. */
+/** `rollout/ports` is what every room of the engine speaks to the world by. */
 function direction([room, uses]) {
   const allowed = [room, ...uses].map((folder) => `${folder}/`);
   return {
@@ -113,7 +113,7 @@ function direction([room, uses]) {
     from: { path: `^${room}/` },
     to: {
       path: ROOMS,
-      pathNot: [`^(${allowed.join("|")})`, ...(room.startsWith("rollout/") ? ["^rollout/ports[.]ts$"] : [])],
+      pathNot: [`^(${allowed.join("|")})`, ...(room.startsWith("rollout/") ? ["^rollout/ports/index[.]ts$"] : [])],
     },
   };
 }

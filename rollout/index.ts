@@ -3,7 +3,6 @@ export {
   type CertificateSecret,
   claimSecret,
   differs,
-  type LeafSecret,
   releaseIssuedSecret,
   releaseSecret,
   releaseTrustBundle,
@@ -27,7 +26,7 @@ export {
   type TrustOutputs,
   trustOutputs,
 } from "./checks";
-export type { Effect, PlanStep, RestartRecord, Timeline } from "./cluster";
+export type { Effect, KubeCluster, PlanStep, RestartRecord, Timeline } from "./cluster";
 export { Cluster, DeadlineError, leaseName, markInstance, Refusal, readBundle, textsOf } from "./cluster";
 export {
   bootstrapDrift,

@@ -1,4 +1,4 @@
-import { type Ports, Refusal } from "../../rollout";
+import { type KubePorts, Refusal } from "../../rollout";
 import type { ClusterAccess } from "../../rollout/adapters";
 
 /** The Kubernetes cluster of an explicit provider of `@pulumi/kubernetes`. A Pulumi secret. */
@@ -20,7 +20,7 @@ export class WrongGuess extends Error {}
 
 /** Throws `Refusal` if the explicit provider and the engine connect to different clusters. */
 export async function demandSameCluster(
-  { kube }: Pick<Ports, "kube">,
+  { kube }: Pick<KubePorts, "kube">,
   { kubeSystem, guessed }: Connection,
 ): Promise<void> {
   const found = await kube.get("v1", "Namespace", undefined, "kube-system");

@@ -10,6 +10,7 @@ import {
   horizonNote,
   inspectMembership,
   isMigrating,
+  type KubeCluster,
   lastBackup,
   leaveMigration,
   markVolumes,
@@ -82,7 +83,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 };
 
 /** What changes between updates. */
-async function datedOutputs(cluster: Cluster): Promise<object> {
+async function datedOutputs(cluster: KubeCluster): Promise<object> {
   return { ...(await trustOutputs(cluster)), lastBackup: await lastBackup(cluster) };
 }
 

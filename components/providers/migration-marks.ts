@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { EtcdSpec } from "../../config";
 import { labels } from "../../manifests";
-import type { Ports } from "../../rollout";
+import type { KubePorts } from "../../rollout";
 
 /**
  * Pulumi does not tell why it deletes a resource. A ConfigMap names the instances whose deletion means `pulumi destroy`: a
@@ -14,12 +14,12 @@ export interface Marks {
 
 const nameOf = ({ name }: EtcdSpec): string => `${name}-migration`;
 
-export function readMarks({ kube }: Ports, spec: EtcdSpec): Promise<Marks | undefined> {
+export function readMarks({ kube }: KubePorts, spec: EtcdSpec): Promise<Marks | undefined> {
   return kube.configMapData(spec.namespace, nameOf(spec));
 }
 
 export async function mark(
-  ports: Ports,
+  ports: KubePorts,
   spec: EtcdSpec,
   key: keyof Marks,
   instance: string = randomUUID(),
@@ -30,7 +30,7 @@ export async function mark(
   return instance;
 }
 
-export async function deleteMarks(ports: Ports, spec: EtcdSpec): Promise<void> {
+export async function deleteMarks(ports: KubePorts, spec: EtcdSpec): Promise<void> {
   const marks = await readMarks(ports, spec);
   if (marks?.migration || marks?.membership) await ports.kube.delete("v1", "ConfigMap", spec.namespace, nameOf(spec));
 }

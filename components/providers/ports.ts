@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { Cluster, type Ports, readAhead } from "../../rollout";
+import { Cluster, type KubePorts, readAhead } from "../../rollout";
 import {
   EtcdAdapter,
   KubeAdapter,
@@ -32,7 +32,7 @@ const READING = /(Identity|TrustBundle|Rollout)::/;
 
 const opened = new Map<string, Promise<Opened>>();
 
-export type ProviderPorts = Ports & {
+export type ProviderPorts = KubePorts & {
   report: Pick<EngineReport, keyof EngineReport>;
   /** Only in a check: the reads that have failed on the way to a member. */
   cutOff?: Error[];

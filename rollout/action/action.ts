@@ -1,18 +1,21 @@
 import type { ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import type { KubeObject } from "../../manifests";
-import type { Cluster, Journal, Observation, PlanStep } from "../cluster";
+import { type Cluster, isOnKubernetes, type Journal, type Observation, type PlanStep } from "../cluster";
+import type { KubePorts, Ports } from "../ports";
 import type { RequestKind, RequestRule, Review } from "../requests";
 import type { State, UpdateRequest } from "./state";
 
 /** One thing that an update does. A preview plans it, `pulumi up` runs it, and both tell its steps in the same words. */
-export interface Action<In = void, Out = void> {
+export interface Action<In = void, Out = void, P extends Ports = Ports> {
+  /** Whether it needs what only Kubernetes has. Elsewhere it is left out, and its result is undefined. */
+  needsKubernetes?: true;
   /** What speaks against it. */
-  problems?(planning: Planning, input: In): Promise<ConfigProblem[]>;
+  problems?(planning: Planning<P>, input: In): Promise<ConfigProblem[]>;
   /** Its steps, and the state after them. Changes nothing. */
-  plan(planning: Planning, input: In): Promise<Planned<Out>>;
-  run(running: Running, input: In): Promise<Out>;
+  plan(planning: Planning<P>, input: In): Promise<Planned<Out>>;
+  run(running: Running<P>, input: In): Promise<Out>;
   /** For GitOps: as `plan`, without asking the cluster. Default: `plan`. */
-  assume?(planning: Planning, input: In): Promise<Planned<Out>>;
+  assume?(planning: Planning<P>, input: In): Promise<Planned<Out>>;
   /** For GitOps: what people apply and do. Default: they do each step. */
   script?(script: Script, input: In, part: Part): void;
   /** Whether it is planned from the live cluster, which would show the same work again. Not for actions with a result. */
@@ -22,21 +25,29 @@ export interface Action<In = void, Out = void> {
 }
 
 /** An action that finds its own work. `rollout/update/order.ts` says when it is asked. */
-export interface Operation<Work = unknown> extends Action<Work> {
+export interface Operation<Work = unknown, P extends Ports = Ports> extends Action<Work, void, P> {
   /** Undefined if there is nothing to do. */
-  due(update: Update): Promise<Work | undefined>;
+  due(update: Update<P>): Promise<Work | undefined>;
   /** Whether `backup.before` takes a snapshot first. */
   risksData?: true;
   /** The one-time requests that ask for it. */
-  requests?: RequestRule[];
+  requests?: RequestRule<P>[];
   /** What speaks against any update of the cluster, whether it is due or not. */
-  guard?(planning: Planning): Promise<ConfigProblem[]>;
+  guard?(planning: Planning<P>): Promise<ConfigProblem[]>;
   /** Continues first of all, if the workload is gone. `settle` runs the second half of an update to a spec. */
-  resume?(running: Running, settle: (spec: EtcdSpec) => Promise<void>): Promise<void>;
+  resume?(running: Running<P>, settle: (spec: EtcdSpec) => Promise<void>): Promise<void>;
   /** What every preview says at its end. */
-  remarks?(planning: Planning): Promise<Part>;
+  remarks?(planning: Planning<P>): Promise<Part>;
   /** For GitOps: the problems if the change asks for it, and applying YAML cannot do it. */
   liveOnly?(from: EtcdSpec, to: EtcdSpec): Iterable<ConfigProblem>;
+}
+
+/** Their types demand the flag, so that they never meet other ports. */
+export type KubeAction<In = void, Out = void> = Action<In, Out, KubePorts> & { needsKubernetes: true };
+export type KubeOperation<Work> = Operation<Work, KubePorts> & { needsKubernetes: true };
+
+export function appliesTo(cluster: Cluster, { needsKubernetes }: Pick<Action, "needsKubernetes">): boolean {
+  return !needsKubernetes || isOnKubernetes(cluster);
 }
 
 /** What an action adds to a preview. */
@@ -71,20 +82,20 @@ export interface Health {
 export type Planned<Out> = Part & ([Out] extends [void] ? { result?: undefined } : { result: Out });
 
 /** An update, as the order of actions sees it: the same in a preview and in `pulumi up`. */
-export interface Update {
+export interface Update<P extends Ports = Ports> {
   /** With the spec of the request. */
-  readonly cluster: Cluster;
+  readonly cluster: Cluster<P>;
   readonly request: UpdateRequest;
   /** The spec of the last update; absent if the cluster is new. */
   readonly previous: EtcdSpec | undefined;
   /** The one-time requests that were reviewed so far. */
   readonly review: Review;
   /** The cluster as the actions so far leave it. */
-  look(): Promise<State>;
+  look(): Promise<State<P>>;
   /** The cluster as it is. In a preview, no action changes that. */
-  live(): Promise<State>;
+  live(): Promise<State<P>>;
   /** For work that only members can confirm. An update that finds some waits until they answer, and asks again. */
-  whileAnswering<T>(find: (observation: Observation) => Promise<T[]>): Promise<T[]>;
+  whileAnswering<T>(find: (observation: Observation<P>) => Promise<T[]>): Promise<T[]>;
   /** Decides which one-time requests are due, and records those that are declined. */
   reviewRequests(kinds: readonly RequestKind[]): Promise<Review>;
   do<Out>(action: Action<void, Out>): Promise<Out>;
@@ -94,7 +105,7 @@ export interface Update {
 
 export type AnyAction = Pick<Action<never, unknown>, "run">;
 
-export interface Planning extends Update {
+export interface Planning<P extends Ports = Ports> extends Update<P> {
   /** The plan so far. */
   readonly parts: readonly PlannedPart[];
   /** Without the parts that the preview of another resource shows. */
@@ -110,7 +121,7 @@ export interface PlannedPart extends Part {
   before: Partial<State>;
 }
 
-export interface Running extends Update {
+export interface Running<P extends Ports = Ports> extends Update<P> {
   readonly journal: Journal;
   /** Makes the next look read the cluster again. That is so after each action anyway. */
   forget(): void;

@@ -1,15 +1,18 @@
-export type {
-  Action,
-  AnyAction,
-  ChangingObjects,
-  Operation,
-  Part,
-  Planned,
-  PlannedPart,
-  Planning,
-  Running,
-  Script,
-  Update,
+export {
+  type Action,
+  type AnyAction,
+  appliesTo,
+  type ChangingObjects,
+  type KubeAction,
+  type KubeOperation,
+  type Operation,
+  type Part,
+  type Planned,
+  type PlannedPart,
+  type Planning,
+  type Running,
+  type Script,
+  type Update,
 } from "./action";
 export { withNewVolumes } from "./new-volumes";
 export {

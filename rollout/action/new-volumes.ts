@@ -1,8 +1,9 @@
 import { defaultClassNotes } from "../data";
+import type { KubePorts } from "../ports";
 import type { Part, Planning } from "./action";
 
 /** The part, if it makes the volumes of these ordinals anew. The first such part has the note on their StorageClass. */
-export async function withNewVolumes(planning: Planning, part: Part, ordinals: number[]): Promise<Part> {
+export async function withNewVolumes(planning: Planning<KubePorts>, part: Part, ordinals: number[]): Promise<Part> {
   if (ordinals.length === 0) return part;
   const { newVolumes } = await planning.look();
   const { observation } = await planning.live();

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { PLAIN, stageOf } from "../../manifests";
 import type { Claim } from "../checks";
 import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
-import type { LivePod } from "../ports";
+import type { LivePod, Ports } from "../ports";
 import { detectEdits, type Rendering, runningRelease, sameStage } from "../walk";
 import { revisionOf, type Trust } from "../x509";
 
@@ -27,9 +27,9 @@ export interface UpdateRequest extends Claim {
 }
 
 /** The cluster between two actions. */
-export interface State extends Foreseen {
+export interface State<P extends Ports = Ports> extends Foreseen {
   /** Its `cluster` restarts members with the etcd release that they run; only the last walk changes the release. */
-  observation: Observation;
+  observation: Observation<P>;
   /** What the trust bundle holds, or held before somebody deleted it; absent if there is none. */
   bundle?: Trust | undefined;
   /** Whether members need the trust bundle, but it does not exist. */
@@ -75,7 +75,7 @@ export function renderingOf({ spec: wanted, owner }: UpdateRequest, { observatio
 }
 
 /** The present members, with the spec of the update. */
-export function wantedCluster({ spec }: UpdateRequest, { observation }: State): Cluster {
+export function wantedCluster<P extends Ports>({ spec }: UpdateRequest, { observation }: State<P>): Cluster<P> {
   return observation.cluster.withSpec(withSize(spec, observation));
 }
 

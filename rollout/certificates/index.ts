@@ -7,7 +7,7 @@ export {
   issueDeadlineMs,
   purposesIn,
 } from "./issued";
-export { differs, type LeafSecret, writeLeaf, writeOwnLeaf } from "./leaf-secret";
+export { differs, writeOwnLeaf } from "./leaf-secret";
 export { goDurationSeconds, lifetimeFault } from "./lifetime";
 export {
   canUsePlaceholders,
@@ -19,7 +19,6 @@ export {
 export { type CertificateSecret, claimSecret, releaseIssuedSecret, releaseSecret, releaseTrustBundle } from "./release";
 export { awaitServing, notServing, refreshApplications, refreshMounts } from "./served";
 export {
-  CERT_MANAGER,
   type CertificateObject,
   explain,
   failureMark,

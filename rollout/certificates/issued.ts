@@ -1,9 +1,9 @@
 import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
-import type { KubeObject } from "../../manifests";
-import { type Cluster, FatalError, readBundle } from "../cluster";
+import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { FatalError, type KubeCluster, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, chainFault, matchesKey, type Purpose, purposesOf, subjectAltNames } from "../x509";
-import { CERT_MANAGER, type CertificateObject, explain, failureMark, notIssued, throwIfFailed } from "./status";
+import { type CertificateObject, explain, failureMark, notIssued, throwIfFailed } from "./status";
 
 /**
  * Waits until cert-manager has issued every certificate of the spec. The Certificate must be Ready for its newest
@@ -13,7 +13,10 @@ import { CERT_MANAGER, type CertificateObject, explain, failureMark, notIssued, 
  * Ready alone is not sufficient: it stays True during a renewal, and after an edit it still describes the old
  * generation.
  */
-export async function awaitCertificates(cluster: Cluster, check: typeof checkMaterial = checkMaterial): Promise<void> {
+export async function awaitCertificates(
+  cluster: KubeCluster,
+  check: typeof checkMaterial = checkMaterial,
+): Promise<void> {
   const { ports, spec } = cluster;
   if (!spec.tls) return;
   const bundle = (await readBundle(cluster)) ?? "";
@@ -33,7 +36,7 @@ export async function awaitCertificates(cluster: Cluster, check: typeof checkMat
  * Checks the certificates that cert-manager does not issue before members are restarted: each must exist, and its CA
  * must stay trusted. Somebody may have changed one of the `tls.secrets` since the trust bundle was widened.
  */
-export async function demandCertificates(cluster: Cluster, settled: string | undefined): Promise<void> {
+export async function demandCertificates(cluster: KubeCluster, settled: string | undefined): Promise<void> {
   const { ports, spec } = cluster;
   const bundle = settled ?? (await readBundle(cluster)) ?? "";
   for (const certificate of ownCertificates(spec.tls)) {
@@ -66,7 +69,7 @@ interface Awaited {
  * the Secret. Throws `FatalError` as soon as cert-manager reports that the request was denied or has failed.
  */
 export async function awaitCertificate(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { name, secretName, issuerRef, ...awaited }: Awaited,
   check: (material: SecretMaterial) => string | undefined,
 ): Promise<SecretMaterial> {

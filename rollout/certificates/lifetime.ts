@@ -1,5 +1,5 @@
 import { certificateName, type LeafSpec } from "../../config";
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
 import { newestRequests } from "./status";
@@ -17,7 +17,7 @@ const TOLERANCE_SECONDS = 600;
  * stays.
  */
 export async function lifetimeFault(
-  { ports, spec }: Cluster,
+  { ports, spec }: KubeCluster,
   asked: LeafSpec,
   { certificate }: SecretMaterial,
 ): Promise<string | undefined> {

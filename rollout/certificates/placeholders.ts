@@ -1,8 +1,7 @@
 import { certificateName, certificateOf, type EtcdSpec, ownCertificates } from "../../config";
 import { labels } from "../../manifests";
-import { type Cluster, instanceOf, type Observation, startedBundles } from "../cluster";
+import { instanceOf, type KubeCluster, MADE_FOR, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
-import { MADE_FOR, writeLeaf } from "./leaf-secret";
 import { type CertificateSecret, releaseSecret } from "./release";
 import { ISSUED_FOR } from "./status";
 
@@ -40,7 +39,11 @@ export async function writePlaceholders(observation: Observation): Promise<void>
     if (await cluster.secret(secretName)) continue;
     const material = await cluster.secret(from);
     if (!material) continue;
-    await writeLeaf(cluster, { secretName, madeFor: certificateName(cluster.spec, alias), material }, "seed");
+    await cluster.platform.certificates.writeLeaf(
+      cluster.spec,
+      { secretName, madeFor: certificateName(cluster.spec, alias), material },
+      "seed",
+    );
   }
 }
 
@@ -49,9 +52,10 @@ export async function writePlaceholders(observation: Observation): Promise<void>
  * changed: placeholders, and leaves that Pulumi's state does not have. Pulumi itself deletes the Secrets of the last
  * spec, and cert-manager's own.
  */
-async function unusedSecrets({ ports, spec }: Cluster, previous: EtcdSpec | undefined): Promise<CertificateSecret[]> {
-  // On hosts there are no such Secrets: certificates are files, which are written to their final place.
-  if (spec.hosts) return [];
+async function unusedSecrets(
+  { ports, spec }: KubeCluster,
+  previous: EtcdSpec | undefined,
+): Promise<CertificateSecret[]> {
   const { namespace } = spec;
   // A user without these rights has never made such a Secret: a cluster without TLS does not need them.
   const rights = ["list", "delete"].map((verb) => ({ group: "", resource: "secrets", verb, namespace }));
@@ -74,12 +78,12 @@ function selectorOf(wanted: Record<string, string>): string {
     .join(",");
 }
 
-export async function hasUnusedSecrets(cluster: Cluster, previous?: EtcdSpec): Promise<boolean> {
+export async function hasUnusedSecrets(cluster: KubeCluster, previous?: EtcdSpec): Promise<boolean> {
   return (await unusedSecrets(cluster, previous)).length > 0;
 }
 
 /** Deletes these Secrets, and returns whether there were any. */
-export async function deleteUnusedSecrets(cluster: Cluster, previous?: EtcdSpec): Promise<boolean> {
+export async function deleteUnusedSecrets(cluster: KubeCluster, previous?: EtcdSpec): Promise<boolean> {
   const unused = await unusedSecrets(cluster, previous);
   for (const secret of unused) await releaseSecret(cluster.ports, secret);
   return unused.length > 0;

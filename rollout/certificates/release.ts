@@ -1,9 +1,8 @@
 import { bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
-import type { KubeObject } from "../../manifests";
-import { belongsToOtherInstance, waitFor } from "../cluster";
-import type { Ports } from "../ports";
-import { MADE_FOR } from "./leaf-secret";
-import { CERT_MANAGER, ISSUED_FOR } from "./status";
+import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { belongsToOtherInstance, MADE_FOR, waitFor } from "../cluster";
+import type { KubePorts } from "../ports";
+import { ISSUED_FOR } from "./status";
 
 /** How long to wait until an object that is to be deleted is no longer mounted. */
 const RELEASE_DEADLINE_MS = 120_000;
@@ -18,7 +17,7 @@ export interface CertificateSecret {
 }
 
 /** Throws if the Secret exists already and is not for this certificate: the update would overwrite it. */
-export async function claimSecret(ports: Ports, { namespace, secretName, certificateName }: CertificateSecret) {
+export async function claimSecret(ports: KubePorts, { namespace, secretName, certificateName }: CertificateSecret) {
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
   if (!secret || madeFor(secret) === certificateName) return;
   throw new Error(
@@ -31,7 +30,7 @@ export async function claimSecret(ports: Ports, { namespace, secretName, certifi
  * something else, or if another instance of the resource manages it now.
  */
 export async function releaseSecret(
-  ports: Ports,
+  ports: KubePorts,
   { namespace, secretName, certificateName, instance }: CertificateSecret,
 ) {
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
@@ -45,7 +44,7 @@ export async function releaseSecret(
  * As `releaseSecret`, for a Secret that cert-manager writes. Pulumi deletes the Certificate first. If the Certificate
  * still exists, Pulumi has only replaced the resource that manages the Secret.
  */
-export async function releaseIssuedSecret(ports: Ports, secret: CertificateSecret) {
+export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateSecret) {
   const { namespace, secretName, certificateName } = secret;
   const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", namespace, certificateName);
   const fills = (certificate?.spec as { secretName?: string } | undefined)?.secretName === secretName;
@@ -58,7 +57,7 @@ export async function releaseIssuedSecret(ports: Ports, secret: CertificateSecre
  * it now.
  */
 export async function releaseTrustBundle(
-  ports: Ports,
+  ports: KubePorts,
   spec: Pick<EtcdSpec, "name" | "namespace">,
   instance: string | undefined,
 ) {
@@ -76,7 +75,7 @@ export async function releaseTrustBundle(
  * content any more. Finished pods do not need it.
  */
 async function untilUnmounted(
-  ports: Ports,
+  ports: KubePorts,
   namespace: string,
   what: string,
   mounts: (volume: Volume) => boolean,
@@ -96,7 +95,11 @@ async function untilUnmounted(
 }
 
 /** The pods of the namespace that mount one of these Secrets. */
-export async function podsMounting({ kube }: Ports, namespace: string, secretNames: string[]): Promise<KubeObject[]> {
+export async function podsMounting(
+  { kube }: KubePorts,
+  namespace: string,
+  secretNames: string[],
+): Promise<KubeObject[]> {
   const mounts = (volume: Volume): boolean => secretsOf(volume).some((name) => secretNames.includes(name ?? ""));
   return (await kube.list("v1", "Pod", namespace)).filter((pod) => !isFinished(pod) && volumesOf(pod).some(mounts));
 }

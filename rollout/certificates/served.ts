@@ -1,13 +1,10 @@
 import type { X509Certificate } from "node:crypto";
 import { type Alias, CLIENT_PORT, certificateOf, PEER_PORT } from "../../config";
 import { stageOf } from "../../manifests";
-import type { Cluster } from "../cluster";
+import { type Cluster, isOnKubernetes } from "../cluster";
 import type { ClientCredentials, LivePod, SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
 import { podsMounting } from "./release";
-
-/** A changed annotation of a pod makes the kubelet update the pod's mounts immediately, not only at its next sync. */
-const REFRESHED = "pulumi-etcd/secrets-refreshed";
 
 /**
  * Waits until every member serves the leaf of its Secret on every TLS port. This needs no restart: etcd reads leaf and
@@ -25,10 +22,9 @@ export async function awaitServing(cluster: Cluster): Promise<void> {
 }
 
 /** Makes the kubelets update the Secrets that the pods mount. */
-export async function refreshMounts({ ports, spec }: Cluster, pods: Pick<LivePod, "name">[]): Promise<void> {
-  const { clock, kube } = ports;
-  const annotation = { [REFRESHED]: new Date(clock.now()).toISOString() };
-  await Promise.all(pods.map(({ name }) => kube.annotatePod(spec.namespace, name, annotation)));
+export async function refreshMounts({ platform, ports, spec }: Cluster, pods: Pick<LivePod, "name">[]): Promise<void> {
+  const names = pods.map(({ name }) => name);
+  await platform.certificates.refresh?.(spec, names, new Date(ports.clock.now()).toISOString());
 }
 
 /**
@@ -36,6 +32,7 @@ export async function refreshMounts({ ports, spec }: Cluster, pods: Pick<LivePod
  * within seconds, and the kubelet would take up to two minutes. A policy may forbid it, which must not stop the update.
  */
 export async function refreshApplications(cluster: Cluster): Promise<void> {
+  if (!isOnKubernetes(cluster)) return;
   const { ports, spec } = cluster;
   const secretNames = (spec.tls?.clients ?? []).map(({ secretName }) => secretName);
   if (secretNames.length === 0) return;

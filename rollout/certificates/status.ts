@@ -1,8 +1,7 @@
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError } from "../cluster";
-import type { LiveIssuer, Ports } from "../ports";
+import type { KubePorts, LiveIssuer } from "../ports";
 
-export { CERT_MANAGER };
 /** cert-manager's annotation of its Secrets and CertificateRequests: the name of the Certificate. */
 export const ISSUED_FOR = "cert-manager.io/certificate-name";
 
@@ -53,7 +52,7 @@ export const NO_FAILURE = failureMark({} as CertificateObject);
  * Throws `FatalError` if the awaited attempt to issue the certificate was denied or has failed: cert-manager tries
  * again only after an hour or more. `before`: mark of the failure that existed when the wait began.
  */
-export async function throwIfFailed(ports: Ports, object: CertificateObject, before: string): Promise<void> {
+export async function throwIfFailed(ports: KubePorts, object: CertificateObject, before: string): Promise<void> {
   if (!hasFailed(object) || failureMark(object) === before) return;
   const { namespace = "", name } = object.metadata;
   const why = await explain(ports, namespace, name, notIssued(object) ?? "could not be issued");
@@ -80,7 +79,7 @@ export function notIssued({ status, metadata }: CertificateObject): string | und
  * issuer. `after`: the revision that is being replaced; requests up to this revision are finished and explain nothing.
  */
 export async function explain(
-  ports: Ports,
+  ports: KubePorts,
   namespace: string,
   name: string,
   reason: string,
@@ -97,7 +96,7 @@ export async function explain(
 }
 
 /** The CertificateRequests of a Certificate that still exist, newest first. */
-export async function newestRequests(ports: Ports, namespace: string, name: string): Promise<CertificateObject[]> {
+export async function newestRequests(ports: KubePorts, namespace: string, name: string): Promise<CertificateObject[]> {
   const requests: CertificateObject[] = await ports.kube.list(CERT_MANAGER, "CertificateRequest", namespace);
   return requests
     .filter(({ metadata }) => metadata.annotations?.[ISSUED_FOR] === name)
@@ -109,7 +108,7 @@ function revisionOf({ metadata }: KubeObject): number {
 }
 
 /** If a request waits for its issuer, cert-manager names neither the issuer nor the reason. This adds both. */
-async function issuerTrouble(ports: Ports, namespace: string, request: KubeObject | undefined): Promise<string[]> {
+async function issuerTrouble(ports: KubePorts, namespace: string, request: KubeObject | undefined): Promise<string[]> {
   const { kind, name, group } = (request?.spec as { issuerRef?: RequestedIssuer } | undefined)?.issuerRef ?? {};
   if (!name || !kind) return [];
   const issuer = await ports.kube.issuer(kind, namespace, name, group ?? "cert-manager.io").catch(() => undefined);

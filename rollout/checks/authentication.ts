@@ -3,6 +3,7 @@ import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
   type Cluster,
+  isOnKubernetes,
   MAKE_SECRET,
   Refusal,
   readUser,
@@ -17,7 +18,7 @@ import type { Authentication, LivePod } from "../ports";
  */
 export async function demandAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
   const { spec, ports } = cluster;
-  if (spec.auth) await readUser(ports, spec.namespace, spec.auth);
+  if (spec.auth && isOnKubernetes(cluster)) await readUser(cluster.ports, spec.namespace, spec.auth);
   if (!pods.some((pod) => pod.ready)) return;
   const found = await cluster
     .askAny(pods, (address) => ports.etcd.authentication(address, CALL_DEADLINE_MS))

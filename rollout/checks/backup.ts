@@ -1,18 +1,18 @@
 import type { ConfigProblem } from "../../config";
 import { oldestBackupSeconds } from "../../manifests";
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 
 interface CronJobStatus {
   lastSuccessfulTime?: string;
 }
 
 /** When the last good snapshot was taken, RFC 3339; undefined if there is none, or if it cannot be read. */
-export async function lastBackup(cluster: Cluster): Promise<string | undefined> {
+export async function lastBackup(cluster: KubeCluster): Promise<string | undefined> {
   return (await readCronJob(cluster).catch(() => undefined))?.last;
 }
 
 /** A warning if the last good snapshot is older than the schedule allows: snapshots fail, or are not taken. */
-export async function backupNote(cluster: Cluster): Promise<string | undefined> {
+export async function backupNote(cluster: KubeCluster): Promise<string | undefined> {
   const { ports, spec } = cluster;
   const found = await readCronJob(cluster).catch(() => undefined);
   if (!spec.backup || !found) return undefined;
@@ -26,7 +26,7 @@ export async function backupNote(cluster: Cluster): Promise<string | undefined> 
   return `${what}, but with etcd:backup.schedule = ${JSON.stringify(spec.backup.schedule)} it should not be older than ${hours(limit)}. \`kubectl -n ${spec.namespace} get cronjobs,jobs,pods\` and the logs of the pods show why`;
 }
 
-async function readCronJob(cluster: Cluster): Promise<{ last: string | undefined; created: string } | undefined> {
+async function readCronJob(cluster: KubeCluster): Promise<{ last: string | undefined; created: string } | undefined> {
   const { backup, name } = cluster.spec;
   const cronJob = backup && (await cluster.get("batch/v1", "CronJob", name));
   if (!cronJob) return undefined;
@@ -39,7 +39,7 @@ function hours(seconds: number): string {
 }
 
 /** Without them, no snapshot would ever succeed: the existing volume, or the Secret for the bucket. */
-export async function checkBackupPlace(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function checkBackupPlace(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { volume, s3 } = cluster.spec.backup ?? {};
   if (volume && "claim" in volume) return demandObject(cluster, "PersistentVolumeClaim", volume.claim, CLAIM);
   if (s3?.secretName === undefined) return [];
@@ -47,7 +47,7 @@ export async function checkBackupPlace(cluster: Cluster): Promise<ConfigProblem[
 }
 
 /** The same for the snapshots of another cluster. They are needed only until the restore is done. */
-export async function checkRestoreSource(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function checkRestoreSource(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { claim, s3 } = cluster.spec.backup?.restore?.from ?? {};
   const path = "etcd:backup.restore.from";
   const fix = "Correct the name. A volume in another namespace cannot be mounted";
@@ -67,7 +67,7 @@ const SECRET = {
 };
 
 async function demandObject(
-  cluster: Cluster,
+  cluster: KubeCluster,
   kind: string,
   value: string,
   { path, fix }: Pick<ConfigProblem, "path" | "fix">,

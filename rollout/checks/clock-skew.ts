@@ -1,4 +1,5 @@
 import type { ConfigProblem } from "../../config";
+import { platformOf } from "../cluster";
 import type { Ports } from "../ports";
 
 /** A larger difference of the clocks is reported. */
@@ -13,8 +14,9 @@ export interface ClockSkew {
 }
 
 /** Compares the clocks. `undefined` if they agree, or if the cluster does not tell the time. */
-export async function clockSkew({ kube, clock }: Pick<Ports, "kube" | "clock">): Promise<ClockSkew | undefined> {
-  const theirs = await kube.ping();
+export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
+  const { clock } = ports;
+  const theirs = await platformOf(ports).members.ping();
   if (theirs === undefined) return undefined;
   const aheadMs = clock.machine() - theirs;
   if (Math.abs(aheadMs) <= TOLERATED_MS) return undefined;
@@ -28,7 +30,7 @@ function difference(aheadMs: number): string {
 }
 
 /** If `run` fails and this machine's clock is wrong, adds that to the error: it may be the cause. */
-export async function withClockSkew<T>(ports: Pick<Ports, "kube" | "clock">, run: () => Promise<T>): Promise<T> {
+export async function withClockSkew<T>(ports: Ports, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (error) {

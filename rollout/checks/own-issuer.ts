@@ -1,13 +1,17 @@
 import { type ConfigProblem, type IssuerSpec, issuerName, joinPath, ownIssuerOf, problem } from "../../config";
-import { OWNER } from "../../manifests";
-import { CERT_MANAGER, issueDeadlineMs, notReady } from "../certificates";
-import { type Cluster, FatalError } from "../cluster";
-import type { Ports } from "../ports";
+import { CERT_MANAGER, OWNER } from "../../manifests";
+import { issueDeadlineMs, notReady } from "../certificates";
+import { FatalError, type KubeCluster } from "../cluster";
+import type { KubePorts } from "../ports";
 import { noCertManager, ownIssuerRights } from "../sources";
 import { missingRightsProblem } from "./rights";
 
 /** What speaks against creating an issuer. `path`: where the config has its keys. */
-export async function ownIssuerProblems({ kube }: Ports, issuer: IssuerSpec, path: string): Promise<ConfigProblem[]> {
+export async function ownIssuerProblems(
+  { kube }: KubePorts,
+  issuer: IssuerSpec,
+  path: string,
+): Promise<ConfigProblem[]> {
   const { namespace, issuerRef: parent } = issuer;
   const [isServed, missing] = await Promise.all([
     kube.serves(CERT_MANAGER, "Certificate"),
@@ -25,7 +29,7 @@ export async function ownIssuerProblems({ kube }: Ports, issuer: IssuerSpec, pat
 
 /** Two stacks with the same issuer would delete each other's CA. `stack`: the one that is about to create it. */
 export async function foreignIssuerProblems(
-  { kube }: Ports,
+  { kube }: KubePorts,
   issuer: IssuerSpec,
   stack: string,
 ): Promise<ConfigProblem[]> {
@@ -46,7 +50,7 @@ export function deletedIssuerText({ namespace }: { namespace: string }, name: st
 }
 
 /** Waits for the issuer of `tls.issuer`, whose objects Pulumi has applied by now. */
-export async function awaitOwnIssuer(cluster: Cluster): Promise<void> {
+export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
   const issuer = ownIssuerOf(cluster.spec);
   if (!issuer) return;
   const { kind, namespace } = issuer;

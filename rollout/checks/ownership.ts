@@ -1,7 +1,7 @@
 import { type ConfigProblem, dataSource, type EtcdSpec } from "../../config";
 import { OWNER } from "../../manifests";
-import { type Cluster, isBeingDeleted, isMigrated, Refusal, refuse } from "../cluster";
-import type { LiveWorkload, Ports, WorkloadPlace } from "../ports";
+import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from "../cluster";
+import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
 
 /** The stack that claims to own a cluster. */
 export interface Claim {
@@ -36,7 +36,7 @@ export function isHandedOver(live: string, { adopt }: Claim): boolean {
  * Returns the step that takes the cluster over from another stack; undefined if this stack owns it, or if it does not
  * exist yet. Throws `Refusal`.
  */
-export async function claimCluster(ports: Ports, place: WorkloadPlace, claim: Claim): Promise<string | undefined> {
+export async function claimCluster(ports: KubePorts, place: WorkloadPlace, claim: Claim): Promise<string | undefined> {
   const live = await ports.kube.workload(place as EtcdSpec);
   const owner = live?.annotations[OWNER];
   // If the annotation is missing, the checks of the walk explain the reason.
@@ -51,7 +51,7 @@ export async function claimCluster(ports: Ports, place: WorkloadPlace, claim: Cl
  * over, with everything in it. A namespace that an earlier stack of this cluster created may be used again: `pulumi
  * destroy` keeps it, with the volumes.
  */
-export async function demandOwnNamespace(ports: Ports, { namespace, name }: WorkloadPlace): Promise<void> {
+export async function demandOwnNamespace(ports: KubePorts, { namespace, name }: WorkloadPlace): Promise<void> {
   const live = await ports.kube.get("v1", "Namespace", undefined, namespace);
   const { "app.kubernetes.io/managed-by": by, "app.kubernetes.io/instance": instance } = live?.metadata.labels ?? {};
   if (!live || (by === "pulumi-etcd" && instance === name)) return;
@@ -70,8 +70,6 @@ export async function demandOwnNamespace(ports: Ports, { namespace, name }: Work
  * members.
  */
 export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload, previous?: EtcdSpec): ConfigProblem[] {
-  // Each host names its owner, and all were asked before.
-  if (spec.hosts) return [];
   const owner = live.annotations[OWNER];
   const problems: ConfigProblem[] = [];
   if (owner === undefined && previous) problems.push(recreatedByOthers(spec, live));
@@ -108,7 +106,7 @@ function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owne
 }
 
 /** As `checkOwnership`, for the present workload. Throws `Refusal`. Returns whether there is one. */
-export async function refuseForeign(cluster: Cluster, claim: Claim, previous?: EtcdSpec): Promise<boolean> {
+export async function refuseForeign(cluster: KubeCluster, claim: Claim, previous?: EtcdSpec): Promise<boolean> {
   const workload = await cluster.workload();
   const problems = workload ? checkOwnership(cluster.spec, claim, workload, previous) : [];
   refuse(problems);

@@ -1,7 +1,7 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
 import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manifests";
 import { issueDeadlineMs } from "../certificates";
-import type { Cluster } from "../cluster";
+import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { sourceOf } from "../sources";
 import { checkBackupPlace } from "./backup";
 import { checkRights } from "./rights";
@@ -10,11 +10,9 @@ import { checkRights } from "./rights";
  * Checks whether the Kubernetes cluster can run the spec: it answers, the user has the rights, the API server knows the
  * workload's kind, and the source of certificates is usable. Returns all problems.
  */
-export async function checkPrerequisites(cluster: Cluster, previous?: EtcdSpec): Promise<ConfigProblem[]> {
+export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSpec): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   await cluster.ports.kube.ping();
-  // On hosts there are no rights, kinds or issuers.
-  if (spec.hosts) return [];
   // Removing TLS, or changing the source of certificates, also needs the rights for the old objects.
   const rights = await checkRights(cluster, previous?.tls);
   if (rights.length > 0) return rights;
@@ -31,13 +29,13 @@ export async function checkPrerequisites(cluster: Cluster, previous?: EtcdSpec):
  * its Secrets or cert-manager has not created them at the time of the preview.
  */
 export async function missingPrerequisites(cluster: Cluster): Promise<ConfigProblem[]> {
-  if (cluster.spec.hosts) return unreadyHosts(cluster);
+  if (!isOnKubernetes(cluster)) return unreadyHosts(cluster);
   const problems = await checkPrerequisites(cluster);
   return problems.every(({ missing }) => missing) ? [...problems, ...(await missingObjects(cluster))] : [];
 }
 
 /** The further objects that the config names, and that a plan must read. */
-async function missingObjects(cluster: Cluster): Promise<ConfigProblem[]> {
+async function missingObjects(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { auth, tls, namespace } = cluster.spec;
   const named = (tls?.trustedCAs ?? []).flatMap((ca, index) => {
     const path = `etcd:tls.trustedCAs[${index}]`;
@@ -61,9 +59,9 @@ async function missingObjects(cluster: Cluster): Promise<ConfigProblem[]> {
 }
 
 /** A new host has neither its SSH server nor its etcd binary before its first start has ended. */
-async function unreadyHosts({ ports }: Cluster): Promise<ConfigProblem[]> {
+async function unreadyHosts({ platform }: Cluster): Promise<ConfigProblem[]> {
   try {
-    await ports.kube.ping();
+    await platform.members.ping();
     return [];
   } catch (error) {
     const rule = (error as Error).message.replaceAll("\n", "; ");
@@ -77,9 +75,9 @@ async function unreadyHosts({ ports }: Cluster): Promise<ConfigProblem[]> {
  */
 export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
   const { ports, spec } = cluster;
-  const what = spec.hosts
-    ? "the hosts that this program creates"
-    : "the objects that this program creates for the cluster";
+  const what = isOnKubernetes(cluster)
+    ? "the objects that this program creates for the cluster"
+    : "the hosts that this program creates";
   let reported: string | undefined;
   const look = async () => {
     const missing = await missingPrerequisites(cluster);
@@ -92,7 +90,7 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
   await cluster.wait(what, look, { deadlineMs: issueDeadlineMs(spec), intervalMs: 1000 });
 }
 
-async function checkWorkloadKind({ ports, spec }: Cluster): Promise<ConfigProblem[]> {
+async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<ConfigProblem[]> {
   const { kind } = spec.workload;
   if (await ports.kube.serves(WORKLOAD_API_VERSION[kind], kind)) return [];
   return [
@@ -106,7 +104,7 @@ async function checkWorkloadKind({ ports, spec }: Cluster): Promise<ConfigProble
   ];
 }
 
-async function checkMonitoring({ ports, spec }: Cluster): Promise<ConfigProblem[]> {
+async function checkMonitoring({ ports, spec }: KubeCluster): Promise<ConfigProblem[]> {
   const kinds = { podMonitor: POD_MONITOR, rules: PROMETHEUS_RULE } as const;
   const problems = (["podMonitor", "rules"] as const).map(async (key) => {
     const { apiVersion, kind } = kinds[key];

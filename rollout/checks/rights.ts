@@ -1,5 +1,5 @@
 import { type ConfigProblem, dataSource, type EtcdSpec, type TlsSpec } from "../../config";
-import { type Cluster, refuse } from "../cluster";
+import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
 import type { Right } from "../ports";
 import { OBJECT, sourceOf } from "../sources";
@@ -15,7 +15,6 @@ const WORKLOAD = {
 /** All rights in Kubernetes that the engine and Pulumi's own resources need for a spec. */
 export function neededRights(spec: EtcdSpec): Right[] {
   const { namespace, workload, auth, networkPolicy, monitoring, backup, rollout } = spec;
-  if (spec.hosts) return [];
   const restores = dataSource(spec) !== undefined;
   const { group, resource } = WORKLOAD[workload.kind];
   const here = (apiGroup: string, plural: string, verbs: string[]) =>
@@ -51,7 +50,7 @@ export function neededRights(spec: EtcdSpec): Right[] {
  * One problem that names all missing rights, so that an update does not fail half-way. `former`: TLS settings that the
  * cluster had before; their objects are deleted at the end.
  */
-export async function checkRights({ ports, spec }: Cluster, former?: TlsSpec): Promise<ConfigProblem[]> {
+export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<ConfigProblem[]> {
   const needed = [...neededRights(spec), ...(former ? neededRights({ ...spec, tls: former }) : [])];
   const distinct = new Map(needed.map((right) => [JSON.stringify(right), right]));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights([...distinct.values()]));
@@ -69,7 +68,7 @@ export function missingRightsProblem(namespace: string, missing: Right[]): Confi
 }
 
 /** As `checkRights`. Throws `Refusal`. */
-export async function demandRights(cluster: Cluster): Promise<void> {
+export async function demandRights(cluster: KubeCluster): Promise<void> {
   refuse(await checkRights(cluster));
 }
 
@@ -86,21 +85,21 @@ function describe(rights: Right[]): string {
 }
 
 /** Throws `Refusal` if the user may not write Secrets. */
-export async function demandSecretRights(cluster: Cluster): Promise<void> {
+export async function demandSecretRights(cluster: KubeCluster): Promise<void> {
   refuse(await verbProblems(cluster, "secrets", ["create", "patch"]));
 }
 
-export function volumeRightsProblems(cluster: Cluster, verbs: string[]): Promise<ConfigProblem[]> {
+export function volumeRightsProblems(cluster: KubeCluster, verbs: string[]): Promise<ConfigProblem[]> {
   return verbProblems(cluster, "persistentvolumeclaims", verbs);
 }
 
 /** What keeps the update from making volumes of another StorageClass itself. */
-export async function otherClassProblems(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function otherClassProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const rights = await volumeRightsProblems(cluster, ["create", "delete"]);
   return rights.length > 0 ? rights : classProblems(cluster);
 }
 
-async function verbProblems({ ports, spec }: Cluster, resource: string, verbs: string[]): Promise<ConfigProblem[]> {
+async function verbProblems({ ports, spec }: KubeCluster, resource: string, verbs: string[]): Promise<ConfigProblem[]> {
   const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights(rights));
   return problem ? [problem] : [];

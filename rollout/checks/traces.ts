@@ -1,5 +1,5 @@
 import { type ConfigProblem, clientServiceName, type EtcdSpec, headlessServiceName } from "../../config";
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 import { claimNames } from "../data";
 
 /** The remaining objects of a cluster whose workload is gone. */
@@ -8,7 +8,7 @@ export interface Traces {
   volumes: boolean;
 }
 
-export async function findTraces(cluster: Cluster): Promise<Traces> {
+export async function findTraces(cluster: KubeCluster): Promise<Traces> {
   const isThere = async (kind: string, names: string[]) => {
     const found = await Promise.all(names.map((name) => cluster.get("v1", kind, name)));
     return found.some((object) => object !== undefined);
@@ -43,7 +43,7 @@ export function deletedWorkloadNote(spec: EtcdSpec, { volumes }: Traces): string
 }
 
 /** Whether the workload and all its surrounding objects are gone. */
-export async function isGone(cluster: Cluster): Promise<boolean> {
+export async function isGone(cluster: KubeCluster): Promise<boolean> {
   if (await cluster.workload()) return false;
   return wrongContextProblem(cluster.spec, await findTraces(cluster)).length > 0;
 }

@@ -1,8 +1,8 @@
 import { certificateName, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
-import type { KubeObject } from "../../manifests";
-import { CERT_MANAGER, ISSUED_FOR } from "../certificates";
-import { type Cluster, readBundle } from "../cluster";
-import type { Ports } from "../ports";
+import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { ISSUED_FOR } from "../certificates";
+import { type KubeCluster, readBundle } from "../cluster";
+import type { KubePorts } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
 import { certificatesOf, chainsTo, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
 import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./horizon";
@@ -16,7 +16,7 @@ export interface TrustOutputs {
 }
 
 /** Reads the outputs. If something cannot be read, the update does not fail: the outputs contain the error. */
-export async function trustOutputs(cluster: Cluster): Promise<TrustOutputs> {
+export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
   try {
     return outputsOf(await readTerms(cluster));
   } catch (error) {
@@ -33,7 +33,7 @@ function outputsOf(leaves: LeafTerm[]): TrustOutputs {
 }
 
 /** Reads the terms of every leaf, its present CA, and the CA that will sign the next leaf. */
-export async function readTerms(cluster: Cluster): Promise<LeafTerm[]> {
+export async function readTerms(cluster: KubeCluster): Promise<LeafTerm[]> {
   const { spec } = cluster;
   const bundle = (await readBundle(cluster)) ?? "";
   const cas = new Map<string, Promise<CaTerm>>();
@@ -49,7 +49,7 @@ export async function readTerms(cluster: Cluster): Promise<LeafTerm[]> {
 }
 
 async function readLeaf(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { alias, secretName, issuerRef }: LeafSpec,
   bundle: string,
   caOf: (ref: IssuerRef) => Promise<CaTerm>,
@@ -70,7 +70,7 @@ async function readLeaf(
 }
 
 async function renewalOf(
-  cluster: Cluster,
+  cluster: KubeCluster,
   name: string,
   issuedAt: number,
 ): Promise<{ at: number; everyMs: number } | undefined> {
@@ -83,7 +83,7 @@ function renewalTime(certificate: KubeObject | undefined): number | undefined {
   return text === undefined ? undefined : Date.parse(text);
 }
 
-async function readCa(ports: Ports, namespace: string, ref: IssuerRef, bundle: string): Promise<CaTerm> {
+async function readCa(ports: KubePorts, namespace: string, ref: IssuerRef, bundle: string): Promise<CaTerm> {
   const label = ref.kind === "ClusterIssuer" ? `ClusterIssuer ${ref.name}` : `${ref.kind} ${namespace}/${ref.name}`;
   const anchor = await peekCa(ports, namespace, ref);
   if (anchor === undefined) return { label };
@@ -108,7 +108,12 @@ function exchangeOf(anchor: string, bundle: string, now: number): number | undef
  * When cert-manager renews the issuer's CA. `anchor`: the CA certificate that members trust for this issuer. If the
  * issuer signs with an intermediate below it, that may change its key without consequences.
  */
-async function caRenewal(ports: Ports, namespace: string, ref: IssuerRef, anchor: string): Promise<CaTerm["renewal"]> {
+async function caRenewal(
+  ports: KubePorts,
+  namespace: string,
+  ref: IssuerRef,
+  anchor: string,
+): Promise<CaTerm["renewal"]> {
   const home = await caSecretOf(ports, namespace, ref);
   const secret = home && (await ports.kube.get("v1", "Secret", home.namespace, home.name));
   const name = secret?.metadata.annotations?.[ISSUED_FOR];

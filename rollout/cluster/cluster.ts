@@ -3,6 +3,7 @@ import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../mani
 import type {
   ClientCredentials,
   EtcdUser,
+  KubePorts,
   LivePod,
   LiveWorkload,
   Member,
@@ -10,6 +11,7 @@ import type {
   MemberStatus,
   MemberStorage,
   MemberVersions,
+  Platform,
   PodAddress,
   Ports,
   SecretMaterial,
@@ -19,6 +21,7 @@ import { withTemplateStorage } from "./claim-template";
 import { readCredentials, tlsOf } from "./credentials";
 import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
+import { platformOf } from "./platform";
 import { type Look, type WaitOptions, waitFor } from "./wait";
 
 /** Deadline of one call to one member, in milliseconds. */
@@ -33,36 +36,39 @@ const MOVE_LEADER_DEADLINE_MS = 4000;
  * Every call uses the scheme of the stage on which the member's pod was started, never that of the spec: in the middle
  * of a walk, members are on different stages.
  */
-export class Cluster {
+export class Cluster<P extends Ports = Ports> {
+  readonly platform: Platform;
   private credentials: Promise<ClientCredentials> | undefined;
   private user: EtcdUser | undefined;
 
   constructor(
-    readonly ports: Ports,
+    readonly ports: P,
     readonly spec: EtcdSpec,
     /** TLS settings with which the running members were rendered. They name the Secrets that the members mount. */
     readonly tls: MemberTls | undefined = spec.tls,
     /** CAs that calls to the members trust, PEM. Absent: those of the cluster's trust bundle. */
     private readonly bundle?: string,
-  ) {}
+  ) {
+    this.platform = platformOf(ports);
+  }
 
   /** The same cluster; calls to its members trust this bundle. */
-  trusting(bundle: string): Cluster {
+  trusting(bundle: string): Cluster<P> {
     return new Cluster(this.ports, this.spec, this.tls, bundle);
   }
 
   /** The same cluster, with the volumes and the TLS settings that are in its workload. */
-  asRenderedIn(workload: LiveWorkload | undefined): Cluster {
+  asRenderedIn(workload: LiveWorkload | undefined): Cluster<P> {
     return new Cluster(this.ports, withTemplateStorage(this.spec, workload), workload && tlsOf(workload));
   }
 
   /** The same members with another spec. */
-  withSpec(spec: EtcdSpec): Cluster {
+  withSpec(spec: EtcdSpec): Cluster<P> {
     return new Cluster(this.ports, spec, this.tls, this.bundle);
   }
 
   /** The same cluster with another number of members. */
-  ofSize(replicas: number): Cluster {
+  ofSize(replicas: number): Cluster<P> {
     if (replicas === this.spec.replicas) return this;
     const cluster = this.withSpec({ ...this.spec, replicas });
     cluster.credentials = this.credentials;
@@ -86,7 +92,7 @@ export class Cluster {
   }
 
   workload(): Promise<LiveWorkload | undefined> {
-    return this.ports.kube.workload(this.spec);
+    return this.platform.members.workload(this.spec);
   }
 
   /**
@@ -98,24 +104,24 @@ export class Cluster {
   }
 
   allPods(): Promise<LivePod[]> {
-    return this.ports.kube.pods(this.spec);
+    return this.platform.members.pods(this.spec);
   }
 
   /** Pods of the StatefulSet of `migrate`, until its members have left the cluster. */
   async oldPods(): Promise<LivePod[]> {
-    if (!this.spec.migrate) return [];
+    if (!this.spec.migrate || !isOnKubernetes(this)) return [];
     const workload = await this.workload();
     return workload && isMigrated(workload, this.spec) ? [] : oldPods(this.ports.kube, this.spec);
   }
 
   /** An object in the cluster's namespace. */
-  get(apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined> {
+  get(this: KubeCluster, apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined> {
     return this.ports.kube.get(apiVersion, kind, this.spec.namespace, name);
   }
 
-  /** The certificate and key in a Secret of the cluster's namespace. */
+  /** The certificate and key in a Secret of the cluster's namespace, or in a folder of the hosts. */
   secret(name: string): Promise<SecretMaterial | undefined> {
-    return this.ports.kube.secretMaterial(this.spec.namespace, name);
+    return this.platform.certificates.leaf(this.spec, name);
   }
 
   private podAddress({ name, uid, ordinal, host = memberHost(this.spec, ordinal) }: LivePod): PodAddress {
@@ -142,8 +148,8 @@ export class Cluster {
     };
   }
 
-  private async loadUser(auth: AuthSpec): Promise<EtcdUser> {
-    this.user ??= await readUser(this.ports, this.spec.namespace, auth);
+  private async loadUser(auth: AuthSpec): Promise<EtcdUser | undefined> {
+    if (isOnKubernetes(this)) this.user ??= await readUser(this.ports, this.spec.namespace, auth);
     return this.user;
   }
 
@@ -214,6 +220,13 @@ export class Cluster {
     }
     throw last ?? new Error(`no member of ${this.spec.namespace}/${this.spec.name} is ready`);
   }
+}
+
+/** A cluster with what only Kubernetes has. */
+export type KubeCluster = Cluster<KubePorts>;
+
+export function isOnKubernetes(cluster: Cluster): cluster is KubeCluster {
+  return "kube" in cluster.ports;
 }
 
 /**

@@ -2,6 +2,7 @@ import { certificateOf, trustBundleName } from "../../config";
 import { type MemberTls, TLS_SETTINGS } from "../../manifests";
 import type { ClientCredentials, LiveWorkload, SecretMaterial } from "../ports";
 import { certificatesOf, chainsTo } from "../x509";
+import { platformOf } from "./platform";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
 
 /**
@@ -19,7 +20,7 @@ export async function readCredentials(
   const names = (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
   const [live, ...found] = await Promise.all([
     trusted ?? readBundle(cluster),
-    ...names.map((each) => cluster.ports.kube.secretMaterial(namespace, each)),
+    ...names.map((each) => platformOf(cluster.ports).certificates.leaf(cluster.spec, each)),
   ]);
   const bundle = live ?? (await readDeletedBundle(cluster, tls));
   const material = usableMaterial(cluster, found, bundle);

@@ -1,6 +1,6 @@
 import type { AuthSpec, EtcdSpec } from "../../config";
 import { finalStage } from "../../manifests";
-import type { EtcdUser, Ports } from "../ports";
+import type { EtcdUser, KubePorts } from "../ports";
 import { Refusal } from "./refusal";
 
 /** The name of etcd's own administrator, and of its role. etcd does not turn authentication on without them. */
@@ -14,7 +14,7 @@ export const MAKE_SECRET =
   "kubectl create secret generic NAME --type=kubernetes.io/basic-auth --from-literal=username=root --from-literal=password=...";
 
 /** Reads the user for calls to the members; see `readVersionedUser`. */
-export async function readUser(ports: Ports, namespace: string, auth: AuthSpec): Promise<EtcdUser> {
+export async function readUser(ports: KubePorts, namespace: string, auth: AuthSpec): Promise<EtcdUser> {
   const { version: _, ...user } = await readVersionedUser(ports, namespace, auth, AUTH_PATH);
   return user;
 }
@@ -24,7 +24,7 @@ export async function readUser(ports: Ports, namespace: string, auth: AuthSpec):
  * `Refusal` with this config path if the Secret does not exist or has another type; the error never quotes the Secret.
  */
 export async function readVersionedUser(
-  { kube }: Ports,
+  { kube }: KubePorts,
   namespace: string,
   { secretName }: Pick<AuthSpec, "secretName">,
   path: string,

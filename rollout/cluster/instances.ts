@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Ports } from "../ports";
+import type { KubePorts } from "../ports";
 
 /** Annotation of an object: the instance of the Pulumi resource that manages it. */
 const INSTANCE = "pulumi-etcd/instance";
@@ -22,7 +22,7 @@ export interface MarkedObject {
  * taint`), it creates the new instance first and deletes the old one afterwards. Both instances manage the same object.
  */
 export async function markInstance(
-  { kube }: Ports,
+  { kube }: KubePorts,
   { kind, namespace, name }: MarkedObject,
   instance: string = randomUUID(),
 ): Promise<string> {
@@ -42,7 +42,7 @@ export function instanceOf(annotations: Record<string, string>): { instance?: st
  * other instance.
  */
 export async function belongsToOtherInstance(
-  { kube }: Ports,
+  { kube }: KubePorts,
   { kind, namespace, name }: MarkedObject,
   instance: string | undefined,
 ) {

@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type HostsPorts, PLAIN_READS, type Ports } from "../ports";
+import { PLAIN_READS, type Ports } from "../ports";
+import { leaseName, platformOf } from "./platform";
 import { FatalError, waitFor } from "./wait";
 
 /** A holder that has not renewed the Lease for this long is considered dead, in seconds. */
@@ -11,11 +12,6 @@ type Target = Pick<EtcdSpec, "name" | "namespace" | "rollout">;
 
 interface LeaseObject extends KubeObject {
   spec: { holderIdentity?: string; renewTime?: string; leaseDurationSeconds?: number };
-}
-
-/** Name of the Lease that names the running update of a cluster. */
-export function leaseName({ name }: Pick<EtcdSpec, "name">): string {
-  return `${name}-rollout`;
 }
 
 /**
@@ -120,17 +116,14 @@ class Lease {
     try {
       const live = await this.read();
       if (live?.spec.holderIdentity !== this.holder) return;
-      await this.ports.kube.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
+      await platformOf(this.ports).lock.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
     } catch {
       // The Lease expires by itself.
     }
   }
 
   private read(): Promise<LeaseObject | undefined> {
-    const { namespace } = this.target;
-    return this.ports.kube.get("coordination.k8s.io/v1", "Lease", namespace, leaseName(this.target)) as Promise<
-      LeaseObject | undefined
-    >;
+    return platformOf(this.ports).lock.read(this.target) as Promise<LeaseObject | undefined>;
   }
 
   /** If two updates write at the same time, the resource version makes one of them fail with a conflict. */
@@ -140,26 +133,25 @@ class Lease {
     const renewTime = new Date(clock.now()).toISOString().replace("Z", "000Z");
     const spec = { holderIdentity: this.holder, leaseDurationSeconds: DURATION_SECONDS, renewTime };
     const metadata = { name: leaseName(this.target), namespace: this.target.namespace };
-    const { kube } = this.ports;
+    const { lock } = platformOf(this.ports);
     const fresh = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
-    this.written = (await (live ? kube.replace({ ...live, spec }) : kube.create(fresh))) as LeaseObject;
+    this.written = (await (live ? lock.replace({ ...live, spec }) : lock.create(fresh))) as LeaseObject;
     this.renewed = renewed;
   }
 }
 
 /** Makes every method except plain reads check the Lease first. */
 function guard<P extends Ports>(ports: P, lease: Lease): P {
-  const { kube, etcd, hosts } = ports as Ports & Partial<HostsPorts>;
-  return {
-    ...ports,
-    kube: guarded(kube, PLAIN_READS.kube, lease),
-    etcd: guarded(etcd, PLAIN_READS.etcd, lease),
-    ...(hosts && { hosts: guarded(hosts, PLAIN_READS.hosts, lease) }),
-  };
+  const present = Object.entries(ports).filter(([name]) => name in PLAIN_READS);
+  const all = present.map(([name, port]) => [
+    name,
+    guarded(port, PLAIN_READS[name as keyof typeof PLAIN_READS], lease),
+  ]);
+  return { ...ports, ...Object.fromEntries(all) };
 }
 
 /** These renew the Lease, but need not wait for that before they ask. */
-const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload"] satisfies (keyof Ports["kube"])[];
+const POLLED_READS: readonly PropertyKey[] = ["get", "list", "pods", "workload", "read", "leafOnAll"];
 
 /** The methods run on the original object, because they use its private fields. */
 function guarded<T extends object>(port: T, reads: readonly PropertyKey[], lease: Lease): T {

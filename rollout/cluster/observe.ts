@@ -1,7 +1,7 @@
 import { memberName, peerUrl, withoutToken } from "../../config";
 import { type MemberTls, peerScheme, type Stage } from "../../manifests";
-import type { LivePod, LiveWorkload, Member } from "../ports";
-import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
+import type { KubePorts, LivePod, LiveWorkload, Member, Ports } from "../ports";
+import { CALL_DEADLINE_MS, type Cluster, isOnKubernetes } from "./cluster";
 import { type Corruption, corruptionText, readCorruption } from "./corruption";
 import { tlsOf } from "./credentials";
 import { readWorkload } from "./deletion";
@@ -10,9 +10,9 @@ import { readSize, type Size } from "./size";
 import { early } from "./wait";
 
 /** The state of the cluster that decisions are based on, read at one moment. */
-export interface Observation {
+export interface Observation<P extends Ports = Ports> {
   /** Its spec has the present number of members, and the volumes that are in the workload. */
-  cluster: Cluster;
+  cluster: Cluster<P>;
   workload?: LiveWorkload;
   /** Absent if there is no workload. */
   size?: Size;
@@ -31,11 +31,17 @@ export interface Observation {
   lastTls?: MemberTls;
 }
 
+export type KubeObservation = Observation<KubePorts>;
+
+export function hasKubernetes(observation: Observation): observation is KubeObservation {
+  return isOnKubernetes(observation.cluster);
+}
+
 /**
  * Reads the state of the cluster. If no member answers, the observation says so; if the API server does not answer,
  * this throws.
  */
-export async function observe(asked: Cluster): Promise<Observation> {
+export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Observation<P>> {
   const listed = early(asked.allPods());
   const workload = await readWorkload(asked);
   const liveTls = workload && tlsOf(workload);
@@ -81,7 +87,12 @@ function despiteAlarm(pod: LivePod, { members = [], blamed }: Answer): LivePod {
  * The cluster once its first member runs, alone or next to members of another StatefulSet. `stage`: the stage on which it
  * starts. `count`: if more members than the first start together.
  */
-export function withFirstMember(observation: Observation, stage: Stage, others: Member[] = [], count = 1): Observation {
+export function withFirstMember<P extends Ports>(
+  observation: Observation<P>,
+  stage: Stage,
+  others: Member[] = [],
+  count = 1,
+): Observation<P> {
   const { cluster, workload } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;
   const pods = Array.from({ length: count }, (_, ordinal): LivePod => {

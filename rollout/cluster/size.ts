@@ -1,6 +1,7 @@
-import { bootstrapName, type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
+import { type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
 import { type Bootstrap, settlesMember } from "../../manifests";
 import type { LiveWorkload, Member, Ports } from "../ports";
+import { platformOf } from "./platform";
 import { readReplacement } from "./replacement";
 
 /** How many members the cluster has. While `replicas` is being changed, this differs from the spec. */
@@ -21,14 +22,15 @@ export interface Joining {
 
 /** Reads the size from the workload, and from the member list if a member answered. On hosts the size is fixed. */
 export async function readSize(
-  { kube }: Pick<Ports, "kube">,
+  ports: Ports,
   spec: EtcdSpec,
   workload: LiveWorkload,
   members: Member[] | undefined,
 ): Promise<Size> {
   const { replicas: pods } = workload;
-  if (spec.hosts) return { members: spec.replicas, pods: spec.replicas };
-  if (!members) return { members: await settledSize(kube, spec, pods), pods };
+  const port = platformOf(ports).members;
+  if (!port.bootstrap) return { members: spec.replicas, pods: spec.replicas };
+  if (!members) return { members: settledSize(await port.bootstrap(spec), spec, pods), pods };
   const known = members.flatMap((member) => {
     const ordinal = ordinalOf(spec, member);
     return ordinal === undefined ? [] : [{ ...member, ordinal }];
@@ -40,7 +42,7 @@ export async function readSize(
   const isNewest = ({ isLearner, ordinal }: { isLearner: boolean; ordinal: number }) =>
     isLearner && ordinal > lastVoter && ordinal !== replaced;
   // A learner that somebody has added in the place of another member stays as it is.
-  const bootstrap = known.some(isNewest) ? await readBootstrap(kube, spec) : undefined;
+  const bootstrap = known.some(isNewest) ? await port.bootstrap(spec) : undefined;
   const isJoining = (member: (typeof known)[number]) =>
     isNewest(member) && !settlesMember(spec, bootstrap, member.ordinal);
   const joining = known.find(isJoining);
@@ -56,14 +58,9 @@ export async function readSize(
 }
 
 /** The number of members if none answers: a pod may belong to a new member that has no vote yet. */
-async function settledSize(kube: Ports["kube"], spec: EtcdSpec, pods: number): Promise<number> {
-  const bootstrap = await readBootstrap(kube, spec);
+function settledSize(bootstrap: Partial<Bootstrap> | undefined, spec: EtcdSpec, pods: number): number {
   const settled = Array.from({ length: pods }, (_, ordinal) => settlesMember(spec, bootstrap, ordinal));
   return settled.lastIndexOf(true) + 1 || pods;
-}
-
-async function readBootstrap(kube: Ports["kube"], spec: EtcdSpec): Promise<Partial<Bootstrap> | undefined> {
-  return kube.configMapData(spec.namespace, bootstrapName(spec));
 }
 
 /** Upper limit of `replicas`. */

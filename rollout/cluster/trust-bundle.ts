@@ -1,35 +1,30 @@
-import { bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
-import {
-  type KubeObject,
-  type MemberTls,
-  memberBundleKey,
-  renderTrustBundle,
-  TRUST_BUNDLE_KEY,
-  TRUST_REVISION,
-} from "../../manifests";
-import type { LivePod, LiveWorkload, Ports, SecretMaterial } from "../ports";
+import { type MemberTls, memberBundleKey, renderTrustBundle, TRUST_BUNDLE_KEY, TRUST_REVISION } from "../../manifests";
+import type { CertificateStore, LivePod, LiveWorkload, Named, Ports, SecretMaterial } from "../ports";
 import { chainsTo, unionOfKnown } from "../x509";
+import { platformOf } from "./platform";
 
 /** A cluster of which only the name is needed, to find objects that are named after it. */
-export interface NamedCluster {
-  ports: Ports;
-  spec: Pick<EtcdSpec, "name" | "namespace" | "hosts">;
+export interface NamedCluster<P extends Ports = Ports> {
+  ports: P;
+  spec: Named;
 }
 
 /** The data of the ConfigMap: the trust bundle, and the earlier revisions that members may still run with. */
 export async function readRevisions(cluster: NamedCluster): Promise<Record<string, string> | undefined> {
-  const { ports, spec } = cluster;
-  return (await ports.kube.configMapData(spec.namespace, trustBundleName(spec))) ?? readCopy(cluster);
+  return (await storeOf(cluster).bundle(cluster.spec)) ?? readCopy(cluster);
 }
 
-/** The copy of that data. Hosts have no copy, because each of them has the files itself. */
-async function readCopy({ ports, spec }: NamedCluster): Promise<Record<string, string> | undefined> {
-  return spec.hosts ? undefined : ports.kube.configMapData(spec.namespace, bundleCopyName(spec));
+async function readCopy(cluster: NamedCluster): Promise<Record<string, string> | undefined> {
+  return storeOf(cluster).bundleCopy?.(cluster.spec);
+}
+
+function storeOf({ ports }: NamedCluster): CertificateStore {
+  return platformOf(ports).certificates;
 }
 
 /** The present trust bundle of the cluster, PEM. */
-export async function readBundle({ ports, spec }: NamedCluster): Promise<string | undefined> {
-  return (await ports.kube.configMapData(spec.namespace, trustBundleName(spec)))?.[TRUST_BUNDLE_KEY];
+export async function readBundle(cluster: NamedCluster): Promise<string | undefined> {
+  return (await storeOf(cluster).bundle(cluster.spec))?.[TRUST_BUNDLE_KEY];
 }
 
 /**
@@ -42,9 +37,8 @@ export async function readDeletedBundle(
 ): Promise<string | undefined> {
   const copy = await readCopy(cluster);
   if (copy) return copy[TRUST_BUNDLE_KEY];
-  const { ports, spec } = cluster;
   const names = new Set((tls?.certificates ?? []).map(({ secretName }) => secretName));
-  const found = await Promise.all([...names].map((name) => ports.kube.secretMaterial(spec.namespace, name)));
+  const found = await Promise.all([...names].map((name) => storeOf(cluster).leaf(cluster.spec, name)));
   return unionOfKnown(...found.map(signerOf));
 }
 
@@ -59,13 +53,7 @@ export function signerOf(leaf: SecretMaterial | undefined): string | undefined {
  */
 export async function writeBundle(cluster: NamedCluster, pem: string): Promise<void> {
   const earlier = Object.entries((await readRevisions(cluster)) ?? {}).filter(([key]) => key !== TRUST_BUNDLE_KEY);
-  await apply(cluster, renderTrustBundle(cluster.spec, pem, Object.fromEntries(earlier)));
-}
-
-async function apply({ ports, spec }: NamedCluster, bundle: KubeObject): Promise<void> {
-  const copy = { ...bundle, metadata: { ...bundle.metadata, name: bundleCopyName(spec) } };
-  if (!spec.hosts) await ports.kube.apply(copy);
-  await ports.kube.apply(bundle);
+  await storeOf(cluster).writeBundle(cluster.spec, renderTrustBundle(cluster.spec, pem, Object.fromEntries(earlier)));
 }
 
 /** Writes a trust bundle that somebody has deleted again, from its copy. */
@@ -80,7 +68,7 @@ export async function pruneBundle(cluster: NamedCluster): Promise<void> {
   const data = await readRevisions(cluster);
   const pem = data?.[TRUST_BUNDLE_KEY];
   if (!pem || Object.keys(data).length <= 2) return;
-  await apply(cluster, renderTrustBundle(cluster.spec, pem));
+  await storeOf(cluster).writeBundle(cluster.spec, renderTrustBundle(cluster.spec, pem));
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   type PlaneStage,
   renderBootstrap,
 } from "../../manifests";
-import { type Cluster, isBeingDeleted, leaseName, ordinalOf } from "../cluster";
+import { type Cluster, isBeingDeleted, isOnKubernetes, type KubeCluster, leaseName, ordinalOf } from "../cluster";
 import type { Member } from "../ports";
 import { holdsCluster } from "./volumes";
 
@@ -19,11 +19,11 @@ import { holdsCluster } from "./volumes";
  * Each host has settings of its own: see rollout/hosts.
  */
 
-async function read({ ports, spec }: Cluster): Promise<Partial<Bootstrap> | undefined> {
+async function read({ ports, spec }: KubeCluster): Promise<Partial<Bootstrap> | undefined> {
   return ports.kube.configMapData(spec.namespace, bootstrapName(spec));
 }
 
-async function write({ ports, spec }: Cluster, data: Bootstrap): Promise<void> {
+async function write({ ports, spec }: KubeCluster, data: Bootstrap): Promise<void> {
   await ports.kube.apply(renderBootstrap(spec, data));
 }
 
@@ -38,7 +38,7 @@ function same(live: Partial<Bootstrap> | undefined, wanted: Bootstrap): boolean 
  * Runs before the workload is created. The ConfigMap is open, unless the cluster exists already. `isKnown`: whether the
  * stack's state has it.
  */
-export async function beginBootstrap(cluster: Cluster, isKnown = false): Promise<void> {
+export async function beginBootstrap(cluster: KubeCluster, isKnown = false): Promise<void> {
   const { spec } = cluster;
   // The settings of a deleted workload tell which member was still joining.
   if (await holdsCluster(cluster)) await keepClosed(cluster);
@@ -47,7 +47,7 @@ export async function beginBootstrap(cluster: Cluster, isKnown = false): Promise
 }
 
 /** The problem that a cluster of the stack's state has lost its workload and all data, and would begin empty. */
-export async function lostClusterProblems(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function lostClusterProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   if (!isForNewMember(await read(cluster)) || (await holdsCluster(cluster))) return [];
   const rule = `this cluster has run, but its ${spec.workload.kind} and the volumes with its data are gone`;
@@ -61,8 +61,8 @@ export async function lostClusterProblems(cluster: Cluster): Promise<ConfigProbl
  * members without data, too. `peer`: the stage on which members start now.
  */
 export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promise<void> {
+  if (!isOnKubernetes(cluster)) return;
   const { spec } = cluster;
-  if (spec.hosts) return;
   const live = await read(cluster);
   const closed = closedBootstrap(spec);
   if (same(live, closed)) return;
@@ -74,7 +74,7 @@ export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promis
 }
 
 /** Members that do not answer may still have data. One whose process runs has some. */
-async function mayHaveData(cluster: Cluster): Promise<boolean> {
+async function mayHaveData(cluster: KubeCluster): Promise<boolean> {
   const pods = (await cluster.pods()).filter(({ terminating }) => !terminating);
   const answers = await Promise.allSettled(pods.map((pod) => cluster.identity(pod)));
   return pods.some(({ ready }) => ready) || answers.some(({ status }) => status === "fulfilled");
@@ -84,7 +84,7 @@ async function mayHaveData(cluster: Cluster): Promise<boolean> {
  * Whether every member has published its client URLs. A member does so when it has joined the cluster for the first
  * time. Undefined if none answers.
  */
-async function haveAllStarted(cluster: Cluster): Promise<boolean | undefined> {
+async function haveAllStarted(cluster: KubeCluster): Promise<boolean | undefined> {
   const members = await cluster.members(await cluster.pods()).catch(() => undefined);
   if (!members) return undefined;
   const isLast = (member: Member) => ordinalOf(cluster.spec, member) === cluster.spec.replicas - 1;
@@ -100,14 +100,15 @@ function isForNewMember(live: Partial<Bootstrap> | undefined): boolean {
 
 /** As `guardBootstrap`, if the cluster is known to exist. */
 export async function keepClosed(cluster: Cluster): Promise<void> {
-  if (!cluster.spec.hosts && !isForNewMember(await read(cluster))) await write(cluster, closedBootstrap(cluster.spec));
+  if (isOnKubernetes(cluster) && !isForNewMember(await read(cluster)))
+    await write(cluster, closedBootstrap(cluster.spec));
 }
 
 /**
  * Lets one new member join, and no other member without data. `members`: the member list with the new member. Returns
  * whether the settings were others before.
  */
-export async function admitMember(cluster: Cluster, ordinal: number, members: Member[]): Promise<boolean> {
+export async function admitMember(cluster: KubeCluster, ordinal: number, members: Member[]): Promise<boolean> {
   const wanted = joiningBootstrap(cluster.spec, ordinal, members);
   if (same(await read(cluster), wanted)) return false;
   await write(cluster, wanted);
@@ -115,13 +116,13 @@ export async function admitMember(cluster: Cluster, ordinal: number, members: Me
 }
 
 /** Closes the ConfigMap. Runs when every member was seen running. */
-export async function closeBootstrap(cluster: Cluster): Promise<void> {
+export async function closeBootstrap(cluster: KubeCluster): Promise<void> {
   const closed = closedBootstrap(cluster.spec);
   if (!same(await read(cluster), closed)) await write(cluster, closed);
 }
 
 /** Lines that say why a running cluster is not protected from members without data; empty if it is. */
-export async function bootstrapDrift(cluster: Cluster): Promise<string[]> {
+export async function bootstrapDrift(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const live = await read(cluster);
   if (same(live, closedBootstrap(spec))) return [];
@@ -138,7 +139,7 @@ export async function bootstrapDrift(cluster: Cluster): Promise<string[]> {
  * replacing the Rollout resource), both stay: members cannot start without the ConfigMap, and another walk may hold the
  * Lease.
  */
-export async function forgetCluster(cluster: Cluster): Promise<void> {
+export async function forgetCluster(cluster: KubeCluster): Promise<void> {
   const { ports, spec } = cluster;
   const workload = await cluster.workload();
   if (workload && !isBeingDeleted(workload)) return;
@@ -148,7 +149,7 @@ export async function forgetCluster(cluster: Cluster): Promise<void> {
 }
 
 /** The pods of an update's Jobs would keep their volumes for hours. Who may not delete Jobs has made none. */
-async function deleteJobs({ ports: { kube }, spec }: Cluster): Promise<void> {
+async function deleteJobs({ ports: { kube }, spec }: KubeCluster): Promise<void> {
   const { namespace } = spec;
   if ((await kube.missingRights([{ group: "batch", resource: "jobs", verb: "delete", namespace }])).length > 0) return;
   for (const name of [backupJobName(spec), restoreJobName(spec)]) await kube.delete("batch/v1", "Job", namespace, name);

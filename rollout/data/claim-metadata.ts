@@ -1,4 +1,4 @@
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 import { claimName, readClaim } from "./claim";
 
 /** The claims outlive the workload, and no Pulumi resource manages them. */
@@ -9,7 +9,7 @@ const VOLUME_MANAGER = "pulumi-etcd-volumes";
  * so that the API server removes what is no longer there.
  */
 export async function writeClaimMetadata(
-  { ports, spec }: Cluster,
+  { ports, spec }: KubeCluster,
   ordinal: number,
   marks: Record<string, string>,
 ): Promise<void> {
@@ -27,7 +27,7 @@ export async function writeClaimMetadata(
 }
 
 /** The members' PersistentVolumeClaims that lack labels or annotations of the config, one line each. */
-export async function claimDrift(cluster: Cluster): Promise<string[]> {
+export async function claimDrift(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   if (!spec.claims) return [];
   const { labels, annotations } = spec.claims;

@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName, quantityValue } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
@@ -30,12 +30,12 @@ export function claimName(spec: EtcdSpec, ordinal: number): string {
   return `${DATA_VOLUME}-${memberName(spec, ordinal)}`;
 }
 
-export function readClaim(cluster: Cluster, ordinal: number): Promise<(KubeObject & Claim) | undefined> {
+export function readClaim(cluster: KubeCluster, ordinal: number): Promise<(KubeObject & Claim) | undefined> {
   return cluster.get("v1", "PersistentVolumeClaim", claimName(cluster.spec, ordinal));
 }
 
 /** The ordinals of the members that an update to this spec keeps. */
-export function keptOrdinals({ spec: present }: Cluster, { replicas }: EtcdSpec): number[] {
+export function keptOrdinals({ spec: present }: KubeCluster, { replicas }: EtcdSpec): number[] {
   return Array.from({ length: Math.min(present.replicas, replicas) }, (_, ordinal) => ordinal);
 }
 

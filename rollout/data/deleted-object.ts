@@ -1,12 +1,14 @@
 import { bootstrapName, trustBundleName } from "../../config";
-import type { Cluster } from "../cluster";
+import { type Cluster, isOnKubernetes } from "../cluster";
 import type { LivePod } from "../ports";
 
 /**
  * Whether members cannot start because somebody has deleted one of the cluster's ConfigMaps. Every update writes them
  * again before it waits for members, so this is no reason to refuse one.
  */
-export async function waitsForConfigMap({ ports, spec }: Cluster, pods: LivePod[]): Promise<boolean> {
+export async function waitsForConfigMap(cluster: Cluster, pods: LivePod[]): Promise<boolean> {
+  if (!isOnKubernetes(cluster)) return false;
+  const { ports, spec } = cluster;
   const names = [bootstrapName(spec), trustBundleName(spec)].filter((name) => isMissing(pods, `configmap "${name}"`));
   const found = await Promise.all(names.map((name) => ports.kube.configMapData(spec.namespace, name)));
   return found.some((data) => data === undefined);

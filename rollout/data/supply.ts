@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type Cluster, claimFromTemplate, type Observation } from "../cluster";
+import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
 import type { LiveWorkload, Right } from "../ports";
 import { type Claim, isLess, keptOrdinals, readClaim } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
@@ -17,12 +17,12 @@ export interface Supply {
 const GET_CLASS: Right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
 export const LIST_VOLUMES: Right = { group: "", resource: "persistentvolumes", verb: "list" };
 
-export async function may({ ports }: Cluster, ...rights: Right[]): Promise<boolean> {
+export async function may({ ports }: KubeCluster, ...rights: Right[]): Promise<boolean> {
   return (await ports.kube.missingRights(rights)).length === 0;
 }
 
 export async function readSupply(
-  cluster: Cluster,
+  cluster: KubeCluster,
   workload: LiveWorkload,
   storage: EtcdSpec["storage"],
 ): Promise<Supply> {
@@ -62,7 +62,7 @@ interface Volume {
 
 /** Whether a PersistentVolume waits that this claim could bind. */
 export async function hasSpareVolume(
-  { ports, spec: { namespace } }: Cluster,
+  { ports, spec: { namespace } }: KubeCluster,
   claim: string,
   { className, size }: EtcdSpec["storage"],
 ): Promise<boolean> {
@@ -77,8 +77,8 @@ export async function hasSpareVolume(
 }
 
 /** The note that new volumes get a default StorageClass which the members do not have. */
-export async function defaultClassNotes({ cluster, workload }: Observation, spec: EtcdSpec): Promise<string[]> {
-  if (!workload || spec.hosts || nextStorage(workload, spec).className !== undefined) return [];
+export async function defaultClassNotes({ cluster, workload }: KubeObservation, spec: EtcdSpec): Promise<string[]> {
+  if (!workload || nextStorage(workload, spec).className !== undefined) return [];
   const next = await defaultClass(cluster, workload);
   const present = (await memberClaims(cluster)).map(classOf).find((className) => className !== next);
   if (next === undefined || present === undefined) return [];
@@ -88,7 +88,7 @@ export async function defaultClassNotes({ cluster, workload }: Observation, spec
 }
 
 /** A dry run tells it without rights outside of the namespace. Undefined if there is none, or if the dry run is refused. */
-async function defaultClass({ ports, spec }: Cluster, workload: LiveWorkload): Promise<string | undefined> {
+async function defaultClass({ ports, spec }: KubeCluster, workload: LiveWorkload): Promise<string | undefined> {
   const claim = claimFromTemplate(workload, `${spec.name}-default-class`, { size: spec.storage.size });
   const admitted: (KubeObject & Claim) | undefined = await ports.kube
     .apply(claim, { dryRun: true })
@@ -96,7 +96,7 @@ async function defaultClass({ ports, spec }: Cluster, workload: LiveWorkload): P
   return admitted?.spec?.storageClassName;
 }
 
-async function memberClaims(cluster: Cluster): Promise<(KubeObject & Claim)[]> {
+async function memberClaims(cluster: KubeCluster): Promise<(KubeObject & Claim)[]> {
   const claims = await Promise.all(keptOrdinals(cluster, cluster.spec).map((ordinal) => readClaim(cluster, ordinal)));
   return claims.filter((claim) => claim !== undefined);
 }

@@ -1,11 +1,11 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import {
-  type Cluster,
   claimFromTemplate,
   FatalError,
+  type KubeCluster,
+  type KubeObservation,
   MOST_MEMBERS,
-  type Observation,
   templateStorage,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
@@ -28,10 +28,10 @@ export function nextStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["s
 
 /** The ordinals of members whose volumes have another StorageClass than the spec. */
 export async function misplacedMembers(
-  { cluster, workload }: Pick<Observation, "cluster" | "workload">,
+  { cluster, workload }: Pick<KubeObservation, "cluster" | "workload">,
   spec: EtcdSpec,
 ): Promise<number[]> {
-  if (!workload || spec.hosts || spec.storage.className === undefined) return [];
+  if (!workload || spec.storage.className === undefined) return [];
   const ordinals = keptOrdinals(cluster, spec);
   const claims = await Promise.all(ordinals.map((ordinal) => readClaim(cluster, ordinal)));
   return ordinals.filter((_, index) => isMisplaced(claims[index], spec.storage));
@@ -43,7 +43,7 @@ export function isMisplaced(claim: Claim | undefined, wanted: EtcdSpec["storage"
 }
 
 /** The problem that the StorageClass of the spec does not exist. Who may not read StorageClasses learns that later. */
-export async function classProblems({ ports: { kube }, spec }: Cluster): Promise<ConfigProblem[]> {
+export async function classProblems({ ports: { kube }, spec }: KubeCluster): Promise<ConfigProblem[]> {
   const { className } = spec.storage;
   if (!className) return [];
   const right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
@@ -71,7 +71,7 @@ export interface ReplacedVolume {
   storage?: EtcdSpec["storage"] | undefined;
 }
 
-export async function volumeState(cluster: Cluster, ordinal: number, volume: ReplacedVolume): Promise<VolumeState> {
+export async function volumeState(cluster: KubeCluster, ordinal: number, volume: ReplacedVolume): Promise<VolumeState> {
   const claim = await readClaim(cluster, ordinal);
   if (!claim) return volume.storage ? "missing" : "new";
   if (!isOld(claim, volume)) return "new";
@@ -96,7 +96,7 @@ export function isUnwanted(claim: Claim, wanted: EtcdSpec["storage"], made: Etcd
 }
 
 /** Deletes the old volume of a member. Kubernetes keeps the claim as long as a pod uses it. */
-export async function deleteVolume(cluster: Cluster, ordinal: number, volume: ReplacedVolume): Promise<void> {
+export async function deleteVolume(cluster: KubeCluster, ordinal: number, volume: ReplacedVolume): Promise<void> {
   const { kube } = cluster.ports;
   const { storage: own } = volume;
   const claim = await readClaim(cluster, ordinal);
@@ -112,7 +112,7 @@ export async function deleteVolume(cluster: Cluster, ordinal: number, volume: Re
 
 /** Makes the next volume of a member. Does nothing if it is there. Returns the uid of its claim. */
 export async function makeVolume(
-  cluster: Cluster,
+  cluster: KubeCluster,
   ordinal: number,
   workload: LiveWorkload,
   own: EtcdSpec["storage"],
@@ -139,16 +139,16 @@ function isHeld({ metadata: { finalizers = [] } }: KubeObject): boolean {
 }
 
 /** Lets go of a claim that an interrupted move to another StorageClass holds. */
-export async function releaseClaim(cluster: Cluster, claim: KubeObject): Promise<void> {
+export async function releaseClaim(cluster: KubeCluster, claim: KubeObject): Promise<void> {
   const ordinal = claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).indexOf(claim.metadata.name);
   if (isHeld(claim)) await release(cluster, ordinal);
 }
 
-function release(cluster: Cluster, ordinal: number): Promise<void> {
+function release(cluster: KubeCluster, ordinal: number): Promise<void> {
   return applyFinalizers(cluster, ordinal, []);
 }
 
-async function applyFinalizers({ ports, spec }: Cluster, ordinal: number, finalizers: string[]): Promise<void> {
+async function applyFinalizers({ ports, spec }: KubeCluster, ordinal: number, finalizers: string[]): Promise<void> {
   const metadata = { name: claimName(spec, ordinal), namespace: spec.namespace, finalizers };
   await ports.kube.apply({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata }, { fieldManager: HOLD_MANAGER });
 }

@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
-import { type Cluster, MOST_MEMBERS } from "../cluster";
+import { type KubeCluster, MOST_MEMBERS } from "../cluster";
 import { claimName, readClaim } from "./claim";
 import { writeClaimMetadata } from "./claim-metadata";
 
@@ -19,7 +19,7 @@ const CLUSTER = "pulumi-etcd/cluster";
 const LEFT = "pulumi-etcd/member-left";
 
 /** Marks every volume with a description of its data, for a cluster that is recreated on these volumes. */
-export async function markVolumes(cluster: Cluster): Promise<void> {
+export async function markVolumes(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
   const uid = await markedUid(cluster);
   const annotations = {
@@ -33,7 +33,7 @@ export async function markVolumes(cluster: Cluster): Promise<void> {
 }
 
 /** Marks the volume of a member that has left. The mark replaces the others, which describe a member of the cluster. */
-export async function markLeft(cluster: Cluster, ordinal: number): Promise<void> {
+export async function markLeft(cluster: KubeCluster, ordinal: number): Promise<void> {
   // An apply would create a missing claim.
   if (!(await readClaim(cluster, ordinal))) return;
   await writeClaimMetadata(cluster, ordinal, { [LEFT]: new Date(cluster.ports.clock.now()).toISOString() });
@@ -43,7 +43,7 @@ export async function markLeft(cluster: Cluster, ordinal: number): Promise<void>
  * The problem that new members would get volumes with the data of members that have left. `from`: the ordinal of the
  * first new member. `pods`: number of pods that the workload runs.
  */
-export async function usedVolumes(cluster: Cluster, from: number, pods: number): Promise<ConfigProblem[]> {
+export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   const isUsed = ({ scheme, left }: Claim) => left || scheme !== undefined;
   const claims = (await readClaims(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
@@ -55,7 +55,7 @@ export async function usedVolumes(cluster: Cluster, from: number, pods: number):
  * The uid in the existing marks is kept: an update that is killed while it writes marks must not leave two different
  * uids. If the marks differ or are missing, it is the uid of the present workload, which was verified.
  */
-async function markedUid(cluster: Cluster): Promise<string | undefined> {
+async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
   const claims = await readClaims(cluster);
   const known = new Set(claims.flatMap((claim) => (claim.ordinal < cluster.spec.replicas && claim.cluster) || []));
   if (known.size === 1) return [...known][0];
@@ -63,7 +63,7 @@ async function markedUid(cluster: Cluster): Promise<string | undefined> {
 }
 
 /** Whether a cluster has run on these volumes. Its members must not form a new cluster if they lose their volumes. */
-export async function holdsCluster(cluster: Cluster): Promise<boolean> {
+export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
   const claims = await readClaims(cluster);
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
 }
@@ -83,7 +83,7 @@ interface Claim {
  * or with less than a majority of the volumes, the new cluster never has a quorum, or forms without the data. Claims of
  * earlier releases have fewer marks; a missing mark is no problem.
  */
-export async function checkVolumes(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function checkVolumes(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   const all = await readClaims(cluster);
   const claims = all.filter(({ left }) => !left);
@@ -97,7 +97,7 @@ export async function checkVolumes(cluster: Cluster): Promise<ConfigProblem[]> {
   return problem ? [problem] : [];
 }
 
-async function readClaims({ ports: { kube }, spec }: Cluster): Promise<Claim[]> {
+async function readClaims({ ports: { kube }, spec }: KubeCluster): Promise<Claim[]> {
   const ordinals = Array.from({ length: MOST_MEMBERS }, (_, ordinal) => ordinal);
   const found = await Promise.all(
     ordinals.map((ordinal) => kube.get("v1", "PersistentVolumeClaim", spec.namespace, claimName(spec, ordinal))),

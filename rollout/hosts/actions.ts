@@ -2,7 +2,7 @@ import type { EtcdSpec, OperationKind } from "../../config";
 import type { Action } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { Cluster, observe, type PlanStep, refuse } from "../cluster";
-import type { HostsPort } from "../ports";
+import type { HostsPorts } from "../ports";
 import { evaluateGate, NO_SPACE } from "../walk";
 import { CLOSE_STEP, closeHosts, hostsToClose } from "./bootstrap";
 import { demandData, hasLostMajority } from "./health";
@@ -28,7 +28,7 @@ export interface HostsRequest extends HostsClaim, HandedTls {
 
 /** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */
 export interface HostsWork {
-  hosts: HostsPort;
+  cluster: Cluster<HostsPorts>;
   request: HostsRequest;
   standing: Standing;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
@@ -49,8 +49,8 @@ const EARLY_STEP: PlanStep = {
 export const claim: Action<HostsWork> = {
   plan: async (_, { request, standing }) => ({ steps: adoptionSteps(request, standing.facts), kind: "none" }),
 
-  async run({ journal }, { hosts, request, standing: { facts } }) {
-    await claimHosts(hosts, request, facts);
+  async run({ journal }, { cluster, request, standing: { facts } }) {
+    await claimHosts(cluster.ports.hosts, request, facts);
     for (const step of adoptionSteps(request, facts)) journal.note(step, "", "UpdateDatabase");
   },
 };
@@ -60,7 +60,7 @@ export const claim: Action<HostsWork> = {
  * result: what the update is called.
  */
 export const install: Action<HostsWork, OperationKind | undefined> = {
-  async plan({ cluster }, { hosts, standing, isEarly }) {
+  async plan(_, { cluster, standing, isEarly }) {
     const steps = installPlan(standing);
     const notes = steps.some(({ mayRestart }) => mayRestart) ? [UNFINISHED] : [];
     if (steps.length > 0) return { steps, notes, result: "create" };
@@ -69,12 +69,15 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
       await demandRoom(cluster);
       return { steps: [EARLY_STEP], result: "reissue" };
     }
-    const lost = await hosts.lostFolders();
+    const lost = await cluster.ports.hosts.lostFolders();
     return { steps: lost.flatMap(restoreStep), mends: lost.length > 0, result: undefined };
   },
 
-  async run({ cluster, previous, journal }, { hosts, request, standing }) {
-    const { spec } = cluster;
+  async run({ previous, journal }, { cluster, request, standing }) {
+    const {
+      spec,
+      ports: { hosts },
+    } = cluster;
     const { facts, start, isKnown } = standing;
     if (start === "continue") await closeHosts(hosts, spec, hostsToClose(spec, facts, isKnown));
     const writeTls = () => writeFirstTls(cluster, request);
@@ -95,20 +98,23 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 
 /** Writes the certificates that have changed. The result: whether there are any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
-  async plan({ cluster }, { hosts, request }) {
-    const leaves = await leavesToInstall(cluster, request, await hosts.lostFolders());
+  async plan(_, { cluster, request }) {
+    const leaves = await leavesToInstall(cluster, request, await cluster.ports.hosts.lostFolders());
     return { steps: leaves.map(leafStep), result: leaves.length > 0 };
   },
 
-  run: async ({ cluster, journal }, { request }) => (await installLeaves(cluster, request, journal)).length > 0,
+  run: async ({ journal }, { cluster, request }) => (await installLeaves(cluster, request, journal)).length > 0,
 };
 
 /** Removes unused files, and closes the bootstrap of the members that have started since, or are about to. */
 export const close: Action<HostsWork> = {
   plan: async ({ cluster }, { standing }) => ({ steps: closeSteps(cluster.spec, standing) }),
 
-  async run({ cluster, journal }, { hosts, standing }) {
-    const { spec } = cluster;
+  async run({ journal }, { cluster, standing }) {
+    const {
+      spec,
+      ports: { hosts },
+    } = cluster;
     await removeUnused(cluster);
     const survey = () => cluster.retry("the hosts to answer", () => hosts.survey());
     let facts = await survey();

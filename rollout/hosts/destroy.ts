@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { Claim } from "../checks";
-import { FatalError, leaseName, withLease } from "../cluster";
+import { FatalError, withLease } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
 import { GUIDE } from "./health";
 import { keptOn } from "./kept";
@@ -18,7 +18,7 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
     await guarded.hosts.keep(own.filter(({ isForeign }) => !isForeign).map((host) => keptOn(spec, host)));
     await guarded.hosts.uninstall(own.map(({ name }) => name));
     // The host with the Lease may have had nothing else.
-    await ports.kube.delete("coordination.k8s.io/v1", "Lease", spec.namespace, leaseName(spec));
+    await ports.lock.remove();
   });
 }
 

@@ -62,11 +62,11 @@ async function spreadTemplate(cluster: Cluster, { owner, running: spec }: Equipm
   const { workload, liveTls: tls } = await observe(cluster);
   const { templateAnnotations } = workload!;
   const rendering = { spec, owner, tls, trustRevision: templateAnnotations[TRUST_REVISION] };
-  await cluster.ports.kube.apply(renderStage(rendering, stageOf(templateAnnotations) ?? PLAIN, true));
+  await cluster.platform.members.setTemplate(renderStage(rendering, stageOf(templateAnnotations) ?? PLAIN, true));
 }
 
 async function installAll(
-  { ports, spec }: Cluster,
+  { ports, platform, spec }: Cluster,
   hosts: HostsPort,
   standing: Standing,
   { owner, writeTls }: Equipment,
@@ -84,7 +84,7 @@ async function installAll(
   await hosts.writeBootstrap(names(facts), start === "found" ? openBootstrap(spec, final.peer) : closedBootstrap(spec));
   const startOn = async (stage: Stage, some: HostFacts[]): Promise<void> => {
     if (some.length === 0) return;
-    await ports.kube.apply(renderStage(rendering, stage, false));
+    await platform.members.setTemplate(renderStage(rendering, stage, false));
     if (start === "found") await hosts.forgetKept(names(facts.filter(({ kept }) => kept)));
     await hosts.start(names(some));
   };

@@ -1,8 +1,8 @@
-import { type ConfigProblem, type EtcdSpec, trustBundleName } from "../../config";
+import type { ConfigProblem, EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import { awaitServing, checkMaterial, purposesIn } from "../certificates";
 import { type Cluster, type Journal, observe, type PlanStep, writeBundle } from "../cluster";
-import type { HostsPort, LostFolder, Ports } from "../ports";
+import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
 import { unadmitted, union, unservableKey } from "../x509";
 
 /** A certificate with its intermediates, and its key; PEM. */
@@ -34,20 +34,27 @@ export async function restoreFiles(hosts: HostsPort, journal: Journal): Promise<
 }
 
 /** For members that do not run yet. Returns the revision of the trust bundle. */
-export async function writeFirstTls(cluster: Cluster, { ca, leaves }: HandedTls): Promise<string | undefined> {
-  const { ports, spec } = cluster;
+export async function writeFirstTls(
+  cluster: Cluster<HostsPorts>,
+  { ca, leaves }: HandedTls,
+): Promise<string | undefined> {
+  const { spec } = cluster;
   if (!spec.tls || ca === undefined) return undefined;
   await writeBundle(cluster, union(ca));
-  for (const folder of foldersOf(spec)) await writeLeaf(ports, folder, leaves[folder]!);
+  for (const folder of foldersOf(spec)) await writeLeaf(cluster, folder, leaves[folder]!);
   return trustRevision(union(ca));
 }
 
 /** Writes changed certificates to the hosts. Members read them at every handshake, so they serve them immediately. */
-export async function installLeaves(cluster: Cluster, request: HandedTls, journal: Journal): Promise<string[]> {
+export async function installLeaves(
+  cluster: Cluster<HostsPorts>,
+  request: HandedTls,
+  journal: Journal,
+): Promise<string[]> {
   const changed = await leavesToInstall(cluster, request);
   if (changed.length === 0) return changed;
   for (const folder of changed) {
-    await writeLeaf(cluster.ports, folder, request.leaves[folder]!);
+    await writeLeaf(cluster, folder, request.leaves[folder]!);
     journal.note(leafStep(folder), "", "CertificateSynced");
   }
   await awaitServing((await observe(cluster)).cluster);
@@ -59,41 +66,23 @@ export async function installLeaves(cluster: Cluster, request: HandedTls, journa
  * before.
  */
 export async function leavesToInstall(
-  cluster: Cluster,
+  cluster: Cluster<HostsPorts>,
   { leaves }: HandedTls,
   lost: LostFolder[] = [],
 ): Promise<string[]> {
   const changed: string[] = [];
   for (const folder of foldersOf(cluster.spec)) {
     const isRestored = lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
-    const live = await (isRestored ? cluster.secret(folder) : leafOnAll(cluster, folder));
+    const live = await (isRestored ? cluster.secret(folder) : cluster.ports.certificates.leafOnAll(folder));
     const { certificate, key } = leaves[folder]!;
     if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
   }
   return changed;
 }
 
-/** Undefined unless all hosts have the same. */
-async function leafOnAll(cluster: Cluster, folder: string): Promise<HandedLeaf | undefined> {
-  const secret = await cluster.get("v1", "Secret", folder);
-  const data = secret?.data as Record<string, string> | undefined;
-  const text = (key: string) => Buffer.from(data?.[key] ?? "", "base64").toString();
-  return data && { certificate: text("tls.crt"), key: text("tls.key") };
-}
-
-async function writeLeaf(ports: Ports, folder: string, { certificate, key }: HandedLeaf): Promise<void> {
-  const data = { "tls.crt": encoded(certificate), "tls.key": encoded(key) };
-  await ports.kube.apply({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: folder },
-    type: "kubernetes.io/tls",
-    data,
-  });
-}
-
-function encoded(text: string): string {
-  return Buffer.from(withLineBreak(text)).toString("base64");
+function writeLeaf({ platform, spec }: Cluster, folder: string, { certificate, key }: HandedLeaf): Promise<void> {
+  const material = { certificate: withLineBreak(certificate), key: withLineBreak(key) };
+  return platform.certificates.writeLeaf(spec, { secretName: folder, madeFor: folder, material });
 }
 
 /** A file's content always ends with a line break. */
@@ -102,12 +91,12 @@ function withLineBreak(text: string): string {
 }
 
 /** Deletes certificates and trust bundle that no member uses after the walk. */
-export async function removeUnused({ ports, spec }: Cluster): Promise<void> {
+export async function removeUnused({ ports, spec }: Cluster<HostsPorts>): Promise<void> {
   const used = foldersOf(spec);
   for (const folder of FOLDERS) {
-    if (!used.includes(folder)) await ports.kube.delete("v1", "Secret", spec.namespace, folder);
+    if (!used.includes(folder)) await ports.certificates.removeLeaf(folder);
   }
-  if (!spec.tls) await ports.kube.delete("v1", "ConfigMap", spec.namespace, trustBundleName(spec));
+  if (!spec.tls) await ports.certificates.removeBundle();
 }
 
 /** Problems of the certificates that the program passes. The messages never quote them. */

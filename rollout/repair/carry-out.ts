@@ -71,7 +71,7 @@ class RepairWalker {
     const rendering = repairRendering(this.owner, this.observation, this.repair);
     const stage = repairStage(this.observation, this.repair);
     const changes = this.observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hashOf(rendering, stage);
-    await this.cluster.ports.kube.apply(renderStage(rendering, stage, true));
+    await this.cluster.platform.members.setTemplate(renderStage(rendering, stage, true));
     const workload = await awaitTemplate(this.cluster);
     if (changes) this.journal.note(this.steps.of({ kind: "template" }), "", "UpdateEtcdPetSet");
     return workload;
@@ -124,7 +124,6 @@ class RepairWalker {
   }
 
   private async demandVolume({ ordinal }: LivePod): Promise<void> {
-    if (this.cluster.spec.hosts) return;
     const [sign] = await claimSign(this.cluster, ordinal);
     if (sign) throw new FatalError(`no further member is restarted: ${sign}. See docs/recovery.md`);
   }
@@ -135,15 +134,14 @@ class RepairWalker {
    * PodDisruptionBudget counts.
    */
   private async remove({ name, uid }: LivePod, revision: string): Promise<void> {
-    const { kube } = this.cluster.ports;
-    const { namespace } = this.cluster.spec;
+    const { platform, spec } = this.cluster;
     await this.cluster.wait(`the eviction of ${name}`, async () => {
       const unseen = refuseForeignTemplate(await this.cluster.workload(), revision);
       if (unseen) return unseen;
-      const answer = await kube.evict(namespace, name, uid);
+      const answer = await platform.members.restart(spec, { name, uid });
       if (answer !== "blocked") return { done: undefined };
       if (!this.repair.pauses) return "a PodDisruptionBudget allows no disruption now";
-      await kube.deletePod(namespace, name, uid);
+      await platform.members.force?.(spec, { name, uid });
       return { done: undefined };
     });
   }

@@ -1,7 +1,7 @@
 import { type ConfigProblem, type EtcdSpec, memberName, minorOf, minorsBetween } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { missingRightsProblem } from "../checks";
-import type { Cluster, Observation } from "../cluster";
+import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasLostData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import type { LivePod, Right, Vitals } from "../ports";
 import { imageOf } from "../walk";
@@ -17,9 +17,10 @@ export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[
  * form a new cluster.
  */
 export async function repairProblems(observation: Observation): Promise<ConfigProblem[]> {
-  const { spec, ports } = observation.cluster;
-  if (!spec.hosts) {
-    const rights = missingRightsProblem(spec.namespace, await ports.kube.missingRights(repairRights(spec)));
+  const { cluster } = observation;
+  const { spec } = cluster;
+  if (isOnKubernetes(cluster)) {
+    const rights = missingRightsProblem(spec.namespace, await cluster.ports.kube.missingRights(repairRights(spec)));
     if (rights) return [rights];
   }
   const signs = await memberSigns(observation);
@@ -42,7 +43,7 @@ async function memberSigns(observation: Observation): Promise<string[]> {
   const lost = lostMember(pods, spec.replicas);
   const ordinals = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
   const kept = ordinals.filter((ordinal) => memberName(spec, ordinal) !== lost);
-  const claims = spec.hosts ? [] : await Promise.all(kept.map((ordinal) => claimSign(cluster, ordinal)));
+  const claims = await Promise.all(kept.map((ordinal) => claimSign(cluster, ordinal)));
   const found = await Promise.all(
     pods
       .filter(({ name }) => name !== lost)
@@ -57,6 +58,7 @@ async function memberSigns(observation: Observation): Promise<string[]> {
 
 /** Why a member's volume may not be the one that the member has used before; empty if it is. */
 export async function claimSign(cluster: Cluster, ordinal: number): Promise<string[]> {
+  if (!isOnKubernetes(cluster)) return [];
   const { spec } = cluster;
   const name = claimName(spec, ordinal);
   const claim = (await cluster.get("v1", "PersistentVolumeClaim", name)) as

@@ -1,8 +1,17 @@
 import { type Alias, certificateName } from "../../config";
-import type { KubeObject, MemberTls } from "../../manifests";
-import { CERT_MANAGER, ISSUED_FOR, refreshMounts, writeLeaf } from "../certificates";
+import { CERT_MANAGER, type MemberTls } from "../../manifests";
+import { ISSUED_FOR, refreshMounts } from "../certificates";
 import { demandSecretRights } from "../checks";
-import { type Cluster, type Journal, type Observation, type PlanStep, readBundle, startedBundles } from "../cluster";
+import {
+  type Cluster,
+  type Journal,
+  type KubeCluster,
+  type KubeObservation,
+  type Observation,
+  type PlanStep,
+  readBundle,
+  startedBundles,
+} from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, isAccepted } from "../x509";
 
@@ -32,10 +41,10 @@ export interface ExpiredMount {
  */
 export type RenewalPhase = "before certificates" | "after certificates";
 
-/** Finds such Secrets. There are none on hosts: there, leaves are files, which every update writes. */
-export async function expiredMounts(observation: Observation): Promise<ExpiredMount[]> {
+/** Finds such Secrets. */
+export async function expiredMounts(observation: KubeObservation): Promise<ExpiredMount[]> {
   const { cluster, lastTls } = observation;
-  if (!cluster.spec.tls || cluster.spec.hosts) return [];
+  if (!cluster.spec.tls) return [];
   const mounted = await mountedSecrets(observation);
   const inspect = async ([secretName, alias]: [string, Alias]): Promise<ExpiredMount[]> => {
     const sameAlias = [...mounted].filter(([, other]) => other === alias).map(([name]) => name);
@@ -76,7 +85,7 @@ async function sourceOf(observation: Observation, others: string[]) {
  * The steps of the renewal in this phase, and whether any Secret needs one. Throws `Refusal` if the user may not write
  * Secrets.
  */
-export async function previewMounts(observation: Observation, when: RenewalPhase) {
+export async function previewMounts(observation: KubeObservation, when: RenewalPhase) {
   const found = await expiredMounts(observation);
   if (found.length > 0) await demandSecretRights(observation.cluster);
   const due = found.filter(({ from, ready }) => from && (when === "before certificates") === (ready !== undefined));
@@ -88,7 +97,7 @@ export async function previewMounts(observation: Observation, when: RenewalPhase
  * Secrets of the spec.
  */
 export async function renewMounts(
-  observation: Observation,
+  observation: KubeObservation,
   { journal, when }: { journal: Journal; when: RenewalPhase },
 ): Promise<void> {
   const { cluster } = observation;
@@ -102,7 +111,11 @@ export async function renewMounts(
     // A new Secret may be one that cert-manager is to fill later.
     const isSeed = !live || live.metadata.labels?.["app.kubernetes.io/component"] === "seed";
     const component = isSeed ? "seed" : "certificate";
-    await writeLeaf(cluster, { secretName, madeFor: certificateName(cluster.spec, alias), material }, component);
+    await cluster.platform.certificates.writeLeaf(
+      cluster.spec,
+      { secretName, madeFor: certificateName(cluster.spec, alias), material },
+      component,
+    );
     journal.note(renewStep(mount), "", "CertificateSynced");
   }
   if (found.length > 0) await refreshMounts(cluster, observation.pods);
@@ -124,25 +137,10 @@ function renewStep({ secretName, from }: ExpiredMount): PlanStep {
 export async function mountedSecrets({ cluster, liveTls, pods }: Observation): Promise<Map<string, Alias>> {
   const mounted = new Map<string, Alias>();
   for (const { alias, secretName } of liveTls?.certificates ?? []) mounted.set(secretName, alias);
-  if (cluster.spec.hosts) return mounted;
-  const members = new Set(pods.map(({ name }) => name));
-  for (const pod of await cluster.ports.kube.list("v1", "Pod", cluster.spec.namespace)) {
-    if (!members.has(pod.metadata.name)) continue;
-    for (const { name, secret } of volumesOf(pod)) {
-      const [, alias] = /^tls-(.+)$/.exec(name) ?? [];
-      if (alias && secret?.secretName) mounted.set(secret.secretName, alias as Alias);
-    }
-  }
+  const names = pods.map(({ name }) => name);
+  for (const [secretName, alias] of (await cluster.platform.certificates.mounted?.(cluster.spec, names)) ?? [])
+    mounted.set(secretName, alias);
   return mounted;
-}
-
-interface Volume {
-  name: string;
-  secret?: { secretName?: string };
-}
-
-function volumesOf({ spec }: KubeObject): Volume[] {
-  return (spec as { volumes?: Volume[] } | undefined)?.volumes ?? [];
 }
 
 /** Whether the certificate in a Secret has expired. */
@@ -154,7 +152,7 @@ export async function hasExpired(cluster: Cluster, secretName: string): Promise<
 /**
  * Whether cert-manager has a Certificate for the Secret. It renews the Secret itself, and would overwrite another leaf.
  */
-export async function isRenewed(cluster: Cluster, secretName: string, alias: Alias): Promise<boolean> {
+export async function isRenewed(cluster: KubeCluster, secretName: string, alias: Alias): Promise<boolean> {
   const secret = await cluster.get("v1", "Secret", secretName);
   const name = secret ? secret.metadata.annotations?.[ISSUED_FOR] : certificateName(cluster.spec, alias);
   const certificate = name === undefined ? undefined : await cluster.get(CERT_MANAGER, "Certificate", name);

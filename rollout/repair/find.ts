@@ -1,6 +1,15 @@
 import type { Alias } from "../../config";
 import { PLAIN, type Stage, stageOf, TRUST_BUNDLE_KEY, trustRevision } from "../../manifests";
-import { type Cluster, lastingProblem, type Observation, readRevisions, signerOf, startedBundle } from "../cluster";
+import {
+  type Cluster,
+  hasKubernetes,
+  isOnKubernetes,
+  lastingProblem,
+  type Observation,
+  readRevisions,
+  signerOf,
+  startedBundle,
+} from "../cluster";
 import { lostMember } from "../data";
 import type { LivePod, SecretMaterial } from "../ports";
 import { evaluateGate, type Rendering, StepWording } from "../walk";
@@ -119,7 +128,7 @@ async function mountedLeaves(
   for (const [index, [secretName, alias]] of mounted.entries())
     leaves.set(secretName, { alias, material: found[index] });
   // The update replaces expired certificates before it restarts a member.
-  for (const { alias, secretName, ready } of await expiredMounts(observation))
+  for (const { alias, secretName, ready } of hasKubernetes(observation) ? await expiredMounts(observation) : [])
     if (ready) leaves.set(secretName, { alias, material: ready });
   return leaves;
 }
@@ -132,7 +141,7 @@ async function readLeaf(
   awaitSecret: typeof awaitReissued | undefined,
 ): Promise<SecretMaterial | undefined> {
   let material = await cluster.secret(secretName);
-  if (material || cluster.spec.hosts || !(await isRenewed(cluster, secretName, alias))) return material;
+  if (material || !isOnKubernetes(cluster) || !(await isRenewed(cluster, secretName, alias))) return material;
   await awaitSecret?.(cluster, secretName, alias);
   await lastingProblem(cluster.ports.clock, async () => {
     material = await cluster.secret(secretName);

@@ -1,13 +1,14 @@
 import { type Alias, certificateName } from "../../config";
-import { CERT_MANAGER, type CertificateObject, hasFailed, issueDeadlineMs } from "../certificates";
-import { type Cluster, DeadlineError } from "../cluster";
+import { CERT_MANAGER } from "../../manifests";
+import { type CertificateObject, hasFailed, issueDeadlineMs } from "../certificates";
+import { DeadlineError, type KubeCluster } from "../cluster";
 
 /**
  * Waits until cert-manager has written a deleted Secret again. An update that did not wait for a slow issuer would restart
  * members for other leaves, without the gate. Ends as soon as cert-manager fails. If it only takes too long, the update has
  * to do without the Secret.
  */
-export async function awaitReissued(cluster: Cluster, secretName: string, alias: Alias): Promise<void> {
+export async function awaitReissued(cluster: KubeCluster, secretName: string, alias: Alias): Promise<void> {
   const look = async () => {
     if (await cluster.secret(secretName)) return { done: undefined };
     const name = certificateName(cluster.spec, alias);

@@ -1,5 +1,6 @@
 import { describeProblem, type EtcdSpec } from "../../config";
-import { type Cluster, FatalError, type Journal, type Observation } from "../cluster";
+import { type Cluster, FatalError, hasKubernetes, type Journal, type Observation } from "../cluster";
+import type { Ports } from "../ports";
 import { type Entry, entryFor, type Ledger, withConfigs, withEarlier, withEntry } from "./ledger";
 import { type Request, type RequestKind, requestOf, requestProblem } from "./request";
 import { type Case, declineStep, judge, usedWarning } from "./review";
@@ -34,25 +35,25 @@ export interface Configs {
 }
 
 /** A request, and all that is known when it is reviewed. */
-export interface Asking extends Configs {
+export interface Asking<P extends Ports = Ports> extends Configs {
   request: Request;
-  observation: Observation;
+  observation: Observation<P>;
   /** With the requests before it. */
   review: Review;
 }
 
 /** What an operation knows about one kind of requests. */
-export interface RequestRule {
+export interface RequestRule<P extends Ports = Ports> {
   kind: RequestKind;
   /** Whether the cluster is too new for it. */
-  isTooEarly(asking: Asking): boolean;
+  isTooEarly(asking: Asking<P>): boolean;
   /** Whether the creation of the cluster decides on such a request. */
-  isForCreation?(asking: Asking): Promise<boolean>;
-  caseOf(asking: Asking): Case;
+  isForCreation?(asking: Asking<P>): Promise<boolean>;
+  caseOf(asking: Asking<P>): Case;
   /** Whether the update goes on although members are down, because this brings them back. */
-  mends?(review: Review, observation: Observation): boolean;
+  mends?(review: Review, observation: Observation<P>): boolean;
   /** Throws `Refusal` if the value was used, and only a new one can bring the members back. */
-  demandUnused?(asking: Asking): void;
+  demandUnused?(asking: Asking<P>): void;
 }
 
 /** Reviews the requests of these kinds, in their order. */
@@ -89,12 +90,12 @@ async function decide(rule: RequestRule, asking: Asking): Promise<void> {
 /** The last config is not enough to remember such a value: that of the first half may be older. */
 async function passOver(rule: RequestRule, asking: Asking): Promise<void> {
   if (await rule.isForCreation?.(asking)) return;
-  const { request, review, spec } = asking;
+  const { request, review, observation } = asking;
   const entry = entryFor(review.ledger, request);
   const warning = entry ? usedWarning(entry, review.ledger) : earlyWarning(request);
   if (warning) review.warnings.push(warning);
   // New hosts have no place for a ledger yet, and their updates have one half.
-  if (!spec.hosts) review.early.push(request);
+  if (hasKubernetes(observation)) review.early.push(request);
 }
 
 function earlyWarning(request: Request): string {

@@ -1,5 +1,5 @@
 import type { CaSpec } from "../../config";
-import { type Cluster, readTrustedCas } from "../cluster";
+import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
 import { inOneLine, union } from "../x509";
 import type { LookUp } from "./source";
 import { sourceOf } from "./sources";
@@ -13,7 +13,7 @@ export async function settledBundle<Ca extends string | undefined>(
   ca: string | undefined,
   lookUp: LookUp<Ca>,
 ): Promise<Ca | undefined> {
-  const cas = await sourceOf(cluster.spec).cas(cluster, ca, lookUp);
+  const cas = isOnKubernetes(cluster) ? await sourceOf(cluster.spec).cas(cluster, ca, lookUp) : [];
   return cas && (union(...cas, ...(await readTrustedCas(cluster))) as Ca);
 }
 

@@ -9,9 +9,9 @@ import {
   memberHost,
 } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
-import { checkMaterial, type LeafSecret, purposesIn, writeLeaf } from "../certificates";
-import { type Cluster, FatalError, readBundle, readTrustedCas, refuse } from "../cluster";
-import type { SecretMaterial } from "../ports";
+import { checkMaterial, purposesIn } from "../certificates";
+import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
+import type { LeafSecret, SecretMaterial } from "../ports";
 import { certificatesOf, chainFault, type Purpose, purposesOf, unadmitted, unservableKey } from "../x509";
 import { type GivenFiles, givenFiles, isIncomplete } from "./given-files";
 
@@ -28,7 +28,7 @@ function given(spec: EtcdSpec): { alias: Alias; secretName: string }[] {
 }
 
 /** All problems of the Secrets in `tls.secrets`. */
-export async function checkGivenSecrets(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function checkGivenSecrets(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   const trusted = (await readTrustedCas(cluster)).join("\n");
   const found = await Promise.all(
@@ -50,7 +50,7 @@ export async function checkGivenSecrets(cluster: Cluster): Promise<ConfigProblem
 }
 
 /** As `checkGivenSecrets`. Throws `Refusal`. */
-export async function demandGivenSecrets(cluster: Cluster): Promise<void> {
+export async function demandGivenSecrets(cluster: KubeCluster): Promise<void> {
   refuse(await checkGivenSecrets(cluster));
 }
 
@@ -147,13 +147,13 @@ function untrusted(
 }
 
 /** The CAs in the Secrets, PEM. Throws `FatalError` if a Secret is missing. */
-export async function givenCas(cluster: Cluster): Promise<string> {
+export async function givenCas(cluster: KubeCluster): Promise<string> {
   const cas = await Promise.all(given(cluster.spec).map(async ({ alias }) => (await readGiven(cluster, alias)).ca));
   return cas.join("\n");
 }
 
 /** Reads a Secret of `tls.secrets`. Throws `FatalError` if it does not exist or cannot be used. */
-export async function readGiven(cluster: Cluster, alias: Alias): Promise<SecretMaterial> {
+export async function readGiven(cluster: KubeCluster, alias: Alias): Promise<SecretMaterial> {
   const { spec } = cluster;
   const secretName = spec.tls?.secrets?.[alias];
   const files = givenFiles(secretName ? await cluster.get("v1", "Secret", secretName) : undefined);
@@ -163,7 +163,7 @@ export async function readGiven(cluster: Cluster, alias: Alias): Promise<SecretM
 }
 
 /** The copy that members and clients mount, with the present content of the original. */
-export async function wantedCopy(cluster: Cluster, alias: Alias): Promise<LeafSecret> {
+export async function wantedCopy(cluster: KubeCluster, alias: Alias): Promise<LeafSecret> {
   const { spec } = cluster;
   const copy = certificateOf(spec.tls, alias);
   if (!copy) throw new FatalError(`${spec.name}: there is no ${alias} certificate to copy`);
@@ -179,7 +179,7 @@ export async function wantedCopy(cluster: Cluster, alias: Alias): Promise<LeafSe
  * Updates a copy. Throws `FatalError` if the members would not accept the leaf: the Secret has changed since the trust
  * bundle was widened, and the next update starts with its CA.
  */
-export async function copyGiven(cluster: Cluster, alias: Alias): Promise<LeafSecret> {
+export async function copyGiven(cluster: KubeCluster, alias: Alias): Promise<LeafSecret> {
   const { spec } = cluster;
   const bundle = (await readBundle(cluster)) ?? "";
   const leaf = await wantedCopy(cluster, alias);
@@ -190,6 +190,6 @@ export async function copyGiven(cluster: Cluster, alias: Alias): Promise<LeafSec
       `Secret ${spec.namespace}/${spec.tls?.secrets?.[alias]} was not copied: ${wrong}. If somebody changed it a moment ago, run the update again`,
     );
   }
-  await writeLeaf(cluster, leaf);
+  await cluster.platform.certificates.writeLeaf(cluster.spec, leaf);
   return leaf;
 }

@@ -12,10 +12,10 @@ import {
   ownCertificates,
   readCas,
 } from "../../config";
-import { type KubeObject, renderCertificates } from "../../manifests";
-import { awaitCertificate, CERT_MANAGER, NO_FAILURE } from "../certificates";
-import { type Cluster, FatalError, type NamedCluster } from "../cluster";
-import type { Ports, Right, SecretMaterial } from "../ports";
+import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
+import { awaitCertificate, NO_FAILURE } from "../certificates";
+import { FatalError, type KubeCluster, type NamedCluster } from "../cluster";
+import type { KubePorts, Right, SecretMaterial } from "../ports";
 import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
 
 /** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
@@ -28,7 +28,7 @@ const PROBE_OF = "pulumi-etcd/probe-of";
  * `further`: CAs that are trusted anyway. An issuer that returns no CA is accepted if one of these has signed the
  * certificate.
  */
-export async function learnCa(cluster: Cluster, ref: IssuerRef, further: string): Promise<string> {
+export async function learnCa(cluster: KubeCluster, ref: IssuerRef, further: string): Promise<string> {
   const { ports, spec } = cluster;
   const probe = probeCertificate(spec, ref);
   const { name } = probe.metadata;
@@ -53,7 +53,7 @@ const PROBE_KINDS = [
 ] as const;
 
 /** Whether a killed update of this cluster left probes behind. */
-export async function hasProbes(cluster: NamedCluster): Promise<boolean> {
+export async function hasProbes(cluster: NamedCluster<KubePorts>): Promise<boolean> {
   if (!(await maySweep(cluster))) return false;
   const left = await Promise.all(PROBE_KINDS.map(([apiVersion, kind]) => listProbes(cluster, apiVersion, kind)));
   return left.flat().length > 0;
@@ -63,7 +63,7 @@ export async function hasProbes(cluster: NamedCluster): Promise<boolean> {
  * Deletes the probes that a killed update of this cluster left behind. Every update does this first, even if its config
  * needs no issuer any more. Returns whether there were any.
  */
-export async function deleteProbes(cluster: NamedCluster): Promise<boolean> {
+export async function deleteProbes(cluster: NamedCluster<KubePorts>): Promise<boolean> {
   if (!(await hasProbes(cluster))) return false;
   for (const [apiVersion, kind] of PROBE_KINDS) {
     for (const { metadata } of await listProbes(cluster, apiVersion, kind)) {
@@ -74,12 +74,12 @@ export async function deleteProbes(cluster: NamedCluster): Promise<boolean> {
 }
 
 /** A user without these rights has never created a probe: a cluster without TLS does not need them. */
-async function maySweep({ ports: { kube }, spec }: NamedCluster): Promise<boolean> {
+async function maySweep({ ports: { kube }, spec }: NamedCluster<KubePorts>): Promise<boolean> {
   if (!(await kube.serves(CERT_MANAGER, "Certificate"))) return false;
   return (await kube.missingRights(sweepRights(spec.namespace))).length === 0;
 }
 
-function listProbes({ ports: { kube }, spec }: NamedCluster, apiVersion: string, kind: string) {
+function listProbes({ ports: { kube }, spec }: NamedCluster<KubePorts>, apiVersion: string, kind: string) {
   return kube.list(apiVersion, kind, spec.namespace, `${PROBE_OF}=${spec.name}`);
 }
 
@@ -176,7 +176,7 @@ function aliasOf({ alias }: LeafSpec): LeafAlias {
  * Reads the CA of an issuer without asking the issuer: CA issuers of cert-manager name the Secret with their CA.
  * `undefined` for other issuers, or if the user may not read the Secret. Changes nothing, so previews can use it.
  */
-export async function peekCa(ports: Ports, namespace: string, ref: IssuerRef): Promise<string | undefined> {
+export async function peekCa(ports: KubePorts, namespace: string, ref: IssuerRef): Promise<string | undefined> {
   const seen = await peekIssuer(ports, namespace, ref);
   if (!seen) return undefined;
   // As in cert-manager: the chain is tls.crt and the first certificate of ca.crt. The CA is the root of the chain, or
@@ -187,7 +187,7 @@ export async function peekCa(ports: Ports, namespace: string, ref: IssuerRef): P
 }
 
 /** The content of a CA issuer's Secret. */
-async function peekIssuer(ports: Ports, namespace: string, ref: IssuerRef): Promise<SecretMaterial | undefined> {
+async function peekIssuer(ports: KubePorts, namespace: string, ref: IssuerRef): Promise<SecretMaterial | undefined> {
   try {
     const secret = await caSecretOf(ports, namespace, ref);
     const seen = secret && (await ports.kube.secretMaterial(secret.namespace, secret.name));
@@ -202,7 +202,7 @@ async function peekIssuer(ports: Ports, namespace: string, ref: IssuerRef): Prom
 
 /** The Secret with the CA of a CA issuer of cert-manager; `undefined` for other issuers. */
 export async function caSecretOf(
-  ports: Ports,
+  ports: KubePorts,
   namespace: string,
   ref: IssuerRef,
 ): Promise<{ namespace: string; name: string } | undefined> {

@@ -1,13 +1,14 @@
 import type { ConfigProblem, IssuerRef } from "../../config";
-import { CERT_MANAGER, notReady } from "../certificates";
-import type { Cluster } from "../cluster";
-import type { LiveIssuer, Ports } from "../ports";
+import { CERT_MANAGER } from "../../manifests";
+import { notReady } from "../certificates";
+import type { KubeCluster } from "../cluster";
+import type { KubePorts, LiveIssuer } from "../ports";
 import { distinctIssuers, type NamedIssuer } from "./issuers";
 
 /**
  * Checks that cert-manager is installed, and that the issuers of the spec exist and can issue. Returns all problems.
  */
-export async function issuerProblems(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function issuerProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   if (!(await cluster.ports.kube.serves(CERT_MANAGER, "Certificate"))) {
     const { issuer, issuerRef } = spec.tls ?? {};
@@ -29,7 +30,7 @@ export function noCertManager(path: string, value?: string): ConfigProblem {
   };
 }
 
-async function checkIssuer(cluster: Cluster, { path, ref }: NamedIssuer): Promise<ConfigProblem[]> {
+async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<ConfigProblem[]> {
   const { spec } = cluster;
   if (ref.apiGroup !== "cert-manager.io") return [];
   const issuer = await cluster.ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup);
@@ -41,7 +42,7 @@ async function checkIssuer(cluster: Cluster, { path, ref }: NamedIssuer): Promis
 }
 
 async function missingIssuer(
-  { ports, spec }: Cluster,
+  { ports, spec }: KubeCluster,
   path: string,
   ref: IssuerRef,
   label: string,
@@ -74,7 +75,7 @@ async function missingIssuer(
  * Namespaces with an Issuer of this name, as a hint for the error. Without the right to read other namespaces, there is
  * no hint.
  */
-async function issuerNamespaces(ports: Ports, name: string): Promise<string[]> {
+async function issuerNamespaces(ports: KubePorts, name: string): Promise<string[]> {
   const all = await ports.kube.list("cert-manager.io/v1", "Issuer", undefined).catch(() => []);
   return all.flatMap((issuer) => (issuer.metadata.name === name ? [issuer.metadata.namespace ?? ""] : []));
 }

@@ -12,8 +12,6 @@ export interface NamedIssuer {
 
 /** Every issuer that the spec names, each once, with the first config path that names it. */
 export function distinctIssuers(spec: EtcdSpec): NamedIssuer[] {
-  // On hosts, the program passes the certificates.
-  if (spec.hosts) return [];
   const all = [
     ...named("etcd:tls.issuerRef", spec.tls?.issuerRef),
     ...(spec.tls?.certificates ?? []).flatMap(({ alias, issuerRef }) =>

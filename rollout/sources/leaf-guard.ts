@@ -1,5 +1,5 @@
 import type { IssuerRef, LeafSpec } from "../../config";
-import { type Cluster, FatalError, readTrustedCas, startedBundles } from "../cluster";
+import { FatalError, type KubeCluster, readTrustedCas, startedBundles } from "../cluster";
 import { isAccepted, refusedCas } from "../x509";
 import { learnCa, peekCa } from "./issuer-ca";
 
@@ -11,7 +11,7 @@ export class LeafGuard {
   private readonly known = new Map<string, Promise<string>>();
   private started: Promise<string[]> | undefined;
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: KubeCluster) {}
 
   /**
    * Throws `FatalError` if the next leaf of this certificate would be refused by members that accept the present one.

@@ -1,8 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { certificateName, type LeafSpec, ownCertificates } from "../../config";
-import type { KubeObject } from "../../manifests";
+import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import {
-  CERT_MANAGER,
   type CertificateObject,
   explain,
   failureMark,
@@ -12,7 +11,7 @@ import {
   NOT_STARTED,
   throwIfFailed,
 } from "../certificates";
-import type { Cluster } from "../cluster";
+import type { KubeCluster } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, chainFault, chainsTo } from "../x509";
 
@@ -63,7 +62,7 @@ function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | 
 }
 
 /** The certificates that still have to be rotated for the token. */
-export async function toRotate(cluster: Cluster, token: string | undefined): Promise<LeafSpec[]> {
+export async function toRotate(cluster: KubeCluster, token: string | undefined): Promise<LeafSpec[]> {
   const { spec } = cluster;
   if (token === undefined || !spec.tls) return [];
   const certificates = ownCertificates(spec.tls);
@@ -71,7 +70,7 @@ export async function toRotate(cluster: Cluster, token: string | undefined): Pro
   return certificates.filter((_, i) => objects[i]?.metadata.annotations?.[ROTATED_FOR] !== token);
 }
 
-function read(cluster: Cluster, { alias }: LeafSpec): Promise<CertificateObject | undefined> {
+function read(cluster: KubeCluster, { alias }: LeafSpec): Promise<CertificateObject | undefined> {
   const name = certificateName(cluster.spec, alias);
   return cluster.get(CERT_MANAGER, "Certificate", name) as Promise<CertificateObject | undefined>;
 }
@@ -80,7 +79,7 @@ function read(cluster: Cluster, { alias }: LeafSpec): Promise<CertificateObject 
  * Whether cert-manager failed to issue the certificate last time. It then waits for an hour or more, unless the
  * certificate is reissued manually.
  */
-export async function failedBefore(cluster: Cluster, certificate: LeafSpec): Promise<boolean> {
+export async function failedBefore(cluster: KubeCluster, certificate: LeafSpec): Promise<boolean> {
   const object = await read(cluster, certificate);
   return object !== undefined && hasFailed(object);
 }
@@ -95,7 +94,7 @@ export interface ReissueCause {
  * Makes cert-manager reissue a certificate, and waits until its revision has changed. As cert-manager's command line
  * tool does, this sets the condition `Issuing` with the reason `ManuallyTriggered`.
  */
-export async function reissue(cluster: Cluster, certificate: LeafSpec, { token, because }: ReissueCause = {}) {
+export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { token, because }: ReissueCause = {}) {
   const { ports, spec } = cluster;
   const name = certificateName(spec, certificate.alias);
   const options = { deadlineMs: issueDeadlineMs(spec), soon: true };
@@ -132,7 +131,7 @@ function marked(object: CertificateObject, now: string): KubeObject {
   return { ...object, status: { ...object.status, conditions: [...others, issuing] } };
 }
 
-async function rememberToken({ ports, spec }: Cluster, name: string, token: string): Promise<void> {
+async function rememberToken({ ports, spec }: KubeCluster, name: string, token: string): Promise<void> {
   const annotations = { [ROTATED_FOR]: token };
   await ports.kube.apply(
     { apiVersion: CERT_MANAGER, kind: "Certificate", metadata: { name, namespace: spec.namespace, annotations } },
@@ -141,7 +140,7 @@ async function rememberToken({ ports, spec }: Cluster, name: string, token: stri
 }
 
 /** Stores the token in new certificates: they need no rotation. */
-export async function rememberRotation(cluster: Cluster): Promise<void> {
+export async function rememberRotation(cluster: KubeCluster): Promise<void> {
   const { spec } = cluster;
   const token = spec.tls?.rotate;
   if (token === undefined) return;

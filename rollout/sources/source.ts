@@ -1,5 +1,5 @@
 import type { ConfigProblem, EtcdSpec, IssuerRef } from "../../config";
-import type { Cluster, Journal, PlanStep } from "../cluster";
+import type { Journal, KubeCluster, PlanStep } from "../cluster";
 import type { Right } from "../ports";
 
 /** The state that the certificates of a cluster are compared with. */
@@ -11,21 +11,21 @@ export interface LeafRequest {
 }
 
 /** Finds the CA of an issuer, PEM; undefined if that is not known. */
-export type LookUp<Ca extends string | undefined> = (ref: IssuerRef) => Promise<Ca>;
+export type LookUp<Ca extends string | undefined> = (ref: IssuerRef, cluster: KubeCluster) => Promise<Ca>;
 
 /** The source of a cluster's certificates: everything that an update does differently for each source. */
 export interface CertificateSource {
   /** Rights in Kubernetes that clusters with other sources do not need. */
   rights(spec: EtcdSpec): Right[];
   /** Problems of the source itself, found before anything changes. */
-  problems(cluster: Cluster): Promise<ConfigProblem[]>;
+  problems(cluster: KubeCluster): Promise<ConfigProblem[]>;
   /**
    * The CAs of the certificates to come, PEM; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
    * exists.
    */
-  cas(cluster: Cluster, ca: string | undefined, lookUp: LookUp<string | undefined>): Promise<string[] | undefined>;
+  cas(cluster: KubeCluster, ca: string | undefined, lookUp: LookUp<string | undefined>): Promise<string[] | undefined>;
   /** Steps for the certificates in addition to Pulumi's own resources. */
-  preview(cluster: Cluster, request: LeafRequest): Promise<PlanStep[]>;
+  preview(cluster: KubeCluster, request: LeafRequest): Promise<PlanStep[]>;
   /** Does these steps, and waits until every certificate can be used. Returns whether any leaf certificate is new. */
-  sync(cluster: Cluster, request: LeafRequest, journal: Journal): Promise<boolean>;
+  sync(cluster: KubeCluster, request: LeafRequest, journal: Journal): Promise<boolean>;
 }

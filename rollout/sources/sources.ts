@@ -9,10 +9,7 @@ import { issuersOf } from "./issuers";
 import type { CertificateSource } from "./source";
 import { previewCertificates, syncCertificates } from "./sync";
 
-/**
- * Clusters without TLS, and hosts: these get their certificates as files, which are checked and installed by
- * `update/hosts.ts`.
- */
+/** Clusters without TLS. */
 const none: CertificateSource = {
   rights: () => [],
   problems: async () => [],
@@ -28,7 +25,7 @@ const issuer: CertificateSource = {
   async cas(cluster, _ca, lookUp) {
     const cas: string[] = [];
     for (const ref of issuersOf(cluster.spec)) {
-      const ca = await lookUp(ref);
+      const ca = await lookUp(ref, cluster);
       if (ca === undefined) return undefined;
       cas.push(ca);
     }
@@ -65,8 +62,8 @@ const givenSecrets: CertificateSource = {
 
 const SOURCES = { issuer, ca: ownCa, secrets: givenSecrets };
 
-export function sourceOf({ tls, hosts }: EtcdSpec): CertificateSource {
-  return tls && !hosts ? SOURCES[certificateSource(tls)] : none;
+export function sourceOf({ tls }: EtcdSpec): CertificateSource {
+  return tls ? SOURCES[certificateSource(tls)] : none;
 }
 
 function secretRights({ namespace }: EtcdSpec, verbs: string[]) {

@@ -6,15 +6,18 @@ import {
   type LeafSpec,
   ownCertificates,
 } from "../../config";
-import { type KubeObject, renderCertificates } from "../../manifests";
-import { awaitCertificates, CERT_MANAGER, checkNames, lifetimeFault } from "../certificates";
-import { type Cluster, contains, type Journal, type PlanStep } from "../cluster";
+import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
+import { awaitCertificates, checkNames, lifetimeFault } from "../certificates";
+import { contains, type Journal, type KubeCluster, type PlanStep } from "../cluster";
 import { LeafGuard } from "./leaf-guard";
 import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
 
 /** The steps for the certificates in addition to Pulumi's own resources. Changes nothing. */
-export async function previewCertificates(cluster: Cluster, { previous, settled }: LeafRequest): Promise<PlanStep[]> {
+export async function previewCertificates(
+  cluster: KubeCluster,
+  { previous, settled }: LeafRequest,
+): Promise<PlanStep[]> {
   const { spec } = cluster;
   if (!previous?.tls) return [];
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
@@ -49,7 +52,7 @@ export function reissueSteps(previous: EtcdSpec, spec: EtcdSpec): PlanStep[] {
  * by itself. Returns whether any leaf is new.
  */
 export async function syncCertificates(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { previous, settled }: LeafRequest,
   journal: Journal,
 ): Promise<boolean> {
@@ -118,7 +121,7 @@ function renderedOf(spec: EtcdSpec, { alias }: LeafSpec): KubeObject | undefined
 }
 
 /** Whether a Certificate is missing, or differs in a field of the spec. Fields that others add are ignored. */
-async function isEdited(cluster: Cluster, rendered: KubeObject): Promise<boolean> {
+async function isEdited(cluster: KubeCluster, rendered: KubeObject): Promise<boolean> {
   const live = await cluster.get(CERT_MANAGER, "Certificate", rendered.metadata.name);
   return !live || !contains(live.spec, rendered.spec);
 }
@@ -128,7 +131,7 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 /** Why a leaf must be replaced although cert-manager sees no reason; `undefined` if it is fine. */
-async function stale(cluster: Cluster, certificate: LeafSpec, settled: string): Promise<string | undefined> {
+async function stale(cluster: KubeCluster, certificate: LeafSpec, settled: string): Promise<string | undefined> {
   const material = await cluster.secret(certificate.secretName);
   if (!material) return undefined;
   return (

@@ -25,8 +25,8 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
   async run(running, spec) {
     const cluster = running.cluster.withSpec(spec);
     const further = (await readTrustedCas(cluster)).join("\n");
-    const pem = await settledBundle(cluster, running.request.ca, async (ref) => {
-      const ca = await learnCa(cluster, ref, further);
+    const pem = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
+      const ca = await learnCa(issuing, ref, further);
       running.journal.note(askStep(ref), "", "CertificateSynced");
       return ca;
     });

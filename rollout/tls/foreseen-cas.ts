@@ -1,7 +1,7 @@
 import type { CaSpec, EtcdSpec } from "../../config";
 import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
-import { type Cluster, readTrustedCas } from "../cluster";
+import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
 import { peekCa, settledBundle, subjectOf } from "../sources";
 import type { Trust } from "../x509";
 
@@ -17,12 +17,13 @@ export async function foreseeCas(
   request: UpdateRequest,
   previous: EtcdSpec | undefined,
 ): Promise<Foreseen> {
-  const { ports, spec } = cluster;
-  const pem = await settledBundle(cluster, request.ca, (ref) => peekCa(ports, spec.namespace, ref));
+  const { spec } = cluster;
+  const pem = await settledBundle(cluster, request.ca, (ref, { ports }) => peekCa(ports, spec.namespace, ref));
   if (pem !== undefined) return { trust: { pem }, warnings: [] };
+  if (!isOnKubernetes(cluster)) return { warnings: [] };
   const { ca, issuer, issuerRef } = spec.tls ?? {};
   if (issuer && issuerRef && previous?.tls?.issuerRef?.name === issuerRef.name) {
-    const live = await ports.kube.issuer(issuerRef.kind, spec.namespace, issuerRef.name, issuerRef.apiGroup);
+    const live = await cluster.ports.kube.issuer(issuerRef.kind, spec.namespace, issuerRef.name, issuerRef.apiGroup);
     return { warnings: live ? [] : [deletedIssuerText(spec, issuerRef.name)] };
   }
   // If another issuer signs the CA, members trust the root of that one.

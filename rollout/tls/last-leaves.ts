@@ -1,7 +1,14 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
-import { CERT_MANAGER, writeLeaf } from "../certificates";
+import { CERT_MANAGER } from "../../manifests";
 import { demandSecretRights } from "../checks";
-import type { Cluster, Journal, Observation, PlanStep } from "../cluster";
+import {
+  hasKubernetes,
+  isOnKubernetes,
+  type Journal,
+  type KubeCluster,
+  type Observation,
+  type PlanStep,
+} from "../cluster";
 import { findRepair, hasExpired, mountedSecrets } from "../repair";
 import { TemporaryCa } from "../x509";
 
@@ -30,7 +37,7 @@ export async function lastLeaves(
   if (cluster.spec.tls || !tls || bundle === undefined) return undefined;
   if ((await findRepair(observation, bundle))?.blocked === undefined) return undefined;
   const spec = { ...cluster.spec, tls };
-  if (certificateSource(tls) === "issuer" && !spec.hosts) {
+  if (certificateSource(tls) === "issuer" && isOnKubernetes(cluster)) {
     return (await haveCertificates(cluster, spec)) ? { spec } : undefined;
   }
   // Members that still accept each other would refuse each other's certificates of a CA that is new to them.
@@ -39,7 +46,7 @@ export async function lastLeaves(
   return { spec, ca: await TemporaryCa.create(`${spec.name} temporary CA`, cluster.ports.clock.now()) };
 }
 
-async function haveCertificates(cluster: Cluster, spec: EtcdSpec): Promise<boolean> {
+async function haveCertificates(cluster: KubeCluster, spec: EtcdSpec): Promise<boolean> {
   const names = ownCertificates(spec.tls).map(({ alias }) => certificateName(spec, alias));
   const found = await Promise.all(names.map((name) => cluster.get(CERT_MANAGER, "Certificate", name)));
   return found.every((certificate) => certificate !== undefined);
@@ -47,7 +54,7 @@ async function haveCertificates(cluster: Cluster, spec: EtcdSpec): Promise<boole
 
 /** The steps of `issueTemporary`. Throws `Refusal` if the user may not write Secrets. */
 export async function temporarySteps(observation: Observation): Promise<PlanStep[]> {
-  await demandSecretRights(observation.cluster);
+  if (hasKubernetes(observation)) await demandSecretRights(observation.cluster);
   return [...(await mountedSecrets(observation)).keys()].map(temporaryStep);
 }
 
@@ -60,7 +67,11 @@ export async function issueTemporary(
 ): Promise<void> {
   for (const [secretName, alias] of await mountedSecrets(observation)) {
     const material = { ...(await ca.issue(certificateOf(spec.tls, alias)!)), ca: ca.certificate };
-    await writeLeaf(observation.cluster, { secretName, madeFor: certificateName(spec, alias), material });
+    await observation.cluster.platform.certificates.writeLeaf(spec, {
+      secretName,
+      madeFor: certificateName(spec, alias),
+      material,
+    });
     journal.note(temporaryStep(secretName), "", "CertificateSynced");
   }
 }

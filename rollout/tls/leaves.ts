@@ -1,15 +1,24 @@
 import { applicationOf, classify } from "../../config";
-import { type Action, hasTlsMembers, type Update } from "../action";
-import { awaitServing, movedSecrets, notServing, refreshApplications, writePlaceholders } from "../certificates";
+import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
+import {
+  awaitServing,
+  deleteUnusedSecrets,
+  hasUnusedSecrets,
+  movedSecrets,
+  notServing,
+  refreshApplications,
+  writePlaceholders,
+} from "../certificates";
 import { demandSecretRights } from "../checks";
 import { guardBootstrap } from "../data";
 import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
-import { SERVE_STEP, SWEEP_STEP } from "./steps";
+import { DROP_STEP, SERVE_STEP, SWEEP_STEP } from "./steps";
 
 /** Deletes the throwaway certificates that a killed update left behind. */
-export const sweepProbes: Action = {
+export const sweepProbes: KubeAction = {
+  needsKubernetes: true,
   isPlannedOnce: true,
   keepsState: true,
   plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [SWEEP_STEP] : [] }),
@@ -20,8 +29,19 @@ export const sweepProbes: Action = {
   },
 };
 
+/** Deletes the Secrets that a killed update made for another source of certificates. */
+export const dropSecrets: KubeAction = {
+  needsKubernetes: true,
+  plan: async ({ cluster, previous }) => ({ steps: (await hasUnusedSecrets(cluster, previous)) ? [DROP_STEP] : [] }),
+
+  async run({ cluster, previous, journal }) {
+    if (await deleteUnusedSecrets(cluster, previous)) journal.note(DROP_STEP, "", "CertificateSynced");
+  },
+};
+
 /** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
-export const syncLeaves: Action<Trust | undefined, boolean> = {
+export const syncLeaves: KubeAction<Trust | undefined, boolean | undefined> = {
+  needsKubernetes: true,
   async plan({ cluster, previous }, settled) {
     const steps = await sourceOf(cluster.spec).preview(cluster, { previous, settled: settled?.pem });
     return { steps, result: steps.length > 0 };
@@ -42,7 +62,8 @@ export const syncLeaves: Action<Trust | undefined, boolean> = {
 };
 
 /** Puts the certificates that members serve now under the Secret names of the spec, so that a walk can mount these. */
-export const copyLeaves: Action = {
+export const copyLeaves: KubeAction = {
+  needsKubernetes: true,
   keepsState: true,
 
   async plan({ cluster }) {

@@ -1,7 +1,7 @@
 import { FOREIGN_TEMPLATE, type MemberTls, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import { hasMaterial } from "../action";
 import { canUsePlaceholders, movedSecrets } from "../certificates";
-import { type Observation, startedBundles } from "../cluster";
+import { hasKubernetes, type Observation, startedBundles } from "../cluster";
 import type { LivePod } from "../ports";
 import { refusedCas, revisionOf, type Trust } from "../x509";
 
@@ -19,7 +19,7 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
   const { liveTls } = observation;
   const { spec } = observation.cluster;
   const moved = new Map(movedSecrets(observation).map(({ alias, secretName }) => [alias, secretName]));
-  const change = moved.size > 0 && !spec.hosts && (await canUsePlaceholders(observation, pem));
+  const change = moved.size > 0 && hasKubernetes(observation) && (await canUsePlaceholders(observation, pem));
   const certificates = liveTls?.certificates.map(({ alias, secretName }) => ({
     alias,
     secretName: (change && moved.get(alias)) || secretName,

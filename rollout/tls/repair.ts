@@ -1,5 +1,5 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
-import type { Action, Planning, Update } from "../action";
+import type { Action, KubeAction, Planning, Update } from "../action";
 import { refreshMounts } from "../certificates";
 import { Refusal, refuse } from "../cluster";
 import {
@@ -18,10 +18,10 @@ import { sourceOf } from "../sources";
 import { mergeTrust, type Trust } from "../x509";
 import { learnCas, setBundle } from "./bundle";
 import { issueTemporary, type LastLeaves, lastLeaves, temporarySteps } from "./last-leaves";
-import { syncLeaves } from "./leaves";
 
 /** Replaces expired leaf certificates in Secrets that members mount and nobody renews. */
-export const renewExpired: Action<RenewalPhase> = {
+export const renewExpired: KubeAction<RenewalPhase> = {
+  needsKubernetes: true,
   keepsState: true,
 
   async plan(planning, when) {
@@ -37,19 +37,19 @@ export const renewExpired: Action<RenewalPhase> = {
   },
 };
 
-/** Looks for members that do not trust the certificates in their own Secrets. The input: the CAs of those to come. */
-export const findDistrust: Action<Trust | undefined, Finding> = {
+/** Looks for members that do not trust the certificates in their own Secrets. `wanted`: the CAs of those to come. */
+export const findDistrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
 
-  async plan(planning, wanted) {
+  async plan(planning, { wanted, phase }) {
     if (planning.did(repairTrust)) return { result: undefined };
     const found = await findRepair((await planning.live()).observation, wanted?.pem);
-    return { mends: found !== undefined, result: await leftOf(planning, found) };
+    return { mends: found !== undefined, result: await leftOf(planning, found, phase) };
   },
 
   assume: async () => ({ result: undefined }),
 
-  async run(running, wanted) {
+  async run(running, { wanted }) {
     const { observation } = await running.look();
     const found = await findRepair(observation, wanted?.pem, awaitReissued);
     if (found?.repair && found.blocked === undefined) refuse(await repairProblems(observation));
@@ -58,11 +58,13 @@ export const findDistrust: Action<Trust | undefined, Finding> = {
 };
 
 /** What is left of a finding in the live cluster, once the certificates of the plan so far are issued. */
-async function leftOf(planning: Planning, found: Finding): Promise<Finding> {
+async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): Promise<Finding> {
   const { spec } = planning.request;
   if (found?.blocked !== undefined) {
-    if (!planning.did(syncLeaves)) return found;
-    const issuesLast = planning.partsOf(issueLastLeaves).some(({ steps = [] }) => steps.length > 0);
+    if (phase === "before certificates") return found;
+    const issuesLast = [reissueLast, issueLast]
+      .flatMap((action) => planning.partsOf(action))
+      .some(({ steps = [] }) => steps.length > 0);
     if (!spec.tls && !issuesLast) throw new Refusal([noWayOut(spec, found.blocked)]);
   }
   if (found?.unknown !== undefined) return found;
@@ -82,20 +84,29 @@ export const repairTrust: Action<Repair> = {
     carryOutRepair(running.request.owner, (await running.look()).observation, repair, running.journal),
 };
 
-/** Reissues the leaf certificates for members that lose TLS but cannot use their present ones. */
-const issueLastLeaves: Action<LastLeaves & { settled: string | undefined }> = {
-  plan: async (planning, { spec, ca, settled }) => ({
-    steps: ca
-      ? await temporarySteps((await planning.live()).observation)
-      : await sourceOf(spec).preview(planning.cluster.withSpec(spec), { previous: spec, settled }),
+/** Has cert-manager reissue the leaves of a former spec, for members that lose TLS but cannot use their present ones. */
+const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> = {
+  needsKubernetes: true,
+
+  plan: async ({ cluster }, { spec, settled }) => ({
+    steps: await sourceOf(spec).preview(cluster.withSpec(spec), { previous: spec, settled }),
   }),
 
-  async run(running, { spec, ca, settled }) {
-    const { observation } = await running.look();
-    const { cluster, pods } = observation;
-    if (ca) await issueTemporary(observation, spec, ca, running.journal);
-    else await sourceOf(spec).sync(cluster.withSpec(spec), { previous: spec, settled }, running.journal);
+  async run(running, { spec, settled }) {
+    const { cluster, pods } = (await running.look()).observation;
+    await sourceOf(spec).sync(cluster.withSpec(spec), { previous: spec, settled }, running.journal);
     await refreshMounts(cluster, pods);
+  },
+};
+
+/** The same with a CA that exists only for this update. */
+const issueLast: Action<Required<LastLeaves>> = {
+  plan: async (planning) => ({ steps: await temporarySteps((await planning.live()).observation) }),
+
+  async run(running, { spec, ca }) {
+    const { observation } = await running.look();
+    await issueTemporary(observation, spec, ca, running.journal);
+    await refreshMounts(observation.cluster, observation.pods);
   },
 };
 
@@ -107,16 +118,17 @@ export async function makeLeavesUsable(update: Update): Promise<Trust | undefine
   const { observation, bundle } = await update.look();
   const last = await lastLeaves(observation, update.previous, bundle?.pem);
   if (!last) return undefined;
+  const { spec, ca } = last;
   // The issuer may have another CA now.
-  const wide = mergeTrust(bundle, last.ca ? { pem: last.ca.certificate } : await update.do(learnCas, last.spec))!;
+  const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(learnCas, spec))!;
   await update.do(setBundle, wide);
-  await update.do(issueLastLeaves, { ...last, settled: wide.pem });
+  await (ca ? update.do(issueLast, { spec, ca }) : update.do(reissueLast, { spec, settled: wide.pem }));
   return wide;
 }
 
 /** With the certificates in place: repairs the members that do not trust them, or adds the CAs that the bundle lacks. */
 export async function mendTrust(update: Update, wanted: Trust | undefined): Promise<void> {
-  const found = await update.do(findDistrust, wanted);
+  const found = await update.do(findDistrust, { wanted, phase: "after certificates" });
   const { bundle } = await update.look();
   if (found?.repair && found.blocked === undefined) {
     await update.do(setBundle, { ...bundle, pem: found.repair.bundle });

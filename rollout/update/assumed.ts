@@ -11,7 +11,7 @@ import {
 } from "../../manifests";
 import type { State } from "../action";
 import { Cluster } from "../cluster";
-import type { EtcdPort, KubePort, LivePod, LiveWorkload, Ports } from "../ports";
+import type { EtcdPort, KubePort, KubePorts, LivePod, LiveWorkload } from "../ports";
 import { runningRelease } from "../walk";
 
 /** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
@@ -67,7 +67,7 @@ export function assumedState(from: EtcdSpec, to: EtcdSpec, object: KubeObject, b
 }
 
 /** What a plan reads beyond the state: the trust bundle. Secrets and other objects count as absent. */
-function assumedPorts(trustBundle: Record<string, string> | undefined): Ports {
+function assumedPorts(trustBundle: Record<string, string> | undefined): KubePorts {
   const kube: Partial<KubePort> = {
     configMapData: async () => trustBundle,
     secretMaterial: async () => undefined,

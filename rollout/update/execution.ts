@@ -1,8 +1,16 @@
 import type { EtcdSpec } from "../../config";
-import { type Action, type AnyAction, lookAt, type Running, type State, type UpdateRequest } from "../action";
+import {
+  type Action,
+  type AnyAction,
+  appliesTo,
+  lookAt,
+  type Running,
+  type State,
+  type UpdateRequest,
+} from "../action";
 import { type Cluster, type Journal, lastingProblem, type Observation } from "../cluster";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
-import { REQUEST_RULES } from "./order";
+import { rulesOf } from "./order";
 
 /** The update: runs each action, which records its finished steps. */
 export class Execution implements Running {
@@ -44,7 +52,7 @@ export class Execution implements Running {
 
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     const configs = { spec: this.request.spec, previous: this.previous };
-    const review = async () => reviewRequests(REQUEST_RULES, (await this.look()).observation, configs, kinds);
+    const review = async () => reviewRequests(rulesOf(this.cluster), (await this.look()).observation, configs, kinds);
     // An election must not cost the user a request.
     await lastingProblem(this.cluster.ports.clock, async () => {
       this.review = await this.cluster.retry("the ledger to be read", review);
@@ -57,6 +65,7 @@ export class Execution implements Running {
   }
 
   async do<In, Out>(action: Action<In, Out>, input?: In): Promise<Out> {
+    if (!appliesTo(this.cluster, action)) return undefined as Out;
     const result = await action.run(this, input as In);
     this.done.add(action);
     if (!action.keepsState) this.forget();

@@ -67,13 +67,13 @@ export async function previewHosts(
   if (!isEarly) refuse(await handedProblems(ports, request));
   const { spec } = isEarly ? request : withCas(request);
   const cluster = new Cluster(ports, spec);
-  await ports.kube.ping();
+  await ports.members.ping();
   const notes = await checkHosts(ports, spec);
   const standing = await readStanding(ports, { ...request, spec }, earlier !== undefined);
   const drift = standing.start === "found" ? [] : await memberTroubles(cluster, standing);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
   rehearsal.add({ notes, warnings: drift, place: "first" });
-  const work = { hosts: ports.hosts, request, standing, isEarly };
+  const work = { cluster, request, standing, isEarly };
   return { ...(await previewOf(rehearsal, () => updateHosts(rehearsal, work))), drift, discards: standing.discards };
 }
 
@@ -97,8 +97,9 @@ export async function carryOutHosts(
     // Another update may have run meanwhile.
     const standing = await readStanding(guarded, request, earlier !== undefined);
     const previous = previousOf(standing, earlier);
-    const execution = new Execution(new Cluster(guarded, spec), { spec, owner: request.owner }, previous, journal);
-    return outcomeOf(execution, await updateHosts(execution, { hosts: guarded.hosts, request, standing }));
+    const cluster = new Cluster(guarded, spec);
+    const execution = new Execution(cluster, { spec, owner: request.owner }, previous, journal);
+    return outcomeOf(execution, await updateHosts(execution, { cluster, request, standing }));
   });
 }
 

@@ -1,4 +1,5 @@
-import { hasTlsMembers, type Operation, type Update } from "../action";
+import { appliesTo, hasTlsMembers, type Operation, type Update } from "../action";
+import type { Cluster } from "../cluster";
 import { prepareFirst } from "../operations/create";
 import { defragment } from "../operations/defragment";
 import { grow } from "../operations/grow";
@@ -43,7 +44,14 @@ const ORDER = {
 } satisfies { [turn: string]: Operation[] };
 
 export const OPERATIONS: Operation[] = [...new Set(Object.values(ORDER).flat())];
-export const REQUEST_RULES: RequestRule[] = OPERATIONS.flatMap(({ requests = [] }) => requests);
+
+export function operationsOf(cluster: Cluster): Operation[] {
+  return OPERATIONS.filter((operation) => appliesTo(cluster, operation));
+}
+
+export function rulesOf(cluster: Cluster): RequestRule[] {
+  return operationsOf(cluster).flatMap(({ requests = [] }) => requests);
+}
 
 /**
  * The first half of an update: every member trusts the CAs of the certificates to come. Pulumi makes the certificates
@@ -60,7 +68,7 @@ export async function widen(update: Update): Promise<Trust | undefined> {
   if (restartsFirst) await operate(update, ORDER.members);
   const settled = await update.do(learnCas, update.request.spec);
   await update.do(renewExpired, "before certificates");
-  const found = await update.do(findDistrust, settled);
+  const found = await update.do(findDistrust, { wanted: settled, phase: "before certificates" });
   const before = await update.look();
   // The trust bundle of a repair has no expired CAs.
   const known = found?.repair ? { pem: found.repair.bundle } : withUnknown(before.bundle, found);
@@ -102,7 +110,7 @@ export async function settle(update: Update, settled: Trust | undefined, renewed
 }
 
 async function operate(update: Update, operations: Operation[]): Promise<void> {
-  for (const operation of operations) {
+  for (const operation of operations.filter((each) => appliesTo(update.cluster, each))) {
     const work = await operation.due(update);
     if (work === undefined) continue;
     if (operation.risksData) await saveFirst(update);

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { lowerQuotaProblems } from "../checks";
 import { type Observation, refuse } from "../cluster";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
-import { REQUEST_RULES } from "./order";
+import { rulesOf } from "./order";
 
 /**
  * Throws `Refusal` if the data does not fit a lowered quota. Both halves of an update restart members with the new flags, and
@@ -12,6 +12,6 @@ export async function demandQuota(observation: Observation, spec: EtcdSpec, prev
   const problems = await lowerQuotaProblems(observation, spec, previous);
   if (problems.length === 0) return;
   // A restore brings other data, and its trial judges the size of that.
-  const review = await reviewRequests(REQUEST_RULES, observation, { spec, previous }, DESTRUCTIVE);
+  const review = await reviewRequests(rulesOf(observation.cluster), observation, { spec, previous }, DESTRUCTIVE);
   if (dueSource(review) === undefined && review.ledger.restoring?.phase === undefined) refuse(problems);
 }

@@ -1,7 +1,8 @@
 import { certificateName, ownCertificates } from "../../config";
-import { CERT_MANAGER, hasUnusedSecrets } from "../certificates";
+import { CERT_MANAGER } from "../../manifests";
+import { hasUnusedSecrets } from "../certificates";
 import { demandRights, lastBackup, readTerms } from "../checks";
-import { CALL_DEADLINE_MS, type Cluster, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type KubeCluster, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
 import { readLedger } from "../requests";
@@ -12,7 +13,7 @@ import { readVersions } from "../walk";
  * Asks side by side what the checks of a preview ask one after the other. Only for ports that remember their answers. It
  * decides nothing: a failure here is found again by the check that needs the answer.
  */
-export async function readAhead(cluster: Cluster): Promise<void> {
+export async function readAhead(cluster: KubeCluster): Promise<void> {
   const { ports, spec } = cluster;
   const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
   await Promise.allSettled([
@@ -33,7 +34,7 @@ export async function readAhead(cluster: Cluster): Promise<void> {
   ]);
 }
 
-async function askMembers(asked: Cluster): Promise<void> {
+async function askMembers(asked: KubeCluster): Promise<void> {
   const [workload, pods] = await Promise.all([asked.workload(), asked.pods()]);
   const cluster = asked.asRenderedIn(workload);
   await Promise.allSettled([

@@ -2,6 +2,7 @@ import type { EtcdSpec } from "../../config";
 import {
   type Action,
   type AnyAction,
+  appliesTo,
   lookAt,
   type Part,
   type Planned,
@@ -13,7 +14,7 @@ import {
 import { type Cluster, type Observation, refuse } from "../cluster";
 import { DESTRUCTIVE, declineStep, NO_REQUESTS, type RequestKind, type Review, reviewRequests } from "../requests";
 import { type Findings, findingsOf } from "./findings";
-import { REQUEST_RULES } from "./order";
+import { rulesOf } from "./order";
 
 interface Entry extends PlannedPart {
   action?: AnyAction | undefined;
@@ -55,7 +56,12 @@ export class Rehearsal implements Planning {
     const open = kinds.filter((kind) => !this.reviewed.includes(kind));
     const { spec, previousOfFirstHalf } = this.request;
     const previous = this.previous ?? (kinds === DESTRUCTIVE ? previousOfFirstHalf : undefined);
-    const found = await reviewRequests(REQUEST_RULES, (await this.live()).observation, { spec, previous }, open);
+    const found = await reviewRequests(
+      rulesOf(this.cluster),
+      (await this.live()).observation,
+      { spec, previous },
+      open,
+    );
     this.reviewed.push(...open);
     this.add({ steps: found.declined.map(declineStep), warnings: found.warnings });
     this.review = { ...found, due: { ...this.review.due, ...found.due } };
@@ -63,7 +69,7 @@ export class Rehearsal implements Planning {
   }
 
   async do<In, Out>(action: Action<In, Out>, input?: In): Promise<Out> {
-    if (action.isPlannedOnce && this.did(action)) return undefined as Out;
+    if (!appliesTo(this.cluster, action) || (action.isPlannedOnce && this.did(action))) return undefined as Out;
     const { result, ...part } = await this.plan(action, input as In);
     this.add(part, action);
     return result as Out;

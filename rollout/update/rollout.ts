@@ -3,7 +3,7 @@ import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { clockSkew, lateClockProblem, withClockSkew } from "../checks";
 import { Cluster, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
-import type { Ports } from "../ports";
+import type { KubePorts } from "../ports";
 import { SERVE_STEP } from "../tls";
 import type { Trust } from "../x509";
 import { Execution } from "./execution";
@@ -32,7 +32,7 @@ export interface Outcome extends Record {
 }
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
-export function previewRollout(ports: Ports, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
+export function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
   const rehearsal = new Rehearsal(new Cluster(ports, request.spec), request, previous);
   const firstHalf = async (): Promise<Trust | undefined> => {
     if (request.settled !== undefined) return { pem: request.settled };
@@ -58,10 +58,10 @@ export async function previewOf(rehearsal: Rehearsal, play: () => Promise<Operat
 }
 
 /** Updates the running members to the spec. If there are none yet, no member is restarted. */
-export function carryOut(ports: Ports, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
+export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
   const { spec, holder, settled, renewed } = request;
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
-  const update = async (guarded: Ports): Promise<Outcome> => {
+  const update = async (guarded: KubePorts): Promise<Outcome> => {
     const execution = new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec));
     return outcomeOf(execution, await wholeUpdate(execution, firstHalf, renewed));
   };

@@ -1,7 +1,7 @@
 import { certificateOf, clientUrl, memberHost, memberName, peerUrl, serviceUrl } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { withClockSkew } from "../checks";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, isOnKubernetes, ordinalOf, readBundle } from "../cluster";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 import { evaluateGate } from "../walk";
 
@@ -142,7 +142,7 @@ async function describe(cluster: Cluster, members: MemberFacts[]): Promise<Membe
   const bundle = spec.tls && (await readBundle(cluster));
   return {
     endpoints: [
-      ...(spec.hosts ? [] : [serviceUrl(spec)]),
+      ...(isOnKubernetes(cluster) ? [serviceUrl(spec)] : []),
       ...members.map((_, ordinal) => clientUrl(spec, ordinal, scheme)),
     ],
     members,

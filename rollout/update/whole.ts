@@ -3,22 +3,22 @@ import { stageOf } from "../../manifests";
 import {
   type Action,
   hasTlsMembers,
+  type KubeAction,
   lookAt,
   type Part,
   type Planning,
   type Update,
   type UpdateRequest,
 } from "../action";
-import { deleteUnusedSecrets, hasUnusedSecrets } from "../certificates";
 import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
 import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
-import { DROP_STEP, planFinal } from "../tls";
+import { dropSecrets, planFinal } from "../tls";
 import { memberStates, refuseUnhealthy } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import { Execution } from "./execution";
-import { OPERATIONS, settle } from "./order";
+import { operationsOf, settle } from "./order";
 import { demandQuota } from "./quota";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
@@ -28,28 +28,30 @@ export type FirstHalf = () => Promise<Trust | undefined>;
 export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed = false): Promise<OperationKind> {
   // Problems of the config alone come first.
   const { kind } = classify(update.previous, update.request.spec);
-  const start = await update.do(begin, firstHalf);
+  const start = await update.do(admit, firstHalf);
   if (start === "planned") return kind;
+  await update.do(checkMembers);
   await settle(update, await firstHalf(), renewed);
+  if (start !== "new") {
+    await update.do(confirm);
+    await update.do(dropSecrets);
+  }
   return update.do(conclude, { kind, isNew: start === "new" });
 }
 
-/** The result: whether the cluster has a workload. Without one, a preview has no more to plan. */
-const begin: Action<FirstHalf, "running" | "new" | "planned"> = {
+/** Checks that the stack may update this workload. The result: whether there is one. If not, a preview has no more to plan. */
+const admit: KubeAction<FirstHalf, "running" | "new" | "planned" | undefined> = {
+  needsKubernetes: true,
   keepsState: true,
 
   async plan(planning) {
     const { cluster, request, previous } = planning;
-    const { spec } = request;
     // Without the kinds and rights that are missing, nothing below can be asked.
     refuse(await checkPrerequisites(cluster, previous));
-    const { observation } = await planning.live();
-    if (!observation.workload) return { ...(await planFirst(planning)), result: "planned" };
-    refuse(checkOwnership(spec, request, observation.workload, previous));
-    refuse(checkReplacement(spec, observation.workload, previous));
-    for (const { guard } of OPERATIONS) refuse((await guard?.(planning)) ?? []);
-    await demandAuthentication(observation.cluster, observation.pods);
-    await demandQuota(observation, spec, previous);
+    const { workload } = (await planning.live()).observation;
+    if (!workload) return { ...(await planFirst(planning)), result: "planned" };
+    refuse(checkOwnership(request.spec, request, workload, previous));
+    refuse(checkReplacement(request.spec, workload, previous));
     return { result: "running" };
   },
 
@@ -58,41 +60,61 @@ const begin: Action<FirstHalf, "running" | "new" | "planned"> = {
     if (await refuseForeign(cluster, request, previous)) return "running";
     const settleAs = async (spec: EtcdSpec): Promise<void> =>
       settle(new Execution(cluster.withSpec(spec), { ...request, spec }, undefined, journal), await firstHalf());
-    for (const { resume } of OPERATIONS) await resume?.(running, settleAs);
+    for (const { resume } of operationsOf(cluster)) await resume?.(running, settleAs);
     return (await cluster.workload()) ? "running" : "new";
+  },
+};
+
+/** Only in the preview, which Pulumi also runs right before each update. */
+const checkMembers: Action = {
+  keepsState: true,
+  run: async () => {},
+
+  async plan(planning) {
+    const { cluster, previous } = planning;
+    const { observation } = await planning.live();
+    for (const { guard } of operationsOf(cluster)) refuse((await guard?.(planning)) ?? []);
+    await demandAuthentication(observation.cluster, observation.pods);
+    await demandQuota(observation, cluster.spec, previous);
+    return {};
+  },
+};
+
+/** Only when every member runs with the newest revision of the trust bundle, the earlier ones go. */
+const confirm: Action = {
+  plan: async () => ({}),
+
+  async run({ cluster, request }) {
+    await demandSettled(cluster, request);
+    if (request.spec.tls) await pruneBundle(cluster);
   },
 };
 
 const conclude: Action<{ kind: OperationKind; isNew: boolean }, OperationKind> = {
   async plan(planning, { kind }) {
     const { cluster, previous } = planning;
-    if (await hasUnusedSecrets(cluster, previous)) planning.add({ steps: [DROP_STEP] });
     await demandHealth(planning);
-    for (const { remarks } of OPERATIONS) if (remarks) planning.add(await remarks(planning));
+    for (const { remarks } of operationsOf(cluster)) if (remarks) planning.add(await remarks(planning));
     if (!planning.shown.some((part) => part.steps?.length && part.kind !== "none")) return { result: kind };
     if (losesUnknownTls((await planning.live()).observation, cluster.spec, previous))
       return { notes: [unknownTls(cluster.spec)], place: "first", result: "remove" };
     return { result: kind === "none" ? kindOf(planning.parts) : kind };
   },
 
-  async run({ cluster, request, previous, journal }, { kind, isNew }) {
-    if (!isNew) {
-      await demandSettled(cluster, request);
-      if (request.spec.tls) await pruneBundle(cluster);
-      if (await deleteUnusedSecrets(cluster, previous)) journal.note(DROP_STEP, "", "CertificateSynced");
-      journal.condition("UpdateDatabase", "every member matches the spec");
-    }
+  async run({ journal }, { kind, isNew }) {
+    if (!isNew) journal.condition("UpdateDatabase", "every member matches the spec");
     journal.succeeded(kind);
     return kind;
   },
 };
 
-/** The gravest first. */
-const KINDS: OperationKind[] = ["restore", "scale", "replace", "template", "expand"];
+/** These go before all others, the gravest first. */
+const KINDS: OperationKind[] = ["restore", "scale", "replace", "template"];
 
 /** For an unchanged config: an interrupted update has left something, or somebody has changed the cluster. */
 function kindOf(parts: readonly Part[]): OperationKind {
-  return KINDS.find((kind) => parts.some((part) => part.kind === kind)) ?? "template";
+  const kinds: OperationKind[] = parts.flatMap(({ kind = "none" }) => (kind === "none" ? [] : [kind]));
+  return KINDS.find((kind) => kinds.includes(kind)) ?? kinds[0] ?? "template";
 }
 
 /** Throws `Refusal` if the plan needs healthy members, and neither finds nor makes them so. */

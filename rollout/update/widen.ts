@@ -2,8 +2,8 @@ import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { demandAuthentication, demandRights, withClockSkew } from "../checks";
-import { Cluster, Journal, type Record, withFailureEvent, withLease } from "../cluster";
-import type { Ports } from "../ports";
+import { Cluster, Journal, type KubeCluster, type Record, withFailureEvent, withLease } from "../cluster";
+import type { KubePorts } from "../ports";
 import { demandGivenSecrets, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
 import { Execution } from "./execution";
@@ -35,7 +35,7 @@ export interface TrustOutcome extends Record {
 }
 
 /** Previews widening the trust bundle, without changing anything. Throws `Refusal`. */
-export async function previewTrust(ports: Ports, request: TrustRequest): Promise<TrustPreview> {
+export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
   const { spec, previous } = request;
   const cluster = new Cluster(ports, spec);
   await demandRights(cluster);
@@ -58,7 +58,7 @@ export async function previewTrust(ports: Ports, request: TrustRequest): Promise
 /**
  * Whether an issuer with an unknown CA will issue certificates in this update: then the update must first learn its CA.
  */
-async function willIssue(cluster: Cluster, request: LeafRequest): Promise<boolean> {
+async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<boolean> {
   return (await sourceOf(cluster.spec).preview(cluster, request)).length > 0;
 }
 
@@ -66,14 +66,14 @@ async function willIssue(cluster: Cluster, request: LeafRequest): Promise<boolea
  * Adds the CAs of the spec's certificates to the trust bundle, and restarts the members that must read it. A leaf
  * certificate of a new CA may be issued only afterwards.
  */
-export function widenTrust(ports: Ports, request: TrustRequest): Promise<TrustOutcome> {
+export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
   const { spec, holder } = request;
   return withFailureEvent(ports, spec, () =>
     withClockSkew(ports, () => withLease(ports, spec, holder, (guarded) => widenAlone(guarded, request))),
   );
 }
 
-async function widenAlone(ports: Ports, request: TrustRequest): Promise<TrustOutcome> {
+async function widenAlone(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
   const cluster = new Cluster(ports, request.spec);
   const journal = new Journal(ports, request.spec);
   await demandGivenSecrets(cluster);

@@ -3,13 +3,14 @@ import {
   CALL_DEADLINE_MS,
   Cluster,
   hasFormerPassword,
+  type KubeCluster,
   observe,
   ROOT,
   readUser,
   readVersionedUser,
   refuse,
 } from "../cluster";
-import type { AccountChange, Accounts, EtcdUser, Permission, Ports } from "../ports";
+import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
 import { changeLedger } from "../requests";
 import { type Account, accountSteps, accountStepText, prefixRange, type Wanted } from "./steps";
 
@@ -37,7 +38,7 @@ export interface AccountPlan {
 }
 
 /** Compares what etcd has with what the config asks for. Throws `Refusal` if a Secret cannot be used. */
-export async function planAccounts(ports: Ports, spec: EtcdSpec, last: LastAccounts): Promise<AccountPlan> {
+export async function planAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<AccountPlan> {
   const root = await readUser(ports, spec.namespace, spec.auth!);
   const { wanted, secrets } = await wantedAccounts(ports, spec, root, last);
   const { cluster, workload, pods } = await observe(new Cluster(ports, spec));
@@ -51,7 +52,7 @@ export async function planAccounts(ports: Ports, spec: EtcdSpec, last: LastAccou
 }
 
 /** Carries out one step after the other, and reports each. An interrupted update is continued from what etcd has. */
-export async function settleAccounts(ports: Ports, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
+export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
   const { steps, secrets, change } = await planAccounts(ports, spec, last);
   await rememberDeleted(new Cluster(ports, spec), steps);
   for (const step of steps) {
@@ -61,12 +62,12 @@ export async function settleAccounts(ports: Ports, spec: EtcdSpec, last: LastAcc
   return secrets;
 }
 
-/** Otherwise a snapshot would bring them back. Hosts restore none. */
-async function rememberDeleted(cluster: Cluster, steps: AccountChange[]): Promise<void> {
+/** Otherwise a snapshot would bring them back. */
+async function rememberDeleted(cluster: KubeCluster, steps: AccountChange[]): Promise<void> {
   const [added, deleted] = ["add-user", "delete-user"].map((kind) =>
     steps.flatMap((step) => (step.kind === kind && "user" in step ? [step.user] : [])),
   ) as [string[], string[]];
-  if (cluster.spec.hosts || added.length + deleted.length === 0) return;
+  if (added.length + deleted.length === 0) return;
   await changeLedger(cluster, (ledger) => {
     const names = [...new Set([...(ledger.deletedUsers ?? []), ...deleted])].filter((name) => !added.includes(name));
     return { ...ledger, deletedUsers: names.length > 0 ? names : undefined };
@@ -74,7 +75,7 @@ async function rememberDeleted(cluster: Cluster, steps: AccountChange[]): Promis
 }
 
 export async function wantedAccounts(
-  ports: Ports,
+  ports: KubePorts,
   { namespace, auth }: EtcdSpec,
   root: EtcdUser,
   last: LastAccounts,
@@ -109,7 +110,7 @@ function otherRoot({ secretName: value }: AuthSpec, name: string) {
 }
 
 /** Undefined if the user has no Secret. */
-async function readSecret(ports: Ports, namespace: string, { name, secretName }: UserSpec) {
+async function readSecret(ports: KubePorts, namespace: string, { name, secretName }: UserSpec) {
   if (secretName === undefined) return undefined;
   const path = `etcd:auth.users[${name}].secretName`;
   const user = await readVersionedUser(ports, namespace, { secretName }, path);

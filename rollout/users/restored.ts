@@ -2,8 +2,8 @@ import { describeProblem } from "../../config";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
-  type Cluster,
   FatalError,
+  type KubeCluster,
   MAKE_SECRET,
   Refusal,
   ROOT,
@@ -26,7 +26,11 @@ export interface PresentAccounts {
  * Gives restored data the users and passwords of the config, before a client can reach it. `root`: the etcd that runs on
  * it. Returns the texts of the changes.
  */
-export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: PresentAccounts): Promise<string[]> {
+export function restoreAccounts(
+  cluster: KubeCluster,
+  root: MemberAddress,
+  present: PresentAccounts,
+): Promise<string[]> {
   const { etcd } = cluster.ports;
   return cluster.retry("the users of the config to be set", async () => {
     const steps = await stepsFor(cluster, await etcd.accounts(root, CALL_DEADLINE_MS), present).catch(
@@ -39,7 +43,11 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
   });
 }
 
-async function stepsFor({ ports, spec }: Cluster, found: Accounts, present: PresentAccounts): Promise<AccountChange[]> {
+async function stepsFor(
+  { ports, spec }: KubeCluster,
+  found: Accounts,
+  present: PresentAccounts,
+): Promise<AccountChange[]> {
   const { auth, namespace } = spec;
   if (!auth) {
     if (!found.on || showsCertificates(spec)) return [];

@@ -1,6 +1,6 @@
 import { finalStage, type KubeObject, TEMPLATE_HASH } from "../../manifests";
-import { contains, type Observation } from "../cluster";
-import type { Ports } from "../ports";
+import { contains, isOnKubernetes, type Observation } from "../cluster";
+import type { KubePorts, Ports } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
 
 /**
@@ -8,9 +8,13 @@ import { hashOf, type Rendering, renderStage } from "./render";
  * is removed from the template and from the pods that were created from it, so that they count as different. Fields
  * that others only add are no edit.
  */
-export async function detectEdits(observation: Observation, rendering: Rendering): Promise<Observation> {
-  const { workload, pods } = observation;
-  if (!workload || !(await isEdited(observation.cluster.ports, workload.object, rendering))) return observation;
+export async function detectEdits<P extends Ports>(
+  observation: Observation<P>,
+  rendering: Rendering,
+): Promise<Observation<P>> {
+  const { cluster, workload, pods } = observation;
+  if (!workload || !isOnKubernetes(cluster) || !(await isEdited(cluster.ports, workload.object, rendering)))
+    return observation;
   return {
     ...observation,
     workload: { ...workload, templateAnnotations: withoutHash(workload.templateAnnotations) },
@@ -24,8 +28,7 @@ export async function detectEdits(observation: Observation, rendering: Rendering
  * If a field differs, the API server may only have written it in another unit or added a default. A dry run shows how
  * it would write our template.
  */
-async function isEdited({ kube }: Ports, live: KubeObject, rendering: Rendering): Promise<boolean> {
-  if (rendering.spec.hosts) return false;
+async function isEdited({ kube }: KubePorts, live: KubeObject, rendering: Rendering): Promise<boolean> {
   const stage = finalStage(rendering.spec);
   const hash = hashOf(rendering, stage);
   if (hash === undefined || templateOf(live)?.metadata?.annotations?.[TEMPLATE_HASH] !== hash) return false;

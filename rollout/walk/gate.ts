@@ -2,6 +2,7 @@ import { memberName, peerUrl } from "../../config";
 import { type Cluster, corruptionText, early, ordinalOf, readCorruption } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, Member, MemberStatus } from "../ports";
+import { workloadName } from "./template";
 
 export interface Verdict {
   open: boolean;
@@ -35,7 +36,7 @@ export async function evaluateGate(
 ): Promise<Verdict> {
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
   if (!workload) {
-    return shut([`${cluster.spec.hosts ? "HostSet" : cluster.spec.workload.kind} ${cluster.spec.name} does not exist`]);
+    return shut([`${workloadName(cluster)} does not exist`]);
   }
   if (workload.observedGeneration < workload.generation) {
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);

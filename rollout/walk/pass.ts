@@ -174,7 +174,7 @@ export class PassWalker {
     const before = await this.cluster.wait("the workload to be read", async () => ({
       done: await this.cluster.workload(),
     }));
-    await this.cluster.ports.kube.apply(this.manifest);
+    await this.cluster.platform.members.setTemplate(this.manifest);
     this.workload = await awaitTemplate(this.cluster);
     const planned = this.pass.steps.some(({ kind }) => kind === "template");
     if (planned || before?.generation !== this.workload.generation) {
@@ -269,7 +269,7 @@ export class PassWalker {
       }
       const unseen = refuseForeignTemplate(await this.cluster.workload(), revision);
       if (unseen) return unseen;
-      const answer = await this.cluster.ports.kube.evict(this.cluster.spec.namespace, pod.name, pod.uid);
+      const answer = await this.cluster.platform.members.restart(this.cluster.spec, pod);
       return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: undefined };
     });
   }

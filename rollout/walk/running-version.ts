@@ -1,6 +1,6 @@
 import { type EtcdSpec, minorOf, versionInTag } from "../../config";
 import { type Cluster, observe } from "../cluster";
-import type { Ports } from "../ports";
+import type { KubePorts } from "../ports";
 import { imageOf } from "./running-release";
 import { readVersions } from "./versions";
 
@@ -9,7 +9,7 @@ import { readVersions } from "./versions";
  * so that an interrupted upgrade goes on, unless all members that serve have another version.
  */
 export async function deployedVersion(
-  { kube }: Ports,
+  { kube }: KubePorts,
   place: Pick<EtcdSpec, "name" | "namespace" | "workload">,
 ): Promise<string | undefined> {
   const workload = await kube.workload(place as EtcdSpec);

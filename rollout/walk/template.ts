@@ -1,12 +1,11 @@
-import { type Cluster, FatalError } from "../cluster";
+import { type Cluster, FatalError, isOnKubernetes } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
 export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
-  const { spec } = cluster;
   const look = async (): Promise<{ done: LiveWorkload } | string> => {
     const now = await cluster.workload();
-    if (!now) throw new FatalError(`${spec.hosts ? "HostSet" : spec.workload.kind} ${spec.name} is gone`);
+    if (!now) throw new FatalError(`${workloadName(cluster)} is gone`);
     return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
   };
   return cluster.wait("the workload's controller to see the new template", look, { soon: true });
@@ -23,4 +22,9 @@ export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: 
   throw new FatalError(
     `${live.kind} ${live.object.metadata.name} has the template ${live.updateRevision} instead of ${revision}: somebody else has changed it; run the update again`,
   );
+}
+
+/** For messages on a workload that is not there to tell its kind. */
+export function workloadName(cluster: Cluster): string {
+  return `${isOnKubernetes(cluster) ? cluster.spec.workload.kind : "HostSet"} ${cluster.spec.name}`;
 }

@@ -1,48 +1,38 @@
 import { createHash } from "node:crypto";
-import { bootstrapName, type EtcdSpec, type HostsAccess, type HostsSpec, trustBundleName } from "../../../config";
+import type { EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import {
-  bootstrapIn,
   FOREIGN_TEMPLATE,
-  type HostFile,
   type HostSet,
   type KubeObject,
-  leafFiles,
   memberBundleKey,
-  normalizeTrust,
   TEMPLATE_HASH,
-  TRUST_BUNDLE_KEY,
   TRUST_REVISION,
   trustFiles,
-  trustRevision,
 } from "../../../manifests";
-import type { KubePort, LivePod, LiveWorkload, Right, SecretMaterial } from "../../ports";
+import type { HostsPorts, LivePod, LiveWorkload, MembersPort, Named, Platform } from "../../ports";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
+import { CertificateFiles } from "./certificate-files";
 import { Host } from "./host";
 import { Installation } from "./installation";
-import { LeaseFile } from "./lease-file";
-import { lacksScript, pruneScript, readFolderScript, removeScript, sectionsOf } from "./scripts";
+import { LeaseFile, ledgerIn } from "./lease-file";
+import { lacksScript } from "./scripts";
 import { Ssh } from "./ssh";
 import { SshTransport } from "./transport";
 
 /**
- * Hosts without Kubernetes, behind the engine's port for Kubernetes.
- *
- * - A "pod" is the systemd service of a host.
- * - The "workload" is the next service file, which is written to every host next to the installed one.
- * - An "eviction" installs the next service file and restarts the service.
- * - Secrets and ConfigMaps are files on every host. The Lease is a file on the first host.
+ * The members on hosts. Each is a systemd service. Its template is the next service file, which is written to every host
+ * next to the installed one; a restart installs that file.
  *
  * Without a memory, nothing is cached between two calls.
  */
-export class HostsAdapter implements KubePort {
-  /** What Kubernetes does by itself, and an update must do on hosts. */
-  readonly installation: Installation;
+export class HostsAdapter implements MembersPort {
+  /** This and the other ports to the same hosts. */
+  readonly ports: Pick<HostsPorts, keyof Platform | "hosts">;
   readonly #hosts: Host[];
   readonly #spec: HostsSpec;
   readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
   readonly #upload: HostsAccess["upload"];
-  readonly #lease: LeaseFile;
   readonly #memory: Memory | undefined;
   /** How far the hosts' clocks are ahead of this machine's, in milliseconds; undefined before the first `ping`. */
   #aheadMs: number | undefined;
@@ -58,8 +48,14 @@ export class HostsAdapter implements KubePort {
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
       return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, adopts)];
     });
-    this.installation = new Installation(this.#hosts, this.#spec, access);
-    this.#lease = new LeaseFile(this.#hosts[0]!);
+    const lock = new LeaseFile(this.#hosts[0]!);
+    this.ports = {
+      members: this,
+      certificates: new CertificateFiles(this.#hosts, this.#spec),
+      lock,
+      ledger: ledgerIn(lock),
+      hosts: new Installation(this.#hosts, this.#spec, access),
+    };
   }
 
   /** Opens connections to the members' ports. */
@@ -98,15 +94,6 @@ export class HostsAdapter implements KubePort {
     if (lines.length > 0) throw new Error(lines.join("\n"));
     // One host with a wrong clock does not count.
     this.#aheadMs = aheads.sort((a, b) => a - b)[aheads.length >> 1];
-  }
-
-  /** The SSH user is root, or becomes root: no right can be missing. */
-  async missingRights(_rights: Right[]): Promise<Right[]> {
-    return [];
-  }
-
-  async serves(): Promise<boolean> {
-    return false;
   }
 
   async workload(spec: Pick<EtcdSpec, "tls">): Promise<LiveWorkload | undefined> {
@@ -153,17 +140,9 @@ export class HostsAdapter implements KubePort {
     return (await this.#each((host) => host.pod())).filter((pod) => pod !== undefined);
   }
 
-  async apply(object: KubeObject): Promise<KubeObject> {
-    if (object.kind === "HostSet") await this.#writeTemplate(object as HostSet);
-    else if (object.kind === "ConfigMap" && object.metadata.name !== bootstrapName(this.#cluster))
-      await this.#writeBundle(object.data as Record<string, string>);
-    else if (object.kind === "Secret") await this.#writeLeaf(object);
-    else throw unsupported(object.kind);
-    return object;
-  }
-
   /** Writes the next service file, and the binary and the trust bundle that the service file refers to. */
-  async #writeTemplate({ metadata, spec }: HostSet): Promise<void> {
+  async setTemplate(workload: KubeObject): Promise<void> {
+    const { metadata, spec } = workload as HostSet;
     const revision = spec.template.metadata.annotations[TRUST_REVISION];
     const bundle = revision === undefined ? [] : trustFiles(this.#spec, await this.#bundleOf(revision));
     const own = { mode: "0644", owner: "root:root" };
@@ -182,149 +161,21 @@ export class HostsAdapter implements KubePort {
 
   async #bundleOf(revision: string): Promise<Record<string, string>> {
     const key = memberBundleKey(revision);
-    const pem = (await this.configMapData(this.#cluster.namespace, trustBundleName(this.#cluster)))?.[key];
+    const pem = (await this.ports.certificates.bundle(this.#cluster))?.[key];
     if (pem === undefined) throw new Error(`no host has revision ${revision} of the trust bundle`);
     return { [key]: pem };
   }
 
-  async #writeBundle(data: Record<string, string>): Promise<void> {
-    const folder = this.#hosts[0]!.layout().trust;
-    await this.#each(async (host) => {
-      await host.write(trustFiles(this.#spec, data));
-      await host.ssh.run(pruneScript(folder, Object.keys(data)));
-    });
-  }
-
-  async #writeLeaf({ metadata: { name }, data }: KubeObject): Promise<void> {
-    const { "tls.crt": certificate = "", "tls.key": key = "" } = data as Record<string, string>;
-    const leaf = { certificate: decoded(certificate), key: decoded(key) };
-    const files: HostFile[] = leafFiles(this.#spec, name, leaf);
-    await this.#each((host) => host.write(files, [name]));
-  }
-
-  async get(
-    _apiVersion: string,
-    kind: string,
-    _namespace: string | undefined,
-    name: string,
-  ): Promise<KubeObject | undefined> {
-    if (kind === "Lease") return this.#lease.get();
-    if (kind === "Secret") return this.#secret(name);
-    if (kind === "PersistentVolumeClaim") return undefined;
-    throw unsupported(kind);
-  }
-
-  /** Undefined unless all hosts have the same content. */
-  async #secret(name: string): Promise<KubeObject | undefined> {
-    const found = await this.#each((host) => this.#readLeaf(host, name));
-    const [first] = found;
-    if (!first || found.some((leaf) => leaf?.certificate !== first.certificate || leaf.key !== first.key))
-      return undefined;
-    const data = { "tls.crt": encoded(first.certificate), "tls.key": encoded(first.key) };
-    return { apiVersion: "v1", kind: "Secret", metadata: { name }, type: "kubernetes.io/tls", data };
-  }
-
-  async #readLeaf(host: Host, name: string): Promise<SecretMaterial | undefined> {
-    const files = sectionsOf(await host.ssh.run(readFolderScript(`${host.layout().tls}/${name}`)));
-    const { "tls.crt": certificate, "tls.key": key } = files;
-    return certificate && key ? { certificate, key } : (await host.foreignMember())?.leaf(name);
-  }
-
-  /** From the first host that has it. */
-  async secretMaterial(_namespace: string, name: string): Promise<SecretMaterial | undefined> {
-    return (await this.#each((host) => this.#readLeaf(host, name))).find((leaf) => leaf !== undefined);
-  }
-
-  async configMapData(_namespace: string, name: string): Promise<Record<string, string> | undefined> {
-    return name === bootstrapName(this.#cluster) ? this.#bootstrap() : this.#bundle();
-  }
-
-  /** Undefined unless all hosts have the same content. */
-  async #bootstrap(): Promise<Record<string, string> | undefined> {
-    const { state, bootstrap } = this.#hosts[0]!.layout();
-    const name = bootstrap.slice(state.length + 1);
-    const all = await this.#each(async ({ ssh }) => sectionsOf(await ssh.run(readFolderScript(state)))[name]);
-    const [first] = all;
-    return first !== undefined && all.every((text) => text === first) ? bootstrapIn(first) : undefined;
-  }
-
-  /**
-   * If the bundles of the hosts differ after an interrupted write, this is their union: the next update then rewrites
-   * them.
-   */
-  async #bundle(): Promise<Record<string, string> | undefined> {
-    const all = await this.#each(async (host) => sectionsOf(await host.ssh.run(readFolderScript(host.layout().trust))));
-    const bundles = new Set(all.flatMap((files) => files[TRUST_BUNDLE_KEY] ?? []));
-    const foreign = await this.#foreignBundle();
-    if (bundles.size === 0) return foreign;
-    return { ...foreign, ...Object.assign({}, ...all), [TRUST_BUNDLE_KEY]: normalizeTrust([...bundles].join("\n")) };
-  }
-
-  /** The CAs that members accept until they are taken over, as a trust bundle. */
-  async #foreignBundle(): Promise<Record<string, string> | undefined> {
-    const members = await this.#foreignMembers();
-    const pems = (await Promise.all(members.map((member) => member.cas()))).filter((pem) => pem !== "");
-    if (pems.length === 0) return undefined;
-    const revisions = pems.map((pem) => [memberBundleKey(trustRevision(pem)), normalizeTrust(pem)]);
-    return { ...Object.fromEntries(revisions), [TRUST_BUNDLE_KEY]: normalizeTrust(pems.join("\n")) };
-  }
-
-  async list(_apiVersion: string, kind: string): Promise<KubeObject[]> {
-    throw unsupported(kind);
-  }
-
-  async create(object: KubeObject): Promise<KubeObject> {
-    if (object.kind === "Lease") return this.#lease.create(object);
-    throw unsupported(object.kind);
-  }
-
-  async replace(object: KubeObject): Promise<KubeObject> {
-    if (object.kind === "Lease") return this.#lease.replace(object);
-    throw unsupported(object.kind);
-  }
-
-  async replaceStatus(object: KubeObject): Promise<void> {
-    throw unsupported(object.kind);
-  }
-
-  async delete(_apiVersion: string, kind: string, _namespace: string | undefined, name: string): Promise<void> {
-    if (kind === "Lease") return this.#lease.delete();
-    const { bootstrap, tls, trust } = this.#hosts[0]!.layout();
-    const map = name === bootstrapName(this.#cluster) ? bootstrap : trust;
-    const path = kind === "ConfigMap" ? map : kind === "Secret" ? `${tls}/${name}` : undefined;
-    if (path === undefined) throw unsupported(kind);
-    await this.#each(({ ssh }) => ssh.run(removeScript([path])));
-  }
-
-  async evict(_namespace: string, pod: string, uid: string): Promise<"evicted" | "blocked" | "gone"> {
-    const host = this.#hosts.find(({ name }) => name === pod);
-    if (!host) throw new Error(`${pod}: no such host`);
+  async restart(
+    _cluster: Named,
+    { name, uid }: Pick<LivePod, "name" | "uid">,
+  ): Promise<"evicted" | "blocked" | "gone"> {
+    const host = this.#hosts.find((each) => each.name === name);
+    if (!host) throw new Error(`${name}: no such host`);
     return host.activate(uid);
   }
-
-  /** The same as an eviction: hosts have no PodDisruptionBudget. */
-  async deletePod(namespace: string, pod: string, uid: string): Promise<"deleted" | "gone"> {
-    return (await this.evict(namespace, pod, uid)) === "gone" ? "gone" : "deleted";
-  }
-
-  /** Does nothing: on Kubernetes the annotation makes the kubelet refresh the mounted files. */
-  async annotatePod(): Promise<void> {}
-
-  async issuer(): Promise<undefined> {}
 
   #each<T>(body: (host: Host) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#hosts.map(body));
   }
-}
-
-function unsupported(kind: string): Error {
-  return new Error(`${kind} is not supported on hosts`);
-}
-
-function encoded(text: string): string {
-  return Buffer.from(text).toString("base64");
-}
-
-function decoded(base64: string): string {
-  return Buffer.from(base64, "base64").toString();
 }

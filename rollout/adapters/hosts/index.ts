@@ -17,8 +17,7 @@ export function openHosts(
   const hosts = new HostsAdapter(spec, access, memory);
   const etcd = new EtcdAdapter(hosts.transport());
   return {
-    kube: hosts,
-    hosts: hosts.installation,
+    ...hosts.ports,
     etcd: memory ? etcd.remembering({ memory }) : etcd,
     clock: new SystemClock(
       () => hosts.serverTime,

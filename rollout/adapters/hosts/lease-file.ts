@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { KubeObject } from "../../../manifests";
+import type { HostsLock, LedgerStore } from "../../ports";
 import type { Host } from "./host";
 import { HostError } from "./host-error";
 import { exchangeScript, removeScript } from "./scripts";
@@ -8,10 +9,10 @@ import { exchangeScript, removeScript } from "./scripts";
  * The Lease as a file on the first host. The file's digest stands for Kubernetes' `resourceVersion`: a write fails if
  * another update has changed the file since it was read.
  */
-export class LeaseFile {
+export class LeaseFile implements HostsLock {
   constructor(private readonly host: Host) {}
 
-  async get(): Promise<KubeObject | undefined> {
+  async read(): Promise<KubeObject | undefined> {
     const content = await this.host.ssh.run(`cat ${this.#path} 2>/dev/null || true\n`);
     if (content.trim() === "") return undefined;
     const object = JSON.parse(content) as KubeObject;
@@ -27,7 +28,7 @@ export class LeaseFile {
     return this.#write(object, object.metadata.resourceVersion ?? "");
   }
 
-  async delete(): Promise<void> {
+  async remove(): Promise<void> {
     await this.host.ssh.run(removeScript([this.#path]));
   }
 
@@ -44,6 +45,24 @@ export class LeaseFile {
       return { ...object, metadata: { ...metadata, resourceVersion: digest(content) } };
     throw new HostError("Conflict", this.host.name, "another update has taken the Lease of this cluster");
   }
+}
+
+const LEDGER = "pulumi-etcd/ledger";
+
+/** The ledger is an annotation in that file. */
+export function ledgerIn(file: LeaseFile): LedgerStore {
+  return {
+    read: async () => ({
+      text: (await file.read())?.metadata.annotations?.[LEDGER],
+      place: "lease.json on the first host",
+    }),
+
+    async write(_cluster, text) {
+      const lease = await file.read();
+      const annotations = { ...lease?.metadata.annotations, [LEDGER]: text };
+      if (lease) await file.replace({ ...lease, metadata: { ...lease.metadata, annotations } });
+    },
+  };
 }
 
 function digest(content: string): string {

@@ -7,8 +7,9 @@ import {
   findTraces,
   wrongContextProblem,
 } from "../../checks";
-import { type Observation, type PlanStep, refuse } from "../../cluster";
+import { type KubeObservation, type PlanStep, refuse } from "../../cluster";
 import { checkVolumes, lostClusterProblems } from "../../data";
+import type { KubePorts } from "../../ports";
 import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
 import { oldSettingsNotes, planMigration } from "../migrate";
 import { planSize, sizePlanStep } from "../resize";
@@ -18,12 +19,12 @@ import { callOffStep, firstRestore, planRestore } from "../restore";
  * The preview of a cluster without a workload: it is new, or somebody deleted that. There are no steps before Pulumi creates
  * it, unless the cluster gets its data from elsewhere.
  */
-export async function planFirst(planning: Planning): Promise<Part> {
+export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
   const { previous } = planning;
   const { observation } = await planning.live();
   const { cluster } = observation;
   const { spec } = cluster;
-  const traces = previous && !spec.hosts ? await findTraces(cluster) : undefined;
+  const traces = previous ? await findTraces(cluster) : undefined;
   refuse(traces ? wrongContextProblem(spec, traces) : []);
   const review = await planning.reviewRequests(EVERY_REQUEST);
   const restoring = await firstRestore(cluster, review.ledger);
@@ -42,7 +43,7 @@ export async function planFirst(planning: Planning): Promise<Part> {
 }
 
 async function planData(
-  observation: Observation,
+  observation: KubeObservation,
   ledger: Ledger,
   asked: string | undefined,
 ): Promise<{ steps: PlanStep[]; notes: string[] }> {

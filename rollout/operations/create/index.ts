@@ -1,4 +1,4 @@
-import type { Action } from "../../action";
+import type { KubeAction } from "../../action";
 import { writeBundle } from "../../cluster";
 import { beginBootstrap } from "../../data";
 import { EVERY_REQUEST } from "../../requests";
@@ -12,7 +12,8 @@ export { planFirst } from "./first";
  * Makes what the first members need before there is a workload. A cluster whose data comes from elsewhere gets its
  * workload, too, without members. `planFirst` has planned that. The input: what the trust bundle will hold.
  */
-export const prepareFirst: Action<Trust | undefined> = {
+export const prepareFirst: KubeAction<Trust | undefined> = {
+  needsKubernetes: true,
   plan: async () => ({}),
 
   async run(running, settled) {

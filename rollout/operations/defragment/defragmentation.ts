@@ -29,8 +29,7 @@ export class Defragmentation {
   ) {}
 
   async run(): Promise<void> {
-    const { ports, spec } = this.cluster;
-    const read = async () => ({ done: await readProgress(ports, spec, this.token) });
+    const read = async () => ({ done: await readProgress(this.cluster, this.token) });
     this.defragmented = await this.cluster.wait("the progress to be read", read);
     while (await this.cluster.wait("the next step of the maintenance", () => this.next()));
     await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value: this.token }));
@@ -145,9 +144,8 @@ export class Defragmentation {
 
   /** Keeps the progress where the next update finds it if this one is killed. */
   private async keep(members: string[]): Promise<void> {
-    const { ports, spec } = this.cluster;
     this.defragmented = members;
-    const write = async () => ({ done: await writeProgress(ports, spec, { token: this.token, members }) });
+    const write = async () => ({ done: await writeProgress(this.cluster, { token: this.token, members }) });
     await this.cluster.wait("the progress to be written", write);
   }
 

@@ -23,7 +23,7 @@ export async function planMaintenance(
   token: string,
 ): Promise<MaintenancePlan | undefined> {
   const { cluster, leader } = observation;
-  const defragmented = await readProgress(cluster.ports, spec, token);
+  const defragmented = await readProgress(cluster, token);
   const alarms = await cluster.alarms(observation.pods).catch(() => []);
   const present = { ...spec, replicas: cluster.spec.replicas };
   const from = maintenanceState(present, { ...observation, alarms, leader, defragmented });

@@ -1,5 +1,5 @@
 import { type ConfigProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
-import { type Cluster, FatalError, type Observation, type PlanStep, templateStorage } from "../../cluster";
+import { FatalError, type KubeCluster, type KubeObservation, type PlanStep, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
   type Claim,
@@ -25,12 +25,12 @@ const GROWTH_DEADLINE_MS = 15 * 60_000;
  * whose volumes the update makes anew, before they can grow.
  */
 export async function smallVolumes(
-  { cluster, workload }: Pick<Observation, "cluster" | "workload">,
+  { cluster, workload }: Pick<KubeObservation, "cluster" | "workload">,
   spec: EtcdSpec,
   fresh: number[] = [],
 ): Promise<number[]> {
   const { storage } = spec;
-  if (!workload || spec.hosts) return [];
+  if (!workload) return [];
   const next = ownStorage(workload, spec) ?? templateStorage(workload);
   const isSmall = async (ordinal: number) => {
     if (fresh.includes(ordinal)) return isLess(next?.size, storage.size);
@@ -55,7 +55,11 @@ export function growthStep(spec: EtcdSpec, ordinals: number[]): PlanStep {
 }
 
 /** Asks the API server whether these volumes can grow: their StorageClass may not allow it, or a quota. */
-export async function growthProblems(cluster: Cluster, spec: EtcdSpec, ordinals: number[]): Promise<ConfigProblem[]> {
+export async function growthProblems(
+  cluster: KubeCluster,
+  spec: EtcdSpec,
+  ordinals: number[],
+): Promise<ConfigProblem[]> {
   for (const ordinal of ordinals) {
     if ((await readClaim(cluster, ordinal)) === undefined) continue;
     try {
@@ -74,7 +78,7 @@ export async function growthProblems(cluster: Cluster, spec: EtcdSpec, ordinals:
  * kubelet does that by itself, with some drivers when the member restarts.
  */
 export async function growVolumes(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { storage: { size } }: EtcdSpec,
   ordinals: number[],
 ): Promise<void> {
@@ -123,7 +127,7 @@ function infeasible(name: string, size: string, why: string): FatalError {
   );
 }
 
-async function resize({ ports: { kube }, spec }: Cluster, ordinal: number, storage: string, dryRun = false) {
+async function resize({ ports: { kube }, spec }: KubeCluster, ordinal: number, storage: string, dryRun = false) {
   const metadata = { name: claimName(spec, ordinal), namespace: spec.namespace };
   const claim = {
     apiVersion: "v1",

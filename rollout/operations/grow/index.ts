@@ -1,9 +1,10 @@
 import { problem } from "../../../config";
-import type { Operation } from "../../action";
+import type { KubeOperation } from "../../action";
 import { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth";
 
 /** Grows volumes that are smaller than the spec asks. No member restarts. The work: their ordinals. */
-export const grow: Operation<number[]> = {
+export const grow: KubeOperation<number[]> = {
+  needsKubernetes: true,
   keepsState: true,
 
   async due(update) {

@@ -1,17 +1,17 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { Cluster, isBeingDeleted, isMigrated, Journal, observe, withLease } from "../../cluster";
 import { forgetCluster } from "../../data";
-import type { Ports } from "../../ports";
+import type { KubePorts } from "../../ports";
 import { onlyCopy, Withdrawal } from "./withdrawal";
 
 /** Whether there is a workload, and it has not taken the data over for good. */
-export async function isMigrating(ports: Ports, spec: EtcdSpec): Promise<boolean> {
+export async function isMigrating(ports: KubePorts, spec: EtcdSpec): Promise<boolean> {
   const workload = spec.migrate && (await ports.kube.workload(spec));
   return workload !== undefined && !(spec.migrate?.removeOld && isMigrated(workload, spec));
 }
 
 /** Takes the new members out of the old cluster. Throws if that could cost its quorum or the data. */
-export async function leaveMigration(ports: Ports, spec: EtcdSpec, holder: string): Promise<void> {
+export async function leaveMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
   const workload = await ports.kube.workload(spec);
   if (!workload || isBeingDeleted(workload)) return;
   if (isMigrated(workload, spec)) throw onlyCopy(spec);
@@ -22,7 +22,7 @@ export async function leaveMigration(ports: Ports, spec: EtcdSpec, holder: strin
 }
 
 /** As `leaveMigration`, and deletes the workload, which Pulumi does not know after an interrupted first update. */
-export async function giveUpMigration(ports: Ports, spec: EtcdSpec, holder: string): Promise<void> {
+export async function giveUpMigration(ports: KubePorts, spec: EtcdSpec, holder: string): Promise<void> {
   await leaveMigration(ports, spec, holder);
   const cluster = new Cluster(ports, spec);
   const workload = await cluster.workload();

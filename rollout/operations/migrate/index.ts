@@ -1,5 +1,5 @@
 import { problem } from "../../../config";
-import { type Operation, wantedCluster, withNewVolumes } from "../../action";
+import { type KubeOperation, wantedCluster, withNewVolumes } from "../../action";
 import { isMigrated, refuse } from "../../cluster";
 import { changeSize, planSize, sizePlanStep } from "../resize";
 import {
@@ -24,7 +24,8 @@ export { withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
 /** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */
-export const joinOld: Operation<true> = {
+export const joinOld: KubeOperation<true> = {
+  needsKubernetes: true,
   due: async (update) => joinsOld((await update.look()).observation, update.request.spec) || undefined,
 
   async problems(planning) {
@@ -62,7 +63,8 @@ export const joinOld: Operation<true> = {
 };
 
 /** Removes the members of that StatefulSet. */
-export const removeOld: Operation<true> = {
+export const removeOld: KubeOperation<true> = {
+  needsKubernetes: true,
   due: async ({ request }) => request.spec.migrate?.removeOld || undefined,
 
   async plan(planning) {

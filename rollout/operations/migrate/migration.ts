@@ -3,9 +3,9 @@ import { finalStage, peerScheme } from "../../../manifests";
 import { copyProblems } from "../../checks";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   isMigrated,
-  type Observation,
+  type KubeCluster,
+  type KubeObservation,
   oldWorkload,
   ordinalOf,
   type PlanStep,
@@ -19,19 +19,19 @@ import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from
 import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
 
 /** Whether the first member has yet to join the etcd of the StatefulSet of `migrate`. */
-export function joinsOld({ workload, size }: Observation, spec: EtcdSpec): boolean {
+export function joinsOld({ workload, size }: KubeObservation, spec: EtcdSpec): boolean {
   return workload !== undefined && size?.members === 0 && !isMigrated(workload, spec);
 }
 
 /** The cluster with the first member, next to those that it has joined. */
-export function afterJoin(observation: Observation, spec: EtcdSpec): Observation {
+export function afterJoin(observation: KubeObservation, spec: EtcdSpec): KubeObservation {
   const others = (observation.members ?? []).filter((member) => ordinalOf(spec, member) === undefined);
   return withFirstMember(observation, finalStage(spec), others);
 }
 
 /** How the old members leave, if the config asks for it. `leader`: after the steps before. */
 export async function planRemoval(
-  { cluster, workload, members = [], leader }: Pick<Observation, "cluster" | "workload" | "members" | "leader">,
+  { cluster, workload, members = [], leader }: Pick<KubeObservation, "cluster" | "workload" | "members" | "leader">,
   spec: EtcdSpec,
 ): Promise<PlanStep[]> {
   if (!spec.migrate?.removeOld || (workload && isMigrated(workload, spec))) return [];
@@ -42,7 +42,7 @@ export async function planRemoval(
 }
 
 /** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
-export async function planMigration(cluster: Cluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
+export async function planMigration(cluster: KubeCluster): Promise<{ steps: PlanStep[]; notes: string[] }> {
   const { spec, ports } = cluster;
   if (await mustResume(cluster)) {
     const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(await cluster.oldPods()), spec) : [];
@@ -66,7 +66,7 @@ export async function planMigration(cluster: Cluster): Promise<{ steps: PlanStep
 }
 
 /** Before the first update with TLS, there is no certificate with which the other members could be asked. */
-function hasCredentials(cluster: Cluster): Promise<boolean> {
+function hasCredentials(cluster: KubeCluster): Promise<boolean> {
   if (!cluster.spec.tls) return Promise.resolve(true);
   return cluster.loadCredentials().then(
     () => true,
@@ -75,7 +75,7 @@ function hasCredentials(cluster: Cluster): Promise<boolean> {
 }
 
 /** Without TLS, members answer anybody. */
-async function plaintextProblems(cluster: Cluster, pod: LivePod): Promise<ConfigProblem[]> {
+async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<ConfigProblem[]> {
   const answer = await cluster.status({ ...pod, annotations: {} }).catch(() => undefined);
   return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
 }
@@ -112,7 +112,7 @@ function refusal({ migrate }: EtcdSpec, rule: string, fix: string): ConfigProble
 }
 
 /** Why nobody can join the other StatefulSet, as far as Kubernetes knows. */
-async function podProblems({ spec, ports }: Cluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+async function podProblems({ spec, ports }: KubeCluster, pods: LivePod[]): Promise<ConfigProblem[]> {
   const down = pods.filter(({ ready }) => !ready).map(({ name }) => name);
   if (down.length === 0 && pods.length > 0) return [];
   if (!(await oldWorkload(ports.kube, spec))) {
@@ -132,12 +132,12 @@ interface Joinable {
 }
 
 /** Whether the members of a new cluster can join the etcd of the other StatefulSet. */
-export async function joinProblems(cluster: Cluster): Promise<Joinable> {
+export async function joinProblems(cluster: KubeCluster): Promise<Joinable> {
   return findJoinable(cluster).catch((error: Error) => ({ problems: [silence(cluster.spec, error)], members: [] }));
 }
 
 /** The same in an update. The API server or a member may be unreachable for a moment: that is no reason to refuse. */
-export function awaitJoinable(cluster: Cluster): Promise<Joinable> {
+export function awaitJoinable(cluster: KubeCluster): Promise<Joinable> {
   const what = `the members of StatefulSet ${cluster.spec.migrate!.statefulSet} to answer`;
   const explain = (error: Error) => describeProblem(silence(cluster.spec, error));
   return cluster.wait(what, () => findJoinable(cluster).then((done) => ({ done }), explain), {
@@ -146,7 +146,7 @@ export function awaitJoinable(cluster: Cluster): Promise<Joinable> {
 }
 
 /** Throws if no member answers. */
-async function findJoinable(cluster: Cluster): Promise<Joinable> {
+async function findJoinable(cluster: KubeCluster): Promise<Joinable> {
   const { spec } = cluster;
   const pods = await cluster.oldPods();
   const found = await podProblems(cluster, pods);
@@ -209,7 +209,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): Config
 
 /** Why an update must not go on while the old members are still in the cluster. */
 export async function followProblems(
-  { cluster, workload, members = [] }: Observation,
+  { cluster, workload, members = [] }: KubeObservation,
   spec: EtcdSpec,
   previous: EtcdSpec | undefined,
 ): Promise<ConfigProblem[]> {

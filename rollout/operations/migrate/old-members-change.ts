@@ -1,10 +1,10 @@
 import type { EtcdSpec } from "../../../config";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   carryOutSteps,
   isMigrated,
   type Journal,
+  type KubeCluster,
   oldWorkload,
   recordMigration,
   type StepwiseChange,
@@ -31,7 +31,7 @@ interface Look extends Members {
 /** Removes the members of the StatefulSet of `migrate` from the cluster, one at a time. Its volumes stay. */
 export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: KubeCluster,
     private readonly spec: EtcdSpec,
     private readonly journal: Journal,
   ) {}

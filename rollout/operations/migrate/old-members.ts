@@ -1,5 +1,5 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import { type Effect, type Observation, ordinalOf, type PlanStep } from "../../cluster";
+import { type Effect, type KubeObservation, ordinalOf, type PlanStep } from "../../cluster";
 import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../walk";
 
@@ -82,7 +82,7 @@ export function planOldMembers(state: OldMembersState, spec: EtcdSpec): PlanStep
 }
 
 /** The cluster without the old members. */
-export function withoutOldMembers(observation: Observation, spec: EtcdSpec): Observation {
+export function withoutOldMembers(observation: KubeObservation, spec: EtcdSpec): KubeObservation {
   const { members = [], leader } = observation;
   const own = members.filter((member) => ordinalOf(spec, member) !== undefined);
   const isOwn = own.some(({ name }) => name === leader);

@@ -1,5 +1,5 @@
 import { chosenFlags } from "../../../config";
-import { bytes, type Cluster, oldWorkload, quotaOf } from "../../cluster";
+import { bytes, type KubeCluster, oldWorkload, quotaOf } from "../../cluster";
 
 interface Container {
   command?: string[];
@@ -9,7 +9,7 @@ interface Container {
 }
 
 /** Notes on what keeps the old members from running full, if the config lacks it. */
-export async function oldSettingsNotes(cluster: Cluster): Promise<string[]> {
+export async function oldSettingsNotes(cluster: KubeCluster): Promise<string[]> {
   const { spec, ports } = cluster;
   const old = await oldWorkload(ports.kube, spec);
   const { template } = (old?.object.spec ?? {}) as { template?: { spec: { containers: Container[] } } };
@@ -38,7 +38,7 @@ function compacts(retention = ""): boolean {
 }
 
 /** From the command, also inside a script, or from the flag's variable. */
-async function flagOf(cluster: Cluster, container: Container, flag: string): Promise<string | undefined> {
+async function flagOf(cluster: KubeCluster, container: Container, flag: string): Promise<string | undefined> {
   const line = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
   const given = new RegExp(`-${flag}[= ]["']?([^\\s"']+)`).exec(line)?.[1];
   if (given === undefined) return variableOf(cluster, container, `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`);
@@ -46,7 +46,11 @@ async function flagOf(cluster: Cluster, container: Container, flag: string): Pro
   return variable === undefined ? given : variableOf(cluster, container, variable);
 }
 
-async function variableOf({ ports, spec }: Cluster, container: Container, name: string): Promise<string | undefined> {
+async function variableOf(
+  { ports, spec }: KubeCluster,
+  container: Container,
+  name: string,
+): Promise<string | undefined> {
   const read = async (map: string, key: string): Promise<string | undefined> =>
     (await ports.kube.configMapData(spec.namespace, map))?.[key];
   const own = container.env?.find((each) => each.name === name);

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../config";
-import { Cluster, ordinalOf, type PlanStep } from "../../cluster";
+import { Cluster, type KubeCluster, ordinalOf, type PlanStep } from "../../cluster";
 import { claimNames, PEER_SCHEME } from "../../data";
 
 /** Recognizes a migration whose workload was deleted while its members were in the cluster. */
@@ -11,7 +11,7 @@ export const RESUME_STEP: PlanStep = {
 };
 
 /** A volume is marked before its member gets a vote, and until it has left. */
-export async function hasVoted(cluster: Cluster): Promise<boolean> {
+export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
   const claims = await Promise.all(
     claimNames(cluster.spec).map((name) => cluster.get("v1", "PersistentVolumeClaim", name)),
   );
@@ -19,7 +19,7 @@ export async function hasVoted(cluster: Cluster): Promise<boolean> {
 }
 
 /** Whether the members must start together: the old ones may have no quorum without them, and then cannot be asked. */
-export async function mustResume(cluster: Cluster): Promise<boolean> {
+export async function mustResume(cluster: KubeCluster): Promise<boolean> {
   const { spec } = cluster;
   if (!spec.migrate || (await cluster.workload()) || !(await hasVoted(cluster))) return false;
   const members = await cluster.members([]).catch(() => undefined);
@@ -27,7 +27,10 @@ export async function mustResume(cluster: Cluster): Promise<boolean> {
 }
 
 /** The last spec, with `migrate` if its members were started without that key, but are in one cluster with the old ones. */
-export async function withLiveMigration({ ports, spec }: Cluster, previous?: EtcdSpec): Promise<EtcdSpec | undefined> {
+export async function withLiveMigration(
+  { ports, spec }: KubeCluster,
+  previous?: EtcdSpec,
+): Promise<EtcdSpec | undefined> {
   if (!spec.migrate || !previous || previous.migrate) return previous;
   const cluster = new Cluster(ports, { ...previous, migrate: spec.migrate });
   const members = await cluster.members(await cluster.allPods()).catch(() => []);

@@ -1,10 +1,10 @@
 import { describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   carryOutSteps,
   FatalError,
   type Journal,
+  type KubeCluster,
   MOST_MEMBERS,
   ordinalOf,
   type StepwiseChange,
@@ -38,7 +38,7 @@ interface Look {
  */
 export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: KubeCluster,
     private readonly journal: Journal,
   ) {}
 

@@ -2,12 +2,13 @@ import type { EtcdSpec } from "../../../config";
 import { finalStage } from "../../../manifests";
 import { lookAt, type Running, renderingOf } from "../../action";
 import { observe, refuse } from "../../cluster";
+import type { KubePorts } from "../../ports";
 import { renderStage } from "../../walk";
 import { followProblems } from "./migration";
 import { mustResume, RESUME_STEP } from "./resumption";
 
 /** Creates the workload without members, until the first one gets its data from elsewhere. */
-export async function createStopped(running: Running): Promise<void> {
+export async function createStopped(running: Running<KubePorts>): Promise<void> {
   const { cluster, request } = running;
   const rendering = renderingOf(request, await running.look());
   const stopped = { ...rendering, spec: { ...rendering.spec, replicas: 0 } };
@@ -16,7 +17,10 @@ export async function createStopped(running: Running): Promise<void> {
 }
 
 /** Recreates the workload of a migration on its volumes, if it was deleted with members in the cluster. */
-export async function resumeMigration(running: Running, settle: (spec: EtcdSpec) => Promise<void>): Promise<void> {
+export async function resumeMigration(
+  running: Running<KubePorts>,
+  settle: (spec: EtcdSpec) => Promise<void>,
+): Promise<void> {
   const { cluster, request, journal } = running;
   if (!(await mustResume(cluster))) return;
   const { spec } = request;

@@ -1,12 +1,13 @@
 import { type EtcdSpec, memberName, problem, withoutToken } from "../../../config";
-import { type Operation, type Part, withNewVolumes } from "../../action";
+import { type KubeOperation, type Part, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
-import { namedOrdinal, type Observation, type Replacement } from "../../cluster";
+import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
 import { misplacedMembers } from "../../data";
 import { planReplacements, replaceEach, replacementOf } from "../replace";
 
 /** Moves members whose volumes have another StorageClass than the spec to new volumes, one at a time. */
-export const move: Operation<Replacement[]> = {
+export const move: KubeOperation<Replacement[]> = {
+  needsKubernetes: true,
   risksData: true,
 
   async due(update) {
@@ -41,7 +42,7 @@ export const move: Operation<Replacement[]> = {
 };
 
 /** The leader comes last. */
-async function dueMoves(observation: Observation, spec: EtcdSpec): Promise<Replacement[]> {
+async function dueMoves(observation: KubeObservation, spec: EtcdSpec): Promise<Replacement[]> {
   const { cluster, leader } = observation;
   const ordinals = await misplacedMembers(observation, spec);
   const names = ordinals.map((ordinal) => memberName(cluster.spec, ordinal));

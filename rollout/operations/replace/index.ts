@@ -1,6 +1,7 @@
 import { problem } from "../../../config";
-import { type Operation, type Running, withNewVolumes } from "../../action";
-import { type Observation, type Replacement, readReplacement } from "../../cluster";
+import { type KubeOperation, type Running, withNewVolumes } from "../../action";
+import { type KubeObservation, type Replacement, readReplacement } from "../../cluster";
+import type { KubePorts } from "../../ports";
 import { MemberReplacement } from "./replacement";
 import { dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
 import { REPLACE } from "./request";
@@ -8,7 +9,8 @@ import { REPLACE } from "./request";
 export { planReplacements, replacementOf } from "./replacement-plan";
 
 /** Replaces the member that the config names, because its data is lost, and finishes an interrupted replacement. */
-export const replace: Operation<{ asked: string | undefined }> = {
+export const replace: KubeOperation<{ asked: string | undefined }> = {
+  needsKubernetes: true,
   requests: [REPLACE],
   isPlannedOnce: true,
 
@@ -28,7 +30,7 @@ export const replace: Operation<{ asked: string | undefined }> = {
 
   async run(running, { asked }) {
     await forgetCalledOff((await running.look()).observation, asked);
-    const find = (observation: Observation) => dueReplacements(observation, running.request.spec, asked);
+    const find = (observation: KubeObservation) => dueReplacements(observation, running.request.spec, asked);
     await replaceEach(running, await running.whileAnswering(find));
   },
 
@@ -43,7 +45,7 @@ export const replace: Operation<{ asked: string | undefined }> = {
   },
 };
 
-export async function replaceEach(running: Running, replacements: Replacement[]): Promise<void> {
+export async function replaceEach(running: Running<KubePorts>, replacements: Replacement[]): Promise<void> {
   for (const replacement of replacements) {
     const { observation } = await running.look();
     await new MemberReplacement(observation.cluster, replacement, running.journal).run();

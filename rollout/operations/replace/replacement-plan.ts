@@ -2,8 +2,8 @@ import { type ConfigProblem, type EtcdSpec, peerUrl, withoutToken } from "../../
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
+  type KubeObservation,
   namedOrdinal,
-  type Observation,
   ordinalOf,
   type PlanStep,
   Refusal,
@@ -25,12 +25,12 @@ import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps 
  * `rollout.replace`, if it is due.
  */
 export async function dueReplacements(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
   asked: string | undefined,
 ): Promise<Replacement[]> {
   const { workload } = observation;
-  if (!workload || spec.hosts) return [];
+  if (!workload) return [];
   const begun = begunReplacement(observation, asked);
   const due = begun ? [await resumed(observation, spec, begun)] : dropped(observation);
   if (asked === undefined || asked === begun?.token) return due;
@@ -38,7 +38,7 @@ export async function dueReplacements(
 }
 
 /** The StorageClass may have changed since a replacement began, or stopped working. */
-async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+async function resumed(observation: KubeObservation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
   const fresh = await replacementOf(observation, spec, begun.token);
   const { formerId, storage, proof } = fresh;
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
@@ -52,20 +52,20 @@ async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacem
 }
 
 /** Whether the member has joined once, and its process fails now. */
-function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
+function isBroken({ cluster, pods, members = [] }: KubeObservation, replacement: Replacement): boolean {
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
   return hasJoined && pods.some((pod) => pod.ordinal === ordinal && pod.trouble !== undefined);
 }
 
 /** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
-function dropped({ workload, members }: Observation): Replacement[] {
+function dropped({ workload, members }: KubeObservation): Replacement[] {
   const { replacing } = readReplacement(workload!);
   return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
 }
 
 export async function replacementOf(
-  { cluster, workload, pods, members = [] }: Observation,
+  { cluster, workload, pods, members = [] }: KubeObservation,
   spec: EtcdSpec,
   token: string,
 ): Promise<Replacement> {
@@ -90,7 +90,7 @@ export async function replacementOf(
  * The replacement that an earlier update has begun. As long as the former member is there, it can be called off: then it
  * is undefined.
  */
-function begunReplacement({ workload, members }: Observation, asked: string | undefined): Replacement | undefined {
+function begunReplacement({ workload, members }: KubeObservation, asked: string | undefined): Replacement | undefined {
   const { replacing } = readReplacement(workload!);
   if (!replacing || replacing.proof === "dropped") return undefined;
   const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
@@ -102,7 +102,7 @@ function begunReplacement({ workload, members }: Observation, asked: string | un
 }
 
 /** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */
-export async function forgetCalledOff(observation: Observation, asked: string | undefined): Promise<void> {
+export async function forgetCalledOff(observation: KubeObservation, asked: string | undefined): Promise<void> {
   const { workload, members, cluster } = observation;
   if (!workload || !members) return;
   const { replacing } = readReplacement(workload);
@@ -114,7 +114,7 @@ export async function forgetCalledOff(observation: Observation, asked: string | 
 }
 
 /** What speaks for and against a value of `rollout.replace`. */
-export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case {
+export function replacementCase(observation: KubeObservation, spec: EtcdSpec, token: string): Case {
   const { workload, pods, members } = observation;
   const { replacing } = readReplacement(workload!);
   return {
@@ -130,7 +130,7 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   };
 }
 
-async function obstacleTo(observation: Observation, replacement: Replacement): Promise<ConfigProblem | undefined> {
+async function obstacleTo(observation: KubeObservation, replacement: Replacement): Promise<ConfigProblem | undefined> {
   return (
     membershipProblem(observation, replacement) ??
     (await unhealthyProblem(observation, replacement)) ??
@@ -143,7 +143,7 @@ interface ReplacementPlan {
   notes: string[];
   warnings?: string[];
   /** The cluster afterwards. */
-  after: Observation;
+  after: KubeObservation;
 }
 
 interface ReplacementsPlan extends Part {
@@ -154,7 +154,10 @@ interface ReplacementsPlan extends Part {
 }
 
 /** Plans one replacement after the other. Throws `Refusal` if one could cost the quorum or data, or cannot be carried out. */
-export async function planReplacements(before: Observation, replacements: Replacement[]): Promise<ReplacementsPlan> {
+export async function planReplacements(
+  before: KubeObservation,
+  replacements: Replacement[],
+): Promise<ReplacementsPlan> {
   const plan: ReplacementsPlan = { steps: [], notes: [], started: [] };
   let observation = before;
   for (const replacement of replacements) {
@@ -168,7 +171,7 @@ export async function planReplacements(before: Observation, replacements: Replac
   return { ...plan, after: { observation } };
 }
 
-async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
+async function planReplacement(observation: KubeObservation, replacement: Replacement): Promise<ReplacementPlan> {
   const { cluster, workload, pods, leader, members, blamed } = observation;
   const proof = replacement.proof ? [proofStep(replacement)] : [];
   if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
@@ -185,7 +188,7 @@ async function planReplacement(observation: Observation, replacement: Replacemen
   };
 }
 
-function notesFor({ cluster, pods }: Observation, replacement: Replacement, steps: ReplacementStep[]): string[] {
+function notesFor({ cluster, pods }: KubeObservation, replacement: Replacement, steps: ReplacementStep[]): string[] {
   const does = (kind: ReplacementStep["kind"]) => steps.some((step) => step.kind === kind);
   const member = withoutToken(replacement.token);
   const isHealthy = pods.some(({ name, ready }) => name === member && ready);
@@ -201,7 +204,7 @@ function notesFor({ cluster, pods }: Observation, replacement: Replacement, step
 }
 
 /** The new member runs on the workload's present template, and is registered under the URL of that. */
-function afterReplacement(observation: Observation, replacement: Replacement): Observation {
+function afterReplacement(observation: KubeObservation, replacement: Replacement): KubeObservation {
   const { workload, cluster, pods, members = [], leader } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;
   const ordinal = namedOrdinal(cluster.spec, replacement);

@@ -8,9 +8,9 @@ import {
 } from "../../../config";
 import { isProbe } from "../../../manifests";
 import {
+  type KubeObservation,
   lastingProblem,
   namedOrdinal,
-  type Observation,
   ordinalOf,
   type Replacement,
   readReplacement,
@@ -21,7 +21,7 @@ import { isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
-function problem({ cluster }: Observation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
+function problem({ cluster }: KubeObservation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
   const { token, reason, storage = cluster.spec.storage } = replacement;
   if (reason === undefined) return { path: "etcd:rollout.replace", value: token, rule, fix };
   return { path: "etcd:storage.class", value: storage.className, rule, fix };
@@ -32,7 +32,7 @@ function leave({ reason }: Replacement): string {
   return reason === undefined ? "Leave it out" : "Set it back to what it was";
 }
 
-export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
+export function silentProblem(observation: KubeObservation, replacement: Replacement): ConfigProblem {
   const why = observation.silence ?? "no member answers";
   if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
   const rule = `a member is replaced only while more than half of the members answer: ${why}`;
@@ -41,7 +41,7 @@ export function silentProblem(observation: Observation, replacement: Replacement
 }
 
 /** What etcd itself would refuse, or could not do safely. */
-export function membershipProblem(observation: Observation, replacement: Replacement): ConfigProblem | undefined {
+export function membershipProblem(observation: KubeObservation, replacement: Replacement): ConfigProblem | undefined {
   const { cluster, members = [] } = observation;
   const { spec } = withReplaced(cluster, replacement);
   if (spec.replicas === 1) {
@@ -69,7 +69,7 @@ export function membershipProblem(observation: Observation, replacement: Replace
 
 /** Moves to another StorageClass come last, when all that was wrong is right again: the preview as a whole judges that. */
 export async function unhealthyProblem(
-  observation: Observation,
+  observation: KubeObservation,
   replacement: Replacement,
 ): Promise<ConfigProblem | undefined> {
   // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
@@ -93,7 +93,7 @@ export async function unhealthyProblem(
 }
 
 /** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
-function othersDown({ pods, members = [] }: Observation, named: string): RuleAndFix | undefined {
+function othersDown({ pods, members = [] }: KubeObservation, named: string): RuleAndFix | undefined {
   const isDown = (name: string): boolean => pods.some((pod) => pod.name === name && !pod.ready);
   const others = members.filter(({ name }) => name !== named && isDown(name));
   if (others.length === 0) return undefined;
@@ -109,7 +109,7 @@ function othersDown({ pods, members = [] }: Observation, named: string): RuleAnd
 
 /** What speaks against the new volume even before its proof. */
 export async function volumeProblem(
-  observation: Observation,
+  observation: KubeObservation,
   replacement: Replacement,
 ): Promise<ConfigProblem | undefined> {
   const { cluster, workload } = observation;
@@ -131,7 +131,7 @@ export async function volumeProblem(
 }
 
 /** An object of somebody else, which the update would delete as its own probe. */
-async function probeNamesake({ cluster }: Observation): Promise<string | undefined> {
+async function probeNamesake({ cluster }: KubeObservation): Promise<string | undefined> {
   if (!(await mayProbe(cluster))) return undefined;
   const name = volumeProbeName(cluster.spec);
   const found = [await cluster.get("v1", "PersistentVolumeClaim", name), await cluster.get("batch/v1", "Job", name)];

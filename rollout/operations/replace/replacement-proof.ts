@@ -1,8 +1,8 @@
 import { describeProblem, problem, withoutToken } from "../../../config";
 import {
-  type Cluster,
   FatalError,
   type Journal,
+  type KubeCluster,
   namedOrdinal,
   type Replacement,
   type ReplacementRecord,
@@ -15,7 +15,7 @@ import { proofStep } from "./replacement-steps";
 import { removeProbe, VolumeProbe } from "./volume-probe";
 
 /** Returns the workload that has the record. */
-export function recordReplacement(cluster: Cluster, record: ReplacementRecord): Promise<LiveWorkload> {
+export function recordReplacement(cluster: KubeCluster, record: ReplacementRecord): Promise<LiveWorkload> {
   return cluster.wait("the replacement to be recorded", async () => {
     const workload = await cluster.workload();
     if (!workload) return "there is no workload";
@@ -24,13 +24,13 @@ export function recordReplacement(cluster: Cluster, record: ReplacementRecord): 
   });
 }
 
-export function probeFor(cluster: Cluster, workload: LiveWorkload, { storage }: Replacement): VolumeProbe {
+export function probeFor(cluster: KubeCluster, workload: LiveWorkload, { storage }: Replacement): VolumeProbe {
   return new VolumeProbe(cluster, workload, storage ?? templateStorage(workload)!);
 }
 
 /** Proves that the member of a recorded replacement can get a new volume. Otherwise ends the replacement, and throws. */
 export async function proveReplacement(
-  cluster: Cluster,
+  cluster: KubeCluster,
   workload: LiveWorkload,
   replacement: Replacement,
   journal: Journal,
@@ -50,13 +50,13 @@ export async function proveReplacement(
 }
 
 /** Ends a replacement that has not touched its member. */
-export async function dropReplacement(cluster: Cluster): Promise<void> {
+export async function dropReplacement(cluster: KubeCluster): Promise<void> {
   await removeProbe(cluster);
   await recordReplacement(cluster, {});
 }
 
 /** Returns the message for the user. */
-async function giveUp(cluster: Cluster, replacement: Replacement, failure: string): Promise<string> {
+async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: string): Promise<string> {
   const { token, reason, storage = cluster.spec.storage } = replacement;
   // First of all: the next update would continue a replacement that counts as begun.
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });

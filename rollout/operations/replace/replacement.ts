@@ -2,13 +2,13 @@ import { peerUrl, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   CORRUPT,
   carryOutSteps,
   FatalError,
   type Journal,
+  type KubeCluster,
+  type KubeObservation,
   namedOrdinal,
-  type Observation,
   type Replacement,
   type StepwiseChange,
 } from "../../cluster";
@@ -26,20 +26,20 @@ import {
 } from "./replacement-steps";
 
 /** Whether the alarm CORRUPT names the former member, and no other. */
-export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
+export function isBlamed({ formerId }: Replacement, { blamed }: Pick<KubeObservation, "blamed">): boolean {
   return blamed?.every((id) => id === formerId) ?? false;
 }
 
 /** The cluster with the member of a replacement, also if that broke before it got its vote. */
-export function withReplaced(cluster: Cluster, replacement: Replacement): Cluster {
+export function withReplaced(cluster: KubeCluster, replacement: Replacement): KubeCluster {
   return cluster.ofSize(Math.max(cluster.spec.replicas, namedOrdinal(cluster.spec, replacement) + 1));
 }
 
 /** How far a replacement has got. */
 export async function readState(
-  cluster: Cluster,
+  cluster: KubeCluster,
   replacement: Replacement,
-  { pods, members, leader, blamed }: Pick<Observation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
+  { pods, members, leader, blamed }: Pick<KubeObservation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
 ): Promise<ReplacementState> {
   const member = withoutToken(replacement.token);
   const ordinal = namedOrdinal(cluster.spec, replacement);
@@ -77,7 +77,7 @@ interface Look extends Members {
  * cluster shows.
  */
 export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> {
-  private readonly cluster: Cluster;
+  private readonly cluster: KubeCluster;
   private readonly ordinal: number;
   private readonly name: string;
   /** Whether the volumes were marked before the promotion. */
@@ -87,7 +87,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private lostClaims = 0;
 
   constructor(
-    cluster: Cluster,
+    cluster: KubeCluster,
     private readonly replacement: Replacement,
     private readonly journal: Journal,
   ) {

@@ -1,17 +1,18 @@
 import { withoutToken } from "../../../config";
 import { namedOrdinal } from "../../cluster";
+import type { KubePorts } from "../../ports";
 import type { Asking, Case, RequestRule } from "../../requests";
 import { restores } from "../restore";
 import { replacementCase } from "./replacement-plan";
 
-export const REPLACE: RequestRule = {
+export const REPLACE: RequestRule<KubePorts> = {
   kind: "replace",
   isTooEarly: ({ observation, review }) => !observation.workload || review.ledger.restoring?.members === 0,
   caseOf: (asking) => ({ ...caseOf(asking), meant: meantMember(asking) }),
   mends: ({ due }) => due.replace !== undefined,
 };
 
-function caseOf({ request: { value }, observation, spec, review }: Asking): Case {
+function caseOf({ request: { value }, observation, spec, review }: Asking<KubePorts>): Case {
   if (restores(review, observation)) return declined("this update restores the data of all members");
   // Members are added after a replacement, which would wait for this one's pod for ever.
   if (namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
@@ -25,7 +26,7 @@ function declined(rule: string): Case {
 }
 
 /** Advice must not repeat a name that is known to be the wrong one. */
-function meantMember({ request, observation }: Asking): string | undefined {
+function meantMember({ request, observation }: Asking<KubePorts>): string | undefined {
   const [down, ...others] = observation.pods.filter(({ ready }) => !ready);
   return others.length === 0 && down?.name !== withoutToken(request.value) ? down?.name : undefined;
 }

@@ -1,6 +1,6 @@
 import { type EtcdSpec, volumeProbeName } from "../../../config";
 import { probeJob, probeMetadata } from "../../../manifests";
-import { type Cluster, claimFromTemplate, FatalError } from "../../cluster";
+import { claimFromTemplate, FatalError, type KubeCluster } from "../../cluster";
 import { claimName, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
 import type { LiveWorkload } from "../../ports";
 import { removeJob, runJob } from "../snapshot";
@@ -12,7 +12,7 @@ export class VolumeProbe {
   private readonly name: string;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: KubeCluster,
     private readonly workload: LiveWorkload,
     private readonly storage: EtcdSpec["storage"],
   ) {
@@ -92,7 +92,7 @@ export class VolumeProbe {
 }
 
 /** Waits until Job and claim are gone: they count against the quota that the member needs. */
-export async function removeProbe(cluster: Cluster): Promise<void> {
+export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
   if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
   await removeJob(cluster, name);
@@ -103,7 +103,7 @@ export async function removeProbe(cluster: Cluster): Promise<void> {
   });
 }
 
-export function mayProbe(cluster: Cluster): Promise<boolean> {
+export function mayProbe(cluster: KubeCluster): Promise<boolean> {
   const { namespace } = cluster.spec;
   return may(
     cluster,

@@ -2,10 +2,10 @@ import { describeProblem, type EtcdSpec, memberName, peerUrl } from "../../../co
 import { finalStage, peerScheme } from "../../../manifests";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   carryOutSteps,
   FatalError,
   type Journal,
+  type KubeCluster,
   ordinalOf,
   readSize,
   type StepwiseChange,
@@ -39,7 +39,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
   private marked: number | undefined;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: KubeCluster,
     /** Renders the workload after the change. */
     private readonly rendering: Rendering,
     private readonly journal: Journal,

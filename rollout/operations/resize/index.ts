@@ -1,8 +1,9 @@
 import { problem } from "../../../config";
-import { type Operation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
+import { type KubeOperation, type Part, type Running, renderingOf, withNewVolumes } from "../../action";
 import { otherClassProblems, volumeRightsProblems } from "../../checks";
 import { templateStorage } from "../../cluster";
 import { ownStorage } from "../../data";
+import type { KubePorts } from "../../ports";
 import { SizeChange } from "./change";
 import { sizePlanStep } from "./next-step";
 import { afterResize, planSize, type SizePlan } from "./plan";
@@ -14,7 +15,8 @@ export { planSize } from "./plan";
 export { learnerProblem } from "./problems";
 
 /** Adds and removes members, one at a time, until there are as many as the spec has. */
-export const resize: Operation<SizePlan> = {
+export const resize: KubeOperation<SizePlan> = {
+  needsKubernetes: true,
   async due(update) {
     const plan = planSize((await update.look()).observation, update.request.spec);
     return plan.steps.length > 0 ? plan : undefined;
@@ -61,7 +63,7 @@ export const resize: Operation<SizePlan> = {
 };
 
 /** New members start on the template that the others have by now. `target`: if it stops short of `replicas`. */
-export async function changeSize(running: Running, target?: number): Promise<void> {
+export async function changeSize(running: Running<KubePorts>, target?: number): Promise<void> {
   const { request, journal } = running;
   const state = await running.look();
   const { cluster, workload } = state.observation;

@@ -1,10 +1,10 @@
 import { memberName } from "../../../config";
 import {
   CALL_DEADLINE_MS,
-  type Cluster,
   type Corruption,
   FatalError,
   type Journal,
+  type KubeCluster,
   ordinalOf,
   readCorruption,
 } from "../../cluster";
@@ -23,7 +23,7 @@ export interface Members {
   corruption?: Corruption;
 }
 
-export async function readMembers(cluster: Cluster, journal: Journal): Promise<Members> {
+export async function readMembers(cluster: KubeCluster, journal: Journal): Promise<Members> {
   const { ports, spec } = cluster;
   const workload = await cluster.workload();
   if (!workload) throw new FatalError(`${spec.workload.kind} ${spec.name} is gone`);
@@ -37,18 +37,22 @@ export async function readMembers(cluster: Cluster, journal: Journal): Promise<M
   return { workload, pods, members, leader };
 }
 
-export function memberAt(cluster: Cluster, ordinal: number, members: Member[]): Member | undefined {
+export function memberAt(cluster: KubeCluster, ordinal: number, members: Member[]): Member | undefined {
   return members.find((member) => ordinalOf(cluster.spec, member) === ordinal);
 }
 
 /** Why the gate is shut; undefined if it is open. `exempt`: name of the member that it does not check. */
-export async function shutGate(cluster: Cluster, exempt?: string, removed?: string[]): Promise<string | undefined> {
+export async function shutGate(cluster: KubeCluster, exempt?: string, removed?: string[]): Promise<string | undefined> {
   const { open, reasons } = await evaluateGate(cluster, exempt, [], removed);
   return open ? undefined : reasons.join("; ");
 }
 
 /** As `shutGate`, for a replacement. Pods of members that were removed wait for their own. */
-export async function shutWithout(cluster: Cluster, replaced: string, members: Member[]): Promise<string | undefined> {
+export async function shutWithout(
+  cluster: KubeCluster,
+  replaced: string,
+  members: Member[],
+): Promise<string | undefined> {
   const ordinals = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => ordinal);
   const removed = ordinals.filter((ordinal) => !memberAt(cluster, ordinal, members));
   const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
@@ -57,7 +61,7 @@ export async function shutWithout(cluster: Cluster, replaced: string, members: M
 
 /** Lets the process of a new member join the cluster. Returns why it has not joined yet. */
 export async function letJoin(
-  cluster: Cluster,
+  cluster: KubeCluster,
   ordinal: number,
   { pods, members }: Pick<Members, "pods" | "members">,
 ): Promise<string> {
@@ -70,7 +74,7 @@ export async function letJoin(
 
 /** How far a learner is behind the leader; undefined if it has caught up. */
 export async function lagOf(
-  cluster: Cluster,
+  cluster: KubeCluster,
   ordinal: number,
   { pods, leader: name }: Pick<Members, "pods" | "leader">,
 ): Promise<string | undefined> {
@@ -90,7 +94,7 @@ export async function lagOf(
 
 /** Asks the leader to hand over. Returns why it still leads. */
 export async function handOver(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { member, heir }: { member: string; heir: string },
   { pods, members }: Pick<Members, "pods" | "members">,
 ): Promise<string> {

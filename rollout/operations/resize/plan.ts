@@ -1,5 +1,5 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import { type Observation, ordinalOf } from "../../cluster";
+import { type KubeObservation, ordinalOf } from "../../cluster";
 import { allSteps } from "../../walk";
 import { afterStep, nextSizeStep, type SizeState, type SizeStep } from "./next-step";
 
@@ -12,15 +12,15 @@ export interface SizePlan {
 export const NO_SIZE_PLAN: SizePlan = { steps: [], notes: [] };
 
 /** Plans the steps from the observed number of members to that of the spec. */
-export function planSize({ size, leader }: Pick<Observation, "size" | "leader">, spec: EtcdSpec): SizePlan {
-  if (!size || spec.hosts) return NO_SIZE_PLAN;
+export function planSize({ size, leader }: Pick<KubeObservation, "size" | "leader">, spec: EtcdSpec): SizePlan {
+  if (!size) return NO_SIZE_PLAN;
   const from: SizeState = { ...size, leader };
   const { steps } = allSteps(from, (state) => nextSizeStep(state, spec), afterStep);
   return { steps, notes: notesFor(size.members, spec.replicas) };
 }
 
 /** The cluster afterwards, as far as further steps depend on it. */
-export function afterResize(observation: Observation, { steps }: SizePlan, spec: EtcdSpec): Observation {
+export function afterResize(observation: KubeObservation, { steps }: SizePlan, spec: EtcdSpec): KubeObservation {
   const { members = [], cluster } = observation;
   const heir = steps.findLast((step) => step.kind === "move-leader")?.heir;
   const after = members.flatMap((member) => {

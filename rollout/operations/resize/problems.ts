@@ -1,12 +1,12 @@
 import type { ConfigProblem, EtcdSpec } from "../../../config";
-import { type Observation, ordinalOf } from "../../cluster";
+import { type KubeObservation, ordinalOf } from "../../cluster";
 import { nextStorage, roomProblem, usedVolumes } from "../../data";
 import type { Member } from "../../ports";
 import type { SizeStep } from "./next-step";
 
 /** Problems that would stop a change of `replicas` half-way. */
 export async function sizeProblems(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
   steps: SizeStep[],
 ): Promise<ConfigProblem[]> {

@@ -1,5 +1,5 @@
 import { describeProblem, problem, quantityValue } from "../../../config";
-import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, FULL, quotaOf, untilAnswered } from "../../cluster";
+import { bytes, CALL_DEADLINE_MS, FatalError, FULL, type KubeCluster, quotaOf, untilAnswered } from "../../cluster";
 import type { MemberStorage } from "../../ports";
 import type { Trial } from "./trial";
 
@@ -7,7 +7,7 @@ import type { Trial } from "./trial";
  * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns
  * these alarms.
  */
-export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]> {
+export async function makeFit(cluster: KubeCluster, trial: Trial): Promise<string[]> {
   const { ports, spec } = cluster;
   const { address } = trial;
   const alarms = await cluster.retry("the alarms in the data", () => ports.etcd.alarms(address, CALL_DEADLINE_MS));
@@ -24,7 +24,7 @@ export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]>
 }
 
 /** A restore drops the history anyway. Returns the new size. */
-async function shrink(cluster: Cluster, trial: Trial): Promise<number> {
+async function shrink(cluster: KubeCluster, trial: Trial): Promise<number> {
   const { etcd } = cluster.ports;
   const deadlineMs = cluster.spec.rollout.stepTimeoutSeconds * 1000;
   await cluster.retry("the data to be defragmented", async () => {
@@ -34,6 +34,6 @@ async function shrink(cluster: Cluster, trial: Trial): Promise<number> {
   return (await storageOf(cluster, trial)).size;
 }
 
-function storageOf(cluster: Cluster, { address }: Trial): Promise<MemberStorage> {
+function storageOf(cluster: KubeCluster, { address }: Trial): Promise<MemberStorage> {
   return cluster.retry("the size of the data", () => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS));
 }

@@ -1,5 +1,5 @@
 import { dataSource, isRestore, isSnapshot, problem } from "../../../config";
-import { type Operation, type Part, withNewVolumes } from "../../action";
+import { type KubeOperation, type Part, withNewVolumes } from "../../action";
 import { checkRestoreSource } from "../../checks";
 import { MOST_MEMBERS, refuse } from "../../cluster";
 import { classProblems } from "../../data";
@@ -16,7 +16,8 @@ export { planRestore } from "./restore-plan";
 export { callOffStep } from "./restore-steps";
 
 /** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
-export const restore: Operation<{ asked: string | undefined }> = {
+export const restore: KubeOperation<{ asked: string | undefined }> = {
+  needsKubernetes: true,
   requests: [RESTORE, RECOVER],
   isPlannedOnce: true,
 

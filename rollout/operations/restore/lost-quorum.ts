@@ -1,4 +1,4 @@
-import { type Observation, Refusal } from "../../cluster";
+import { type KubeObservation, Refusal } from "../../cluster";
 import { hasLostData } from "../../data";
 import { type Ledger, type Request, requestProblem, unused } from "../../requests";
 
@@ -11,9 +11,12 @@ interface LostQuorum {
   values: string;
 }
 
-function lostQuorum({ cluster: { spec }, pods, members }: Observation, { entries }: Ledger): LostQuorum | undefined {
+function lostQuorum(
+  { cluster: { spec }, pods, members }: KubeObservation,
+  { entries }: Ledger,
+): LostQuorum | undefined {
   const lost = pods.filter(({ trouble = "" }) => hasLostData(trouble)).map(({ name }) => name);
-  if (spec.hosts || members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
+  if (members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
   const left = pods.filter(({ name }) => !lost.includes(name));
   return {
     reason: `the cluster has no quorum, because the data of ${lost.join(", ")} is gone`,
@@ -21,7 +24,7 @@ function lostQuorum({ cluster: { spec }, pods, members }: Observation, { entries
   };
 }
 
-export function lostQuorumWarnings(observation: Observation, ledger: Ledger): string[] {
+export function lostQuorumWarnings(observation: KubeObservation, ledger: Ledger): string[] {
   const found = lostQuorum(observation, ledger);
   if (!found) return [];
   const fix = found.values ? `name ${found.values} in etcd:rollout.recover` : "restore a snapshot";
@@ -29,7 +32,7 @@ export function lostQuorumWarnings(observation: Observation, ledger: Ledger): st
 }
 
 /** A warning would let the update wait for minutes, for members that cannot start. */
-export function refuseUsedRecovery(observation: Observation, request: Request, ledger: Ledger): void {
+export function refuseUsedRecovery(observation: KubeObservation, request: Request, ledger: Ledger): void {
   const found = lostQuorum(observation, ledger);
   if (!found) return;
   const rule = `${found.reason}, but this value was used or declined before, and each value counts once`;

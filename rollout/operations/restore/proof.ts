@@ -7,7 +7,7 @@ import {
   withoutToken,
 } from "../../../config";
 import type { TrialSource } from "../../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type Observation } from "../../cluster";
+import { CALL_DEADLINE_MS, FatalError, type KubeCluster, type KubeObservation } from "../../cluster";
 import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
 import { restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
@@ -20,11 +20,11 @@ import { revisionOn, UnusableData, withTrial } from "./trial";
 /** Proves that the members will work on the data of a restore, before one of them is touched. */
 export class Proof {
   /** With the etcd and the volumes of the config. */
-  private readonly cluster: Cluster;
+  private readonly cluster: KubeCluster;
   private readonly goal: string;
 
   constructor(
-    private readonly observation: Observation,
+    private readonly observation: KubeObservation,
     spec: EtcdSpec,
     private readonly state: RestoreState,
     private readonly ledger: Ledger,

@@ -1,16 +1,17 @@
-import type { Observation } from "../../cluster";
+import type { KubeObservation } from "../../cluster";
+import type { KubePorts } from "../../ports";
 import { dueSource, entryFor, isPastReturn, type RequestRule, type Review } from "../../requests";
 import { refuseUsedRecovery } from "./lost-quorum";
 import { restoreCase } from "./restore-case";
 import { isUnderWay, membersWithVolumes } from "./restore-state";
 
-const BOTH: Omit<RequestRule, "kind"> = {
+const BOTH: Omit<RequestRule<KubePorts>, "kind"> = {
   isTooEarly: ({ observation, review }) => !observation.workload && !isPastReturn(review.ledger.restoring),
   caseOf: ({ observation, spec, review, request }) => restoreCase(observation, spec, review.ledger, request),
   mends: restores,
 };
 
-export const RESTORE: RequestRule = {
+export const RESTORE: RequestRule<KubePorts> = {
   ...BOTH,
   kind: "restore",
   /** `firstRestore` carries it out, or refuses it. */
@@ -18,7 +19,7 @@ export const RESTORE: RequestRule = {
     !entryFor(review.ledger, request) || (await membersWithVolumes(observation.cluster)) === 0,
 };
 
-export const RECOVER: RequestRule = {
+export const RECOVER: RequestRule<KubePorts> = {
   ...BOTH,
   kind: "recover",
   demandUnused({ request, review: { ledger }, observation }) {
@@ -27,6 +28,6 @@ export const RECOVER: RequestRule = {
 };
 
 /** Whether the update gives all members other data. */
-export function restores({ due, ledger: { restoring } }: Review, observation: Observation): boolean {
+export function restores({ due, ledger: { restoring } }: Review, observation: KubeObservation): boolean {
   return dueSource({ due }) !== undefined || (restoring !== undefined && isUnderWay(observation, restoring));
 }

@@ -1,12 +1,12 @@
 import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix } from "../../../config";
-import { type Observation, ordinalOf } from "../../cluster";
+import { type KubeObservation, ordinalOf } from "../../cluster";
 import { usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
 
 /** What speaks for and against a request to restore or to recover. */
-export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
+export function restoreCase(observation: KubeObservation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
   const { cluster, members, silence } = observation;
   const { restoring } = ledger;
   const isOpen = restoring !== undefined && isUnderWay(observation, restoring);
@@ -27,7 +27,7 @@ export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Le
 
 /** `replaced`: number of members whose volumes an unfinished restore deletes first. */
 async function snapshotObstacle(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
   replaced: number,
 ): Promise<RuleAndFix | undefined> {
@@ -49,7 +49,7 @@ async function snapshotObstacle(
 
 /** Volumes of members that left earlier are not the restore's to delete, and would stop it at one member. */
 async function volumesInTheWay(
-  { cluster, workload }: Observation,
+  { cluster, workload }: KubeObservation,
   spec: EtcdSpec,
   replaced: number,
 ): Promise<RuleAndFix | undefined> {

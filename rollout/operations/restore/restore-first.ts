@@ -1,5 +1,5 @@
 import { problem, recoveryClaimNames } from "../../../config";
-import { type Cluster, type Journal, MOST_MEMBERS, Refusal } from "../../cluster";
+import { type Journal, type KubeCluster, MOST_MEMBERS, Refusal } from "../../cluster";
 import {
   changeLedger,
   dataRequest,
@@ -18,7 +18,7 @@ import { deleteClaims } from "./restore-volumes";
  * The restore with which a cluster without a workload begins: one that was interrupted, or that of the config if there is no
  * data. Throws `Refusal` if a new value would delete the volumes of an earlier cluster.
  */
-export async function firstRestore(cluster: Cluster, ledger: Ledger): Promise<Restore | undefined> {
+export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promise<Restore | undefined> {
   const { spec } = cluster;
   const request = requestOf(spec, "restore");
   const { restoring } = ledger;
@@ -34,7 +34,7 @@ export async function firstRestore(cluster: Cluster, ledger: Ledger): Promise<Re
 }
 
 /** Records that restore, and calls off one that has ended with its workload. Returns whether there is one. */
-export async function recordFirstRestore(cluster: Cluster, ledger: Ledger, journal: Journal): Promise<boolean> {
+export async function recordFirstRestore(cluster: KubeCluster, ledger: Ledger, journal: Journal): Promise<boolean> {
   const restoring = await firstRestore(cluster, ledger);
   const ended = ledger.restoring;
   if (restoring) await changeLedger(cluster, (stored) => ({ ...stored, restoring }));

@@ -1,6 +1,6 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
 import { PLAIN, stageOf } from "../../../manifests";
-import { type Observation, type PlanStep, refuse, withFirstMember } from "../../cluster";
+import { type KubeObservation, type PlanStep, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
 import type { Ledger } from "../../requests";
 import { restoreProblems } from "./restore-case";
@@ -12,7 +12,7 @@ export interface RestorePlan {
   steps: PlanStep[];
   notes: string[];
   /** The cluster afterwards. */
-  after: Observation;
+  after: KubeObservation;
   /** Whether all members get new volumes. Otherwise the restore is called off. */
   replaces: boolean;
   /** Number of members afterwards. */
@@ -21,7 +21,7 @@ export interface RestorePlan {
 
 /** Plans the restore that is due or unfinished. Throws `Refusal` if it would lose data that the config does not give up. */
 export async function planRestore(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
   ledger: Ledger,
   asked: string | undefined,
@@ -57,7 +57,7 @@ function notesFor({ restore, goal, answers, serves }: RestoreState, spec: EtcdSp
 }
 
 /** So many members run on the workload's template. A new cluster whose restore is called off has no workload. */
-function afterSteps(observation: Observation, spec: EtcdSpec, steps: PlanStep[], members: number): Observation {
+function afterSteps(observation: KubeObservation, spec: EtcdSpec, steps: PlanStep[], members: number): KubeObservation {
   const { silence: _, workload, ...rest } = observation;
   const does = (kind: string) => steps.some((step) => step.kind === kind);
   if (!workload || members === 0) return { cluster: observation.cluster, pods: [] };

@@ -1,5 +1,5 @@
 import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
-import { type Cluster, MOST_MEMBERS, type Observation } from "../../cluster";
+import { type KubeCluster, type KubeObservation, MOST_MEMBERS } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import type { Ledger, Restore } from "../../requests";
 import { readSurvivors, type Survivor } from "./survivors";
@@ -23,7 +23,7 @@ export interface RestoreState {
 
 /** The restore that is due or unfinished; undefined if there is none. `asked`: the value of a request that is due. */
 export async function readRestoreState(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
   ledger: Ledger,
   asked: string | undefined,
@@ -43,19 +43,22 @@ export async function readRestoreState(
 }
 
 /** Members that run although they were to stop may have writes that are not saved: then all begins again. */
-export function isUnderWay({ workload, members }: Observation, { phase }: Restore): boolean {
+export function isUnderWay({ workload, members }: KubeObservation, { phase }: Restore): boolean {
   if (phase === undefined) return false;
   return phase === "written" || !workload?.replicas || (phase === "emptied" && !members);
 }
 
 /** Somebody may have scaled the workload to 0: then only the volumes tell that there is data. */
-async function fromTheStart({ cluster, workload, size }: Observation, { token, members }: Restore): Promise<Restore> {
+async function fromTheStart(
+  { cluster, workload, size }: KubeObservation,
+  { token, members }: Restore,
+): Promise<Restore> {
   const known = Math.max(members, size?.members ?? 0, workload?.replicas ?? 0);
   return { token, members: known || (await membersWithVolumes(cluster)) };
 }
 
 /** Number of members up to the last one that has a volume. */
-export async function membersWithVolumes(cluster: Cluster): Promise<number> {
+export async function membersWithVolumes(cluster: KubeCluster): Promise<number> {
   const claims = await memberClaims(cluster, MOST_MEMBERS);
   return claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).findLastIndex((name) => claims.includes(name)) + 1;
 }
@@ -97,7 +100,7 @@ export function isOnlyStaged({ restore, goal = "", survivors }: RestoreState): b
 }
 
 /** Names of the PersistentVolumeClaims with the data of so many members and of trials, as far as they exist. */
-export async function memberClaims(cluster: Cluster, members: number): Promise<string[]> {
+export async function memberClaims(cluster: KubeCluster, members: number): Promise<string[]> {
   const names = [...claimNames({ ...cluster.spec, replicas: members }), ...recoveryClaimNames(cluster.spec)];
   const found = await Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name)));
   return names.filter((_, index) => found[index] !== undefined);

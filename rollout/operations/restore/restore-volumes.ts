@@ -1,6 +1,6 @@
 import { restoreJobName } from "../../../config";
 import { PLAIN, peerScheme, renderWriteJob, stageOf } from "../../../manifests";
-import { type Cluster, claimFromTemplate, templateStorage } from "../../cluster";
+import { claimFromTemplate, type KubeCluster, templateStorage } from "../../cluster";
 import { claimName, releaseClaim } from "../../data";
 import { removeJob, runJob } from "../snapshot";
 import { demandWorkload } from "./restore-workload";
@@ -8,7 +8,7 @@ import { demandWorkload } from "./restore-workload";
 const CLAIM = "PersistentVolumeClaim";
 
 /** Deletes claims, and waits until they are gone. The pod of a Job keeps its claims, also after its end. */
-export async function deleteClaims(cluster: Cluster, names: string[]): Promise<void> {
+export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
   const { ports, spec } = cluster;
   await removeJob(cluster, restoreJobName(spec));
   for (const name of names) {
@@ -23,7 +23,7 @@ export async function deleteClaims(cluster: Cluster, names: string[]): Promise<v
 }
 
 /** Makes a claim as the spec wants it: the workload's template has the size of the first day. Returns its uid. */
-export function createClaim(cluster: Cluster, name: string): Promise<string> {
+export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
   return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
     const workload = await demandWorkload(cluster);
     const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
@@ -34,7 +34,7 @@ export function createClaim(cluster: Cluster, name: string): Promise<string> {
 }
 
 /** Writes the data on the claim `from` to a new volume of the first member, with a revision that is higher by `bump`. */
-export async function writeFirstVolume(cluster: Cluster, from: string, bump: bigint): Promise<void> {
+export async function writeFirstVolume(cluster: KubeCluster, from: string, bump: bigint): Promise<void> {
   const { ports, spec } = cluster;
   const [name, into] = [restoreJobName(spec), claimName(spec, 0)];
   const id = await createClaim(cluster, into);

@@ -1,6 +1,12 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
-import { type Cluster, DeadlineError, type Observation, withTemplateStorage, writeReplacement } from "../../cluster";
+import {
+  DeadlineError,
+  type KubeCluster,
+  type KubeObservation,
+  withTemplateStorage,
+  writeReplacement,
+} from "../../cluster";
 import { closeBootstrap, markVolumes } from "../../data";
 import type { LiveWorkload } from "../../ports";
 import { renderStage, templateHash } from "../../walk";
@@ -11,14 +17,14 @@ const RESTORE_MANAGER = "pulumi-etcd-restore";
 /** For how long members are awaited that had no quorum when they stopped. */
 const START_MS = 60_000;
 
-export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
+export async function demandWorkload(cluster: KubeCluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
   if (!workload) throw new Error("there is no workload");
   return workload;
 }
 
 /** Without a number, only these annotations are removed. */
-export function scale(cluster: Cluster, wanted?: number): Promise<unknown> {
+export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
   const { name, namespace } = cluster.spec;
   return cluster.retry("the workload to be scaled", async () => {
     const workload = await demandWorkload(cluster);
@@ -28,7 +34,7 @@ export function scale(cluster: Cluster, wanted?: number): Promise<unknown> {
   });
 }
 
-export async function stopMembers(cluster: Cluster): Promise<void> {
+export async function stopMembers(cluster: KubeCluster): Promise<void> {
   await scale(cluster, 0);
   await cluster.wait("the members to stop", async () => {
     const names = (await cluster.allPods()).map(({ name }) => name);
@@ -42,7 +48,7 @@ export async function stopMembers(cluster: Cluster): Promise<void> {
  * The trial has proven the data for the etcd and the quota of the config, so the first member starts with these. Its TLS stays
  * as it is: the certificates of the config may not exist yet.
  */
-function wantedWorkload({ workload, liveTls: tls }: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
+function wantedWorkload({ workload, liveTls: tls }: KubeObservation, wanted: EtcdSpec, replicas: number): KubeObject {
   const { annotations, templateAnnotations } = workload!;
   const spec = { ...withTemplateStorage(wanted, workload), replicas };
   const rendering = { spec, tls, owner: annotations[OWNER] ?? "", trustRevision: templateAnnotations[TRUST_REVISION] };
@@ -51,9 +57,9 @@ function wantedWorkload({ workload, liveTls: tls }: Observation, wanted: EtcdSpe
 
 /** The cluster as `startFirst` leaves it, for a preview. */
 export function withWantedTemplate(
-  observation: Observation,
+  observation: KubeObservation,
   spec: EtcdSpec,
-): Pick<Observation, "cluster" | "workload"> {
+): Pick<KubeObservation, "cluster" | "workload"> {
   const { cluster, workload } = observation;
   const { template } = wantedWorkload(observation, spec, 1).spec as { template: KubeObject };
   return {
@@ -63,7 +69,7 @@ export function withWantedTemplate(
 }
 
 /** Starts the first member, and waits until it serves. Its data names no other member. */
-export async function startFirst(observation: Observation, spec: EtcdSpec): Promise<void> {
+export async function startFirst(observation: KubeObservation, spec: EtcdSpec): Promise<void> {
   const cluster = observation.cluster.ofSize(1);
   const { kube } = cluster.ports;
   const wanted = wantedWorkload(observation, spec, 1);
@@ -84,7 +90,7 @@ export async function startFirst(observation: Observation, spec: EtcdSpec): Prom
 }
 
 /** Starts members whose volumes were not touched. `wereHealthy`: whether they can be expected to answer. */
-export async function resumeMembers(cluster: Cluster, members: number, wereHealthy: boolean): Promise<void> {
+export async function resumeMembers(cluster: KubeCluster, members: number, wereHealthy: boolean): Promise<void> {
   await scale(cluster, members);
   const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
   await cluster
@@ -95,7 +101,7 @@ export async function resumeMembers(cluster: Cluster, members: number, wereHealt
 }
 
 /** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */
-export function deleteWorkload(cluster: Cluster): Promise<void> {
+export function deleteWorkload(cluster: KubeCluster): Promise<void> {
   const { namespace, name } = cluster.spec;
   return cluster.retry("the workload to be deleted", async () => {
     const { object } = (await cluster.workload()) ?? {};

@@ -1,5 +1,5 @@
 import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
-import { type Cluster, FatalError, type Journal, type Observation, refuse } from "../../cluster";
+import { FatalError, type Journal, type KubeCluster, type KubeObservation, refuse } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import {
   changeLedger,
@@ -33,7 +33,7 @@ const REVISIONS = 1_000_000_000n;
  */
 export class DataRestore {
   /** With the etcd and the volumes of the config. */
-  private readonly cluster: Cluster;
+  private readonly cluster: KubeCluster;
   private readonly proof: Proof;
   private readonly goal: string;
   /** As the ledger has it. */
@@ -43,7 +43,7 @@ export class DataRestore {
 
   constructor(
     /** The cluster before the restore. */
-    private readonly observation: Observation,
+    private readonly observation: KubeObservation,
     private readonly spec: EtcdSpec,
     private readonly state: RestoreState,
     private ledger: Ledger,

@@ -1,6 +1,6 @@
 import { memberName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
-import { blamedIn, type Cluster } from "../../cluster";
+import { blamedIn, type KubeCluster } from "../../cluster";
 import { claimName, hasLostData } from "../../data";
 import type { LivePod, Vitals } from "../../ports";
 import type { Restore } from "../../requests";
@@ -15,7 +15,7 @@ export interface Survivor {
   isCorrupt: boolean;
 }
 
-export async function readSurvivors(cluster: Cluster, { members, phase }: Restore): Promise<Survivor[]> {
+export async function readSurvivors(cluster: KubeCluster, { members, phase }: Restore): Promise<Survivor[]> {
   const pods = await cluster.allPods();
   const survivors: Survivor[] = [];
   for (let ordinal = phase === "emptied" || phase === "written" ? 1 : 0; ordinal < members; ordinal++) {
@@ -37,7 +37,7 @@ function hasVolume(claim: KubeObject | undefined): boolean {
 }
 
 /** Every member reports the alarm, whichever has raised it. */
-async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
+async function isBlamed(cluster: KubeCluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
   const { errors = [] } = (await cluster.status(pod).catch(() => undefined)) ?? {};
   return blamedIn(errors).includes(id);
 }
@@ -48,12 +48,15 @@ export function compareData(a: Vitals, b: Vitals): number {
 }
 
 /** The volume of a member, and the node on which its pod has it attached. */
-export async function sourceOf(cluster: Cluster, { name, claim }: Survivor): Promise<{ claim: string; node?: string }> {
+export async function sourceOf(
+  cluster: KubeCluster,
+  { name, claim }: Survivor,
+): Promise<{ claim: string; node?: string }> {
   const pod = await cluster.get("v1", "Pod", name);
   return { claim, node: (pod?.spec as { nodeName?: string } | undefined)?.nodeName };
 }
 
 /** How to tell a recovery that a member's data does not count. */
-export function givingUp({ spec: { namespace } }: Cluster, { name, claim }: Survivor): string {
+export function givingUp({ spec: { namespace } }: KubeCluster, { name, claim }: Survivor): string {
   return `If its data is lost for good, give it up (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`;
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { CLIENT_PORT, restoreJobName } from "../../../config";
 import { renderTrialJob, SNAPSHOT_FOR, TRIAL_HOST, type TrialSource } from "../../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, ROOT } from "../../cluster";
+import { CALL_DEADLINE_MS, FatalError, type KubeCluster, ROOT } from "../../cluster";
 import type { MemberAddress } from "../../ports";
 import { TemporaryCa } from "../../x509";
 import { awaitJob, type Exit, failureOf, isRunning, lastExit, podsOfJob, readJob, removeJob } from "../snapshot";
@@ -21,7 +21,7 @@ export interface Trial {
  * empty PersistentVolumeClaim that keeps the result.
  */
 export async function withTrial<T>(
-  cluster: Cluster,
+  cluster: KubeCluster,
   task: { from: TrialSource; into?: string },
   visit: (trial: Trial) => Promise<T>,
 ): Promise<T> {
@@ -34,7 +34,7 @@ export async function withTrial<T>(
   }
 }
 
-async function start(cluster: Cluster, name: string, task: { from: TrialSource; into?: string }): Promise<Trial> {
+async function start(cluster: KubeCluster, name: string, task: { from: TrialSource; into?: string }): Promise<Trial> {
   const { ports, spec } = cluster;
   const id = randomUUID();
   const ca = await TemporaryCa.create(name, ports.clock.now());
@@ -78,7 +78,7 @@ function errorOf({ container, code, reason }: Exit, version: string): FatalError
 }
 
 /** The revision of the data on a volume; undefined if etcd cannot use that data. */
-export async function revisionOn(cluster: Cluster, from: TrialSource): Promise<bigint | undefined> {
+export async function revisionOn(cluster: KubeCluster, from: TrialSource): Promise<bigint | undefined> {
   try {
     return await withTrial(cluster, { from }, async ({ revision }) => revision);
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../manifests";
-import type { Cluster } from "../../cluster";
+import type { KubeCluster } from "../../cluster";
 
 interface PodStatus {
   message?: string;
@@ -24,7 +24,7 @@ export interface Exit {
   reason: string;
 }
 
-export function podsOfJob({ ports, spec }: Cluster, job: string): Promise<KubeObject[]> {
+export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<KubeObject[]> {
   return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
 }
 
@@ -51,7 +51,7 @@ function reasonIn(log: string): string {
 }
 
 /** What Kubernetes says about a Job that does not get on; undefined if nothing, or if its Events may not be read. */
-export async function holdUp(cluster: Cluster, job: KubeObject): Promise<string | undefined> {
+export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<string | undefined> {
   const { ports, spec } = cluster;
   const pods = await podsOfJob(cluster, job.metadata.name);
   const conditions = pods.flatMap((pod) => statusOf(pod).conditions ?? []);

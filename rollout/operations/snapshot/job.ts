@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
-import { type Cluster, DeadlineError, FatalError } from "../../cluster";
+import { DeadlineError, FatalError, type KubeCluster } from "../../cluster";
 import { holdUp, lastExit, podsOfJob } from "./job-pods";
 
 interface JobStatus {
@@ -27,13 +27,13 @@ export interface SnapshotJob extends JobResult {
 }
 
 /** Whether a Job has done its work, also in an earlier update that was interrupted. */
-export async function isDone(cluster: Cluster, job: JobResult & Pick<SnapshotJob, "name">): Promise<boolean> {
+export async function isDone(cluster: KubeCluster, job: JobResult & Pick<SnapshotJob, "name">): Promise<boolean> {
   const live = await readJob(cluster, job.name);
   return live !== undefined && counts(cluster, live, job) && conditionOf(live, "Complete") !== undefined;
 }
 
 /** Starts a Job, unless an interrupted update has started it, and waits for its end. Throws if it fails. */
-export async function runJob(cluster: Cluster, job: SnapshotJob): Promise<void> {
+export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<void> {
   await cluster.retry(job.what, async () => {
     const left = await readJob(cluster, job.name);
     // Of another update, or of an attempt that failed.
@@ -51,7 +51,7 @@ export async function runJob(cluster: Cluster, job: SnapshotJob): Promise<void> 
 
 /** Waits for something that a Job does. If the time runs out, the error quotes what Kubernetes says. */
 export async function awaitJob<T>(
-  cluster: Cluster,
+  cluster: KubeCluster,
   name: string,
   what: string,
   look: () => Promise<{ done: T } | string>,
@@ -66,7 +66,7 @@ export async function awaitJob<T>(
 }
 
 /** Deletes a Job, and waits for the end of its pods: as long as these exist, they keep their volumes. */
-export function removeJob(cluster: Cluster, name: string): Promise<void> {
+export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
   return cluster.wait(`Job ${name} to be deleted`, async () => {
     if (await readJob(cluster, name)) await deleteJob(cluster, name);
     const [pod] = await podsOfJob(cluster, name);
@@ -81,15 +81,19 @@ export function failureOf(job: KubeObject): string | undefined {
   return failed && (failed.message ?? "its Job has failed");
 }
 
-export function readJob(cluster: Cluster, name: string): Promise<KubeObject | undefined> {
+export function readJob(cluster: KubeCluster, name: string): Promise<KubeObject | undefined> {
   return cluster.get("batch/v1", "Job", name);
 }
 
-async function deleteJob({ ports, spec }: Cluster, name: string): Promise<void> {
+async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<void> {
   await ports.kube.delete("batch/v1", "Job", spec.namespace, name);
 }
 
-function counts({ ports }: Cluster, { metadata, status }: KubeObject, { id, freshMs = Infinity }: JobResult): boolean {
+function counts(
+  { ports }: KubeCluster,
+  { metadata, status }: KubeObject,
+  { id, freshMs = Infinity }: JobResult,
+): boolean {
   const { completionTime } = (status ?? {}) as JobStatus;
   const age = completionTime === undefined ? 0 : ports.clock.now() - Date.parse(completionTime);
   return metadata.annotations?.[SNAPSHOT_FOR] === id && age <= freshMs;
@@ -105,7 +109,7 @@ function notFinished({ namespace }: EtcdSpec, { name }: SnapshotJob): string {
 }
 
 async function failure(
-  cluster: Cluster,
+  cluster: KubeCluster,
   { name, what, consequence, advice }: SnapshotJob,
   reason: string,
 ): Promise<string> {

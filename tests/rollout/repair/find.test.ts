@@ -182,7 +182,7 @@ describe("a repair", () => {
         const repair = { ...found!.repair!, ...other };
         before(scenario);
         const update = new Execution(new Cluster(ports, spec), { spec, owner: OWNER }, spec, new Journal(ports, spec));
-        await update.do(findDistrust, undefined);
+        await update.do(findDistrust, { phase: "after certificates" });
         await update.do(setBundle, { pem: repair.bundle });
         return update.do(repairTrust, repair);
       })

@@ -91,8 +91,7 @@ export class HostFaults {
       (name) => this.invariants.defragmenting(name),
     );
     return {
-      kube: hosts,
-      hosts: hosts.installation,
+      ...hosts.ports,
       etcd: new Proxy<EtcdPort>(etcd, {
         get:
           (port, name: keyof EtcdPort) =>

@@ -69,11 +69,11 @@ describeWithHosts(
     });
 
     test("certificates are judged by the host's clock", async () => {
-      const { kube, clock } = cluster.ports(request().spec);
+      const { members, clock } = cluster.ports(request().spec);
       const seconds = Number(cluster.hosts[0]!.inside("date +%s"));
-      expect(Math.abs((await kube.ping())! / 1000 - seconds)).toBeLessThan(5);
+      expect(Math.abs((await members.ping())! / 1000 - seconds)).toBeLessThan(5);
       // A port with a wrong time shows that the clock follows it.
-      Object.defineProperty(kube, "serverTime", { value: 1_000_000 });
+      Object.defineProperty(members, "serverTime", { value: 1_000_000 });
       expect(clock.now()).toBe(1_000_000);
     });
 

@@ -19,14 +19,14 @@ function stateOf(host: TestHost): string {
 function dying(ports: HostsPorts, number: number, restarts: boolean): HostsPorts {
   let evictions = 0;
   const killed = () => Object.assign(new Error("killed"), { name: "FatalError" });
-  const kube = new Proxy(ports.kube, {
+  const members = new Proxy(ports.members, {
     get(target, name) {
       const own = Reflect.get(target, name);
-      if (name !== "evict") return typeof own === "function" ? own.bind(target) : own;
-      return async (...args: Parameters<typeof target.evict>) => {
+      if (name !== "restart") return typeof own === "function" ? own.bind(target) : own;
+      return async (...args: Parameters<typeof target.restart>) => {
         evictions += 1;
-        if (evictions < number) return target.evict(...args);
-        if (restarts) await target.evict(...args);
+        if (evictions < number) return target.restart(...args);
+        if (restarts) await target.restart(...args);
         throw killed();
       };
     },
@@ -34,7 +34,7 @@ function dying(ports: HostsPorts, number: number, restarts: boolean): HostsPorts
   const sleep = (ms: number) =>
     evictions >= number ? Promise.reject(killed()) : new Promise<void>((resolve) => setTimeout(resolve, ms));
   const clock = { now: () => Date.now(), machine: () => Date.now(), monotonic: () => performance.now(), sleep };
-  return { ...ports, kube, clock };
+  return { ...ports, members, clock };
 }
 
 describeWithHosts("three hosts with an etcd that was set up by hand; a small supervisor instead of systemd", () => {

@@ -276,12 +276,12 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     let evictions = 0;
     const dies = cluster.up(request, (ports) => ({
       ...ports,
-      kube: new Proxy(ports.kube, {
+      members: new Proxy(ports.members, {
         get(target, name) {
           const own = Reflect.get(target, name);
-          if (name !== "evict") return typeof own === "function" ? own.bind(target) : own;
-          return async (...args: Parameters<typeof target.evict>) => {
-            const answer = await target.evict(...args);
+          if (name !== "restart") return typeof own === "function" ? own.bind(target) : own;
+          return async (...args: Parameters<typeof target.restart>) => {
+            const answer = await target.restart(...args);
             evictions += 1;
             // The member restarts anyway: systemd already has the request.
             if (evictions === 2) throw Object.assign(new Error("killed"), { name: "FatalError" });

@@ -1,5 +1,5 @@
 import { Cluster, type Observation } from "../../../../rollout/cluster";
-import { growthProblems, growVolumes, smallVolumes } from "../../../../rollout/data";
+import { growthProblems, growVolumes, smallVolumes } from "../../../../rollout/operations/grow/growth";
 import type { Ports } from "../../../../rollout/ports";
 import { plainSpec, Scenario } from "../../../world";
 

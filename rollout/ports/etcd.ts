@@ -1,4 +1,4 @@
-import type { Scheme } from "../config";
+import type { Scheme } from "../../config";
 
 /** What the engine needs of etcd. */
 

@@ -1,47 +1,13 @@
-import type { EtcdSpec } from "../config";
-import type { KubeObject } from "../manifests";
-import type { EtcdPort } from "./ports-etcd";
+import type { EtcdSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { EtcdPort } from "./etcd";
 
-import type { HostsPort } from "./ports-hosts";
+import type { HostsCertificates, HostsLock, HostsPort } from "./hosts";
+import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
 
-export type * from "./ports-etcd";
-export type * from "./ports-hosts";
-
-/** The workload object, as the API server returns it. */
-export interface LiveWorkload {
-  kind: "StatefulSet" | "PetSet" | "HostSet";
-  uid: string;
-  generation: number;
-  observedGeneration: number;
-  replicas: number;
-  updateRevision: string;
-  annotations: Record<string, string>;
-  /** Annotations of the pod template, such as stage, trust revision and template hash. */
-  templateAnnotations: Record<string, string>;
-  /** The whole object, for comparisons of flags, volumes and mounts. */
-  object: KubeObject;
-}
-
-export interface LivePod {
-  name: string;
-  uid: string;
-  ordinal: number;
-  revision: string;
-  ready: boolean;
-  /** Whether the pod is being deleted. */
-  terminating: boolean;
-  annotations: Record<string, string>;
-  /** The name for which its server certificate is verified, if that is not the member's own name. */
-  host?: string;
-  /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. */
-  trouble?: string;
-}
-
-export interface SecretMaterial {
-  certificate: string;
-  key: string;
-  ca?: string;
-}
+export type * from "./etcd";
+export type * from "./hosts";
+export type * from "./platform";
 
 /** State of a cert-manager Issuer or ClusterIssuer, as far as decisions need it. */
 export interface LiveIssuer {
@@ -75,7 +41,7 @@ export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 /** Kubernetes, as the engine sees it. Every method may throw `KubeError`. */
 export interface KubePort {
   /**
-   * The time of the API server or of the hosts, in milliseconds since 1970; `undefined` if they do not tell it. Throws
+   * The time of the API server, in milliseconds since 1970; `undefined` if it does not tell it. Throws
    * `KubeError` with reason `Unreachable` and the server's address if the server does not answer.
    */
   ping(): Promise<number | undefined>;
@@ -180,8 +146,7 @@ export interface EventPort {
   write(place: WorkloadPlace, event: WorkloadEvent): Promise<void>;
 }
 
-export interface Ports {
-  kube: KubePort;
+interface CommonPorts {
   etcd: EtcdPort;
   clock: Clock;
   report: ReportPort;
@@ -189,10 +154,18 @@ export interface Ports {
   events?: EventPort;
 }
 
-/** The ports if the members run on hosts. `kube` then stands for the hosts, too. */
-export interface HostsPorts extends Ports {
+/** The engine makes its `Platform` from `kube`, which also has what only Kubernetes has: volumes, Jobs, RBAC, cert-manager. */
+export interface KubePorts extends CommonPorts {
+  kube: KubePort;
+}
+
+export interface HostsPorts extends CommonPorts, Platform {
+  certificates: HostsCertificates;
+  lock: HostsLock;
   hosts: HostsPort;
 }
+
+export type Ports = KubePorts | HostsPorts;
 
 /**
  * Methods that only read and therefore do not need the Lease. Every other method checks the Lease first, including
@@ -215,4 +188,10 @@ export const PLAIN_READS = {
     "servedCertificate",
   ],
   hosts: ["survey", "occupied", "takeover", "lostFolders"],
-} as const satisfies { kube: (keyof KubePort)[]; etcd: (keyof EtcdPort)[]; hosts: (keyof HostsPort)[] };
+  members: ["ping"],
+  certificates: ["leaf", "bundle"],
+  lock: [],
+  ledger: [],
+} as const satisfies { [Port in Exclude<keyof AllPorts, "clock" | "report" | "events">]: (keyof AllPorts[Port])[] };
+
+type AllPorts = KubePorts & HostsPorts;

@@ -1,5 +1,6 @@
-import type { ConfigProblem, EtcdSpec, Scheme } from "../config";
-import type { Bootstrap, UnitPlace } from "../manifests";
+import type { ConfigProblem, EtcdSpec, Scheme } from "../../config";
+import type { Bootstrap, UnitPlace } from "../../manifests";
+import type { CertificateStore, LockPort, SecretMaterial } from "./platform";
 
 /** What `pulumi destroy` leaves next to a member's data, so that an update can start from it. */
 export interface KeptData {
@@ -73,4 +74,16 @@ export interface HostsPort {
   restoreFolders(lost: LostFolder[]): Promise<void>;
   /** Stops and disables the members, and removes the installed files. Their data stays. */
   uninstall(names: string[]): Promise<void>;
+}
+
+/** On hosts the update itself installs and removes the certificates. */
+export interface HostsCertificates extends CertificateStore {
+  /** Undefined unless all hosts have the same. */
+  leafOnAll(name: string): Promise<SecretMaterial | undefined>;
+  removeLeaf(name: string): Promise<void>;
+  removeBundle(): Promise<void>;
+}
+
+export interface HostsLock extends LockPort {
+  remove(): Promise<void>;
 }

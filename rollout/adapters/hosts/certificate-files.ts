@@ -1,0 +1,88 @@
+import type { HostsSpec } from "../../../config";
+import {
+  type KubeObject,
+  leafFiles,
+  memberBundleKey,
+  normalizeTrust,
+  TRUST_BUNDLE_KEY,
+  trustFiles,
+  trustRevision,
+} from "../../../manifests";
+import type { HostsCertificates, LeafSecret, Named, SecretMaterial } from "../../ports";
+import type { Host } from "./host";
+import { pruneScript, readFolderScript, removeScript, sectionsOf } from "./scripts";
+
+/** Each leaf is a folder on every host, and so is the trust bundle. */
+export class CertificateFiles implements HostsCertificates {
+  readonly #hosts: Host[];
+  readonly #spec: HostsSpec;
+
+  constructor(hosts: Host[], spec: HostsSpec) {
+    this.#hosts = hosts;
+    this.#spec = spec;
+  }
+
+  /** From the first host that has it. */
+  async leaf(_cluster: Named, name: string): Promise<SecretMaterial | undefined> {
+    return (await this.#each((host) => this.#readLeaf(host, name))).find((leaf) => leaf !== undefined);
+  }
+
+  async leafOnAll(name: string): Promise<SecretMaterial | undefined> {
+    const [first, ...others] = await this.#each((host) => this.#readLeaf(host, name));
+    const isSame = (leaf: SecretMaterial | undefined) =>
+      leaf?.certificate === first?.certificate && leaf?.key === first?.key;
+    return others.every(isSame) ? first : undefined;
+  }
+
+  async #readLeaf(host: Host, name: string): Promise<SecretMaterial | undefined> {
+    const files = sectionsOf(await host.ssh.run(readFolderScript(`${host.layout().tls}/${name}`)));
+    const { "tls.crt": certificate, "tls.key": key } = files;
+    return certificate && key ? { certificate, key } : (await host.foreignMember())?.leaf(name);
+  }
+
+  async writeLeaf(_cluster: Named, { secretName, material }: LeafSecret): Promise<void> {
+    const files = leafFiles(this.#spec, secretName, material);
+    await this.#each((host) => host.write(files, [secretName]));
+  }
+
+  async removeLeaf(name: string): Promise<void> {
+    await this.#each((host) => host.ssh.run(removeScript([`${host.layout().tls}/${name}`])));
+  }
+
+  /**
+   * If the bundles of the hosts differ after an interrupted write, this is their union: the next update then rewrites
+   * them.
+   */
+  async bundle(): Promise<Record<string, string> | undefined> {
+    const all = await this.#each(async (host) => sectionsOf(await host.ssh.run(readFolderScript(host.layout().trust))));
+    const bundles = new Set(all.flatMap((files) => files[TRUST_BUNDLE_KEY] ?? []));
+    const foreign = await this.#foreignBundle();
+    if (bundles.size === 0) return foreign;
+    return { ...foreign, ...Object.assign({}, ...all), [TRUST_BUNDLE_KEY]: normalizeTrust([...bundles].join("\n")) };
+  }
+
+  /** The CAs that members accept until they are taken over, as a trust bundle. */
+  async #foreignBundle(): Promise<Record<string, string> | undefined> {
+    const members = await this.#each((host) => host.foreignMember());
+    const pems = (await Promise.all(members.map((member) => member?.cas() ?? ""))).filter((pem) => pem !== "");
+    if (pems.length === 0) return undefined;
+    const revisions = pems.map((pem) => [memberBundleKey(trustRevision(pem)), normalizeTrust(pem)]);
+    return { ...Object.fromEntries(revisions), [TRUST_BUNDLE_KEY]: normalizeTrust(pems.join("\n")) };
+  }
+
+  async writeBundle(_cluster: Named, bundle: KubeObject): Promise<void> {
+    const data = bundle.data as Record<string, string>;
+    await this.#each(async (host) => {
+      await host.write(trustFiles(this.#spec, data));
+      await host.ssh.run(pruneScript(host.layout().trust, Object.keys(data)));
+    });
+  }
+
+  async removeBundle(): Promise<void> {
+    await this.#each((host) => host.ssh.run(removeScript([host.layout().trust])));
+  }
+
+  #each<T>(body: (host: Host) => Promise<T>): Promise<T[]> {
+    return Promise.all(this.#hosts.map(body));
+  }
+}

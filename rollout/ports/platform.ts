@@ -1,0 +1,106 @@
+import type { Alias, EtcdSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+
+/** What an update needs wherever the members run. */
+export interface Platform {
+  members: MembersPort;
+  certificates: CertificateStore;
+  lock: LockPort;
+  ledger: LedgerStore;
+}
+
+/** The workload object, as the API server returns it. */
+export interface LiveWorkload {
+  kind: "StatefulSet" | "PetSet" | "HostSet";
+  uid: string;
+  generation: number;
+  observedGeneration: number;
+  replicas: number;
+  updateRevision: string;
+  annotations: Record<string, string>;
+  /** Annotations of the pod template, such as stage, trust revision and template hash. */
+  templateAnnotations: Record<string, string>;
+  /** The whole object, for comparisons of flags, volumes and mounts. */
+  object: KubeObject;
+}
+
+export interface LivePod {
+  name: string;
+  uid: string;
+  ordinal: number;
+  revision: string;
+  ready: boolean;
+  /** Whether the pod is being deleted. */
+  terminating: boolean;
+  annotations: Record<string, string>;
+  /** The name for which its server certificate is verified, if that is not the member's own name. */
+  host?: string;
+  /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. */
+  trouble?: string;
+}
+
+export interface SecretMaterial {
+  certificate: string;
+  key: string;
+  ca?: string;
+}
+
+/** Which cluster is meant. */
+export type Named = Pick<EtcdSpec, "name" | "namespace">;
+
+/** The members' processes: pods, or systemd services. */
+export interface MembersPort {
+  /** Their time, in milliseconds since 1970; undefined if they do not tell it. Throws if they cannot be reached. */
+  ping(): Promise<number | undefined>;
+  workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
+  /** By ordinal. */
+  pods(spec: EtcdSpec): Promise<LivePod[]>;
+  /** Sets what members start with from now on. None restarts because of it. */
+  setTemplate(workload: KubeObject): Promise<void>;
+  /** Restarts a member if this process of it still runs. `blocked`: a budget does not allow it now. */
+  restart(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<"evicted" | "blocked" | "gone">;
+  /** Restarts it whatever the budget. Absent if nothing blocks a restart. */
+  force?(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<void>;
+  /** The bootstrap settings that all members share. Absent if each has its own: their number is then fixed. */
+  bootstrap?(cluster: Named): Promise<Record<string, string> | undefined>;
+}
+
+/** A leaf under its name: that of a Secret, or of a folder on every host. */
+export interface LeafSecret {
+  secretName: string;
+  /** Name of the certificate that the Secret is for, from `certificateName`. */
+  madeFor: string;
+  material: SecretMaterial;
+}
+
+/** The leaves and the trust bundle that members read. */
+export interface CertificateStore {
+  leaf(cluster: Named, name: string): Promise<SecretMaterial | undefined>;
+  /** In one step: members see either the old content or the new one. `seed`: it is a placeholder. */
+  writeLeaf(cluster: Named, leaf: LeafSecret, component?: "certificate" | "seed"): Promise<void>;
+  /** The trust bundle, and the earlier revisions that members may still run with. */
+  bundle(cluster: Named): Promise<Record<string, string> | undefined>;
+  /** Takes what `renderTrustBundle` makes. */
+  writeBundle(cluster: Named, bundle: KubeObject): Promise<void>;
+  /** The second copy of the bundle. Absent if each member has one. */
+  bundleCopy?(cluster: Named): Promise<Record<string, string> | undefined>;
+  /** The names of the leaves that these members read. Absent if all read those of the template. */
+  mounted?(cluster: Named, members: string[]): Promise<[string, Alias][]>;
+  /** Brings new content to these pods now. Absent if members read the files themselves. */
+  refresh?(cluster: Named, pods: string[], time: string): Promise<void>;
+}
+
+/** The Lease. A write fails with a conflict if somebody else has written since the read. */
+export interface LockPort {
+  read(cluster: Named): Promise<KubeObject | undefined>;
+  create(lease: KubeObject): Promise<KubeObject>;
+  replace(lease: KubeObject): Promise<KubeObject>;
+}
+
+/** The text of the ledger. */
+export interface LedgerStore {
+  /** `place`: where it is, for people. */
+  read(cluster: Named): Promise<{ text: string | undefined; place: string }>;
+  /** `inUse`: the snapshot that retention must keep. */
+  write(cluster: Named, text: string, inUse: string | undefined): Promise<void>;
+}

@@ -60,7 +60,9 @@ function pauses(moments: number[]): number[] {
 }
 
 function fieldsOf(schedule: string): Field[] | undefined {
-  const texts = (SHORT[schedule] ?? schedule).trim().split(/\s+/);
+  // JavaScript takes a byte order mark for a space, and Go does not.
+  if (schedule.includes("\ufeff")) return undefined;
+  const texts = (Object.hasOwn(SHORT, schedule) ? SHORT[schedule]! : schedule).trim().split(/\s+/);
   if (texts.length !== FIELDS.length) return undefined;
   const fields = texts.map((text, index) => fieldOf(text.toLowerCase(), FIELDS[index]!));
   return fields.every((field) => field !== undefined) ? fields : undefined;
@@ -69,7 +71,7 @@ function fieldsOf(schedule: string): Field[] | undefined {
 function fieldOf(text: string, bounds: Bounds): Field | undefined {
   const values = text.split(",").map((part) => rangeOf(part, bounds));
   if (!values.every((part) => part !== undefined)) return undefined;
-  return { values: new Set(values.flat()), any: text.split(",").some((part) => /^[*?](\/1)?$/.test(part)) };
+  return { values: new Set(values.flat()), any: text.split(",").some((part) => /^[*?](\/0*1)?$/.test(part)) };
 }
 
 /** The values of `*`, `5`, `1-5`, each also with a step: `5/15` begins at 5 and has no end. */
@@ -84,7 +86,7 @@ function rangeOf(text: string, { from, to, names = [] }: Bounds): number[] | und
   const start = low === undefined ? from : value(low);
   const end = high === undefined ? (low === undefined || step !== undefined ? to : start) : value(high);
   const every = step === undefined ? 1 : Number(step);
-  if (!(start >= from && end <= to && start <= end && every > 0)) return undefined;
+  if (!(start >= from && end <= to && start <= end && every > 0 && every < 2 ** 63)) return undefined;
   return Array.from({ length: Math.floor((end - start) / every) + 1 }, (_, index) => start + index * every);
 }
 

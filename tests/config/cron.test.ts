@@ -56,3 +56,11 @@ test.each([
   "0 0 * * 1-7",
   "0 0 * * thu-sun",
 ])("%j is no schedule", (schedule) => expect(longestPause(schedule)).toBeUndefined());
+
+test.each(["constructor", "\ufeff0 3 * * *", "*/99999999999999999999 * * * *"])("Kubernetes refuses %j", (schedule) => {
+  expect(longestPause(schedule)).toBeUndefined();
+});
+
+test("a step of 01 restricts a day as little as a step of 1", () => {
+  expect(longestPause("0 0 */01 * mon")).toBe(7 * 86_400);
+});

@@ -5,7 +5,6 @@ import { Cluster } from "../../../rollout/cluster/cluster";
 import { observe } from "../../../rollout/cluster/observe";
 import type { Ports } from "../../../rollout/ports";
 import { OWNER, ownCaSpec, Scenario, tlsSpec } from "../../world";
-import { override } from "../../world/override";
 
 const PLACEHOLDERS = ["db-client-own-cert", "db-peer-own-cert", "db-server-own-cert"];
 
@@ -58,13 +57,5 @@ describe("unused placeholders", () => {
     secrets.set("db-peer-own-cert", { ...placeholder, object: { ...placeholder.object, metadata } });
     await deleteUnused(scenario, tlsSpec());
     expect(placeholders(scenario)).toEqual(["db-peer-own-cert"]);
-  });
-
-  test("are not looked for on hosts", async () => {
-    const scenario = await withPlaceholders();
-    const list = () => Promise.reject(new Error("hosts list no Secrets"));
-    const spec = { ...tlsSpec(), hosts: { members: [] } } as unknown as EtcdSpec;
-    await deleteUnused(scenario, spec, (ports) => ({ ...ports, kube: override(ports.kube, { list }) }));
-    expect(placeholders(scenario)).toEqual(PLACEHOLDERS);
   });
 });

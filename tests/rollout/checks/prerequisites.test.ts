@@ -225,7 +225,7 @@ describe("hosts that the program itself creates", () => {
         return undefined;
       };
       const report = override(ports.report, { progress: (line) => void progress.push(line) });
-      await awaitPrerequisites(new Cluster({ ...ports, report, kube: override(ports.kube, { ping }) }, spec));
+      await awaitPrerequisites(new Cluster({ clock: ports.clock, report, members: { ping } }, spec));
     });
     return { tookMs: world.now() - began, progress };
   }

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import type { KubeObject } from "../../../manifests";
+import { platformOf } from "../../../rollout/cluster";
 import { withLease } from "../../../rollout/cluster/lease";
 import { destroyHosts } from "../../../rollout/hosts";
 import type { HostsPorts, Ports } from "../../../rollout/ports";
@@ -275,8 +276,9 @@ test("hosts are not removed while another update changes them", async () => {
   let removals = 0;
   const survey = async () => [{ name: "a", owner: "me", hasTemplate: true, isForeign: true }];
   const hosts = { survey, keep: async () => {}, uninstall: async () => void removals++ };
-  const ports = { ...server.ports(), hosts } as unknown as HostsPorts;
-  ports.kube.delete = async () => {};
+  const { kube: _, ...others } = server.ports();
+  const lock = { ...platformOf(server.ports()).lock, remove: async () => {} };
+  const ports = { ...others, lock, hosts } as unknown as HostsPorts;
   const spec = target as unknown as EtcdSpec;
   await destroyHosts(ports, spec, { owner: "me" }, "me");
   expect(removals).toBe(1);

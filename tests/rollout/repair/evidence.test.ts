@@ -1,4 +1,3 @@
-import type { EtcdSpec } from "../../../config/types";
 import { Cluster } from "../../../rollout/cluster/cluster";
 import type { Observation } from "../../../rollout/cluster/observe";
 import type { LivePod, Ports, Vitals } from "../../../rollout/ports";
@@ -26,7 +25,6 @@ interface Seen {
 function observation(seen: Seen): Observation {
   const { claim = MARKED, pod = {}, vitals = up, image = spec.image, forbidden = false } = seen;
   const gone = "claim" in seen && seen.claim === undefined;
-  const asked = seen.hosts ? ({ ...spec, hosts: { members: [] } } as unknown as EtcdSpec) : spec;
   const pods = [0, 1, 2].map((ordinal) => ({
     name: `db-${ordinal}`,
     revision: "r2",
@@ -38,7 +36,7 @@ function observation(seen: Seen): Observation {
     get: async (_: string, __: string, ___: string, name: string) =>
       name === "data-db-1" ? (gone ? undefined : { metadata: claim }) : { metadata: MARKED },
   };
-  const cluster = Object.assign(new Cluster({ kube } as unknown as Ports, asked), {
+  const cluster = Object.assign(new Cluster((seen.hosts ? {} : { kube }) as unknown as Ports, spec), {
     vitals: async ({ name }: LivePod) => {
       if (name !== "db-1") return seen.others ?? up;
       if (vitals === "silent") throw new Error("no connection");

@@ -20,7 +20,7 @@ const ports = {
     sleep: async () => {},
   },
   report: { step: () => {} },
-  kube: { ping: accepted, workload: accepted, configMapData: accepted },
+  members: { ping: accepted, workload: accepted },
   hosts: { occupied: accepted, takeover: accepted },
 } as unknown as HostsPorts;
 

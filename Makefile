@@ -85,7 +85,7 @@ env: ## Print the environment variables for the local cluster, for eval.
 build: node_modules/.installed ## Compile the package.
 	@npm run --silent build
 
-architecture: node_modules/.installed ## Draw the rooms of the code and the path of one update into docs/internals/architecture.md.
+architecture: node_modules/.installed ## Draw the rooms of the code into docs/internals/architecture.md.
 	@node tools/architecture.ts
 
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.

@@ -1,12 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import ts from "typescript";
 import { repository } from "./cluster/clone.ts";
 import { report } from "./progress.ts";
 
 /**
- * Draws the rooms of the code and the path of one update, from the code itself, into docs/internals/architecture.md. With a folder as
+ * Draws the rooms of the code, from the code itself, into docs/internals/architecture.md. With a folder as
  * argument, such as a checkout of an earlier commit, the picture of its rooms is printed instead.
  */
 
@@ -50,7 +49,7 @@ function roomsOf(folder: string): Room[] {
 function roomOf(file: string): string | undefined {
   const [top = "", next = "", ...deeper] = file.split("/");
   if (!FOLDERS.includes(top) || !file.endsWith(".ts")) return undefined;
-  return top === "rollout" && deeper.length > 0 ? `${top}/${next}` : top;
+  return top === "rollout" && next !== "ports" && deeper.length > 0 ? `${top}/${next}` : top;
 }
 
 /** A Mermaid graph. Imports that follow from others are left out: they would hide the order. */
@@ -81,45 +80,6 @@ function expanded({ name: from, uses }: Room, shown: Room[]): Set<string> {
   return new Set([...uses].flatMap((name) => (isShown(name) ? name : door)).filter(isShown));
 }
 
-/** The actions of `rollout/update/order.ts` in their order. */
-function pathOfUpdate(): string[] {
-  const parse = (file: string) => {
-    const path = join(repository, "rollout/update", file);
-    return ts.createSourceFile(path, readFileSync(path, "utf8"), ts.ScriptTarget.Latest, true);
-  };
-  const order = parse("order.ts");
-  const bodies = new Map<string, ts.Node>();
-  visit(order, (node) => {
-    if (ts.isFunctionDeclaration(node) && node.name && node.body) bodies.set(node.name.text, node.body);
-  });
-  const calls = (name: string): string[] => {
-    const found: string[] = [];
-    visit(bodies.get(name)!, (node) => {
-      if (!ts.isCallExpression(node)) return;
-      const callee = node.expression;
-      if (ts.isPropertyAccessExpression(callee) && callee.expression.getText() === "act") found.push(callee.name.text);
-      else if (ts.isIdentifier(callee) && bodies.has(callee.text) && node.arguments[0]?.getText() === "act")
-        found.push(...calls(callee.text));
-    });
-    return found.filter((each) => each !== "look" && each !== "isServing");
-  };
-  const half = (name: string): string[] => [`\`${calls(name).join("`, `")}\``];
-  return [
-    "`widen`, by the resource TrustBundle:",
-    "",
-    ...half("widen"),
-    "",
-    "Pulumi then applies the certificates. `settle`, by the resource Rollout:",
-    "",
-    ...half("settle"),
-  ];
-}
-
-function visit(node: ts.Node, look: (node: ts.Node) => void): void {
-  look(node);
-  ts.forEachChild(node, (child) => visit(child, look));
-}
-
 /** Replaces what stands between the markers of a section. */
 function fill(text: string, section: string, lines: string[]): string {
   const [begin, end] = [`<!-- ${section}: written by make architecture -->`, `<!-- end of ${section} -->`];
@@ -132,6 +92,6 @@ const [folder] = process.argv.slice(2);
 if (folder) process.stdout.write(`${picture(roomsOf(resolve(folder))).join("\n")}\n`);
 else {
   const text = readFileSync(DOCUMENT, "utf8");
-  writeFileSync(DOCUMENT, fill(fill(text, "rooms", picture(roomsOf(repository))), "update", pathOfUpdate()));
-  report("docs/internals/architecture.md has the rooms and the path of one update as they are in the code");
+  writeFileSync(DOCUMENT, fill(text, "rooms", picture(roomsOf(repository))));
+  report("docs/internals/architecture.md has the rooms as they are in the code");
 }

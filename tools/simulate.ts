@@ -61,7 +61,7 @@ function jest(part: string, ...args: string[]): boolean {
     "--coverage",
     `--coverageDirectory=${join(folder, part)}`,
     "--coverageReporters=json",
-    "--collectCoverageFrom=rollout/!(adapters)/*.ts",
+    "--collectCoverageFrom=rollout/!(adapters)/**/*.ts",
   ];
   const { ROLLOUT_SCHEDULES = String(SCHEDULES) } = process.env;
   const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_TALLY: join(folder, "tally") };

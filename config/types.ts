@@ -93,10 +93,12 @@ export interface MigrationSpec {
   removeOld?: true;
 }
 
-/** Work on the members' databases that an update does once. */
+/** Work on the members' databases. */
 export interface MaintenanceSpec {
   /** A token of the user's choice: each new value compacts the history and defragments every member once. */
   defragment?: string;
+  /** Every update defragments the members whose files have at least this size, and more than this share free. */
+  defragmentAbove?: { freePercent: number; minSize: string };
   /** Number of revisions that a compaction keeps. */
   keepRevisions?: number;
 }

@@ -273,8 +273,17 @@ export interface HostRolloutArgs {
 export interface HostMaintenanceArgs {
   /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
+  /** Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down. */
+  defragmentAbove?: HostDefragmentAboveArgs | undefined;
   /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000; while the alarm NOSPACE is raised, 0. */
   keepRevisions?: pulumi.Input<number> | undefined;
+}
+
+export interface HostDefragmentAboveArgs {
+  /** Share of the database that must be free, from 10 to 99. */
+  freePercent: pulumi.Input<number>;
+  /** Smaller databases are left alone. The size is that of the file, with its free space. */
+  minSize?: pulumi.Input<string | number> | undefined;
 }
 
 export interface HostExtraEnvArgs {

@@ -1,5 +1,7 @@
-import { type Check, scalar, section, wholeNumber } from "../fields";
+import * as z from "zod";
+import { type Check, fromJson, scalar, section, wholeNumber } from "../fields";
 import { NOT_EMPTY } from "./certificate";
+import { atLeast, QUANTITY } from "./quantity";
 
 const NOT_NEGATIVE: Check<number> = {
   test: (v) => v >= 0,
@@ -7,11 +9,39 @@ const NOT_NEGATIVE: Check<number> = {
   fix: "Write a number of revisions such as `1000`; 0 keeps no history",
 };
 
+/** A database is never without free pages, so a smaller share would defragment in every update. */
+const SHARE: Check<number> = {
+  test: (v) => v >= 10 && v <= 99,
+  rule: "must be from 10 to 99",
+  fix: "Write the percentage as a whole number, such as `50`",
+};
+
+const defragmentAbove = section({
+  freePercent: wholeNumber(SHARE).describe("Share of the database that must be free, from 10 to 99."),
+  minSize: scalar(QUANTITY, atLeast("1Mi"))
+    .default("100Mi")
+    .describe("Smaller databases are left alone. The size is that of the file, with its free space."),
+});
+
+/** The key reads as if it took a number. */
+function refuseBareShare(value: unknown, context: z.RefinementCtx): unknown {
+  if (typeof fromJson(value) === "object") return value;
+  const fix = "Write the share under the key freePercent, such as `{ freePercent: 50, minSize: 100Mi }`";
+  context.addIssue({ code: "custom", message: "must be a map", params: { fix } });
+  return value;
+}
+
 export const maintenance = section({
   defragment: scalar(NOT_EMPTY)
     .optional()
     .describe(
       "A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing.",
+    ),
+  defragmentAbove: z
+    .preprocess(refuseBareShare, defragmentAbove)
+    .optional()
+    .describe(
+      "Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down.",
     ),
   keepRevisions: wholeNumber(NOT_NEGATIVE)
     .optional()

@@ -3,8 +3,8 @@ import type { LivePod, Member } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
 import { evaluateGate, NO_SPACE } from "../../walk";
 import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
-import { maintenanceState } from "./plan";
-import { readProgress, writeProgress } from "./progress";
+import { doneFor, maintenanceState, type Task } from "./plan";
+import { writeProgress } from "./progress";
 import { readStorage } from "./storage";
 
 /** The members at one moment, at which all of them are healthy. */
@@ -24,15 +24,17 @@ export class Defragmentation {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly token: string,
+    private readonly task: Task,
     private readonly journal: Journal,
   ) {}
 
   async run(): Promise<void> {
-    const read = async () => ({ done: await readProgress(this.cluster, this.token) });
+    const read = async () => ({ done: await doneFor(this.cluster, this.task) });
     this.defragmented = await this.cluster.wait("the progress to be read", read);
     while (await this.cluster.wait("the next step of the maintenance", () => this.next()));
-    await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value: this.token }));
+    const { token: value } = this.task;
+    if (value !== undefined)
+      await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value }));
   }
 
   /** Does the next step. If it fails, the members are observed again before it is repeated. */
@@ -52,7 +54,7 @@ export class Defragmentation {
     if (!open) return reasons.join("; ");
     this.journal.leads(leader);
     const pods = await this.cluster.pods();
-    const alarms = await this.cluster.alarms(pods);
+    const alarms = this.task.disarms ? await this.cluster.alarms(pods) : [];
     const observed = { pods, members, leader, alarms, defragmented: this.defragmented };
     return { pods, members, state: maintenanceState(this.cluster.spec, observed) };
   }
@@ -145,7 +147,9 @@ export class Defragmentation {
   /** Keeps the progress where the next update finds it if this one is killed. */
   private async keep(members: string[]): Promise<void> {
     this.defragmented = members;
-    const write = async () => ({ done: await writeProgress(this.cluster, { token: this.token, members }) });
+    const { token } = this.task;
+    if (token === undefined) return;
+    const write = async () => ({ done: await writeProgress(this.cluster, { token, members }) });
     await this.cluster.wait("the progress to be written", write);
   }
 

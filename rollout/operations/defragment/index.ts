@@ -3,6 +3,7 @@ import { NO_SPACE } from "../../walk";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planMaintenance } from "./plan";
 import { readStorage, storageNotes } from "./storage";
+import { planAbove } from "./threshold";
 
 export { readStorage, storageNotes } from "./storage";
 
@@ -17,19 +18,23 @@ export const defragment: Operation<MaintenancePlan> = {
   ],
 
   async due(update) {
-    const { defragment: token } = update.review.due;
-    if (token === undefined) return undefined;
-    return planMaintenance((await update.look()).observation, update.request.spec, token);
+    const { request, review, previous } = update;
+    const { observation } = await update.look();
+    const { defragment: token, ...others } = review.due;
+    if (token !== undefined) return planMaintenance(observation, request.spec, { token, disarms: true });
+    // A preview cannot know the databases of members that this update gives their data.
+    return previous && Object.keys(others).length === 0 ? planAbove(observation, request.spec) : undefined;
   },
 
-  async plan(planning, { steps, notes, leader }) {
+  async plan(planning, { task, steps, notes, leader }) {
     const { observation } = await planning.look();
     const after = { observation: { ...observation, ...(leader !== undefined && { leader }) }, hasOtherLeader: true };
-    return { steps, notes, after, health: { disarms: [NO_SPACE] } };
+    const kind = task.token === undefined ? "defragment" : undefined;
+    return { steps, notes, after, kind, health: { disarms: [NO_SPACE] } };
   },
 
-  async run(running, { token }) {
-    await new Defragmentation(wantedCluster(running.request, await running.look()), token, running.journal).run();
+  async run(running, { task }) {
+    await new Defragmentation(wantedCluster(running.request, await running.look()), task, running.journal).run();
   },
 
   async remarks(planning) {

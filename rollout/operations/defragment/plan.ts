@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../config";
-import { needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
+import { type Cluster, needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
 import { allSteps, memberStates, NO_SPACE } from "../../walk";
 import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
@@ -7,24 +7,34 @@ import { readProgress } from "./progress";
 /** History that is kept for clients that continue a watch after a short interruption. */
 const DEFAULT_KEEP = 1000;
 
+/** What is asked for. */
+export interface Task {
+  /** The value of `maintenance.defragment`. Absent: no history is compacted, and the databases themselves show the progress. */
+  token?: string;
+  /** Names of the members that are left alone. */
+  spared?: string[];
+  /** Whether the alarm NOSPACE is disarmed afterwards. */
+  disarms: boolean;
+}
+
 /** The maintenance that an update does. */
 export interface MaintenancePlan {
-  token: string;
+  task: Task;
   steps: PlanStep[];
   notes: string[];
   /** The expected leader afterwards; absent if it is not known. */
   leader?: string | undefined;
 }
 
-/** Plans the maintenance for a token that is due; undefined if nothing is left to do for it. */
+/** Plans the maintenance for a task that is due; undefined if nothing is left to do for it. */
 export async function planMaintenance(
   observation: Observation,
   spec: EtcdSpec,
-  token: string,
+  task: Task,
 ): Promise<MaintenancePlan | undefined> {
   const { cluster, leader } = observation;
-  const defragmented = await readProgress(cluster, token);
-  const alarms = await cluster.alarms(observation.pods).catch(() => []);
+  const defragmented = await doneFor(cluster, task);
+  const alarms = task.disarms ? await cluster.alarms(observation.pods).catch(() => []) : [];
   const present = { ...spec, replicas: cluster.spec.replicas };
   const from = maintenanceState(present, { ...observation, alarms, leader, defragmented });
   const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);
@@ -32,7 +42,12 @@ export async function planMaintenance(
   const voters = votersOf(observation);
   const planned = steps.map((step) => maintenancePlanStep(step, voters));
   const notes = steps.some(({ kind }) => kind === "defragment") ? [holdNote(voters)] : [];
-  return { token, steps: planned, notes, leader: state.leader };
+  return { task, steps: planned, notes, leader: state.leader };
+}
+
+/** See `MaintenanceState.defragmented`. */
+export async function doneFor(cluster: Cluster, { token, spared }: Task): Promise<string[] | undefined> {
+  return token === undefined ? spared : readProgress(cluster, token);
 }
 
 /** What was observed of the members. */

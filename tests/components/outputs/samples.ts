@@ -6,7 +6,7 @@ const restoring = (from) => ({
   backup: { schedule: "@daily", before: true, restore: { snapshot: "a.db", discard: true, from } },
 });
 const timeouts = { stepTimeout: "5m", issueTimeout: "5m", lockTimeout: "5m" };
-const maintenance = { defragment: "1", keepRevisions: 100 };
+const maintenance = { defragment: "1", keepRevisions: 100, defragmentAbove: { freePercent: 50, minSize: "1Gi" } };
 const permissions = [{ prefix: "/app/", access: "read" }, { key: "/lock" }];
 
 /** Arguments of `EtcdCluster` that have every key between them. */

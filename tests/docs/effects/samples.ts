@@ -220,6 +220,14 @@ export const STEERING: Record<string, Steering> = {
     "the history is compacted, and every member is defragmented once",
     "tests/rollout/operations/defragment/maintenance.test.ts",
   ],
+  "maintenance.defragmentAbove.freePercent": [
+    "every update defragments the members with more free space",
+    "tests/rollout/operations/defragment/threshold.test.ts",
+  ],
+  "maintenance.defragmentAbove.minSize": [
+    "smaller databases are left alone",
+    "tests/rollout/operations/defragment/threshold.test.ts",
+  ],
   "maintenance.keepRevisions": [
     "decides how much history `maintenance.defragment` keeps",
     "tests/rollout/operations/defragment/maintenance.test.ts",

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { lock } from "../cache.ts";
 import { output } from "../command.ts";
 import { debianFolder } from "../debian.ts";
@@ -144,5 +145,17 @@ async function definePetSets(): Promise<void> {
 /** Applies the CustomResourceDefinitions of a file or folder. */
 async function define(path: string): Promise<void> {
   await kubectl("apply", "--server-side", "--filename", path);
-  await kubectl("wait", "--for=condition=Established", "--timeout=60s", "--filename", path);
+  const established = () => kubectl("wait", "--for=condition=Established", "--timeout=60s", "--filename", path);
+  // kubectl fails at once as long as the list of conditions is null.
+  for (let attempt = 0; attempt < 20; attempt++) {
+    if (
+      await established().then(
+        () => true,
+        (error: Error) => !error.message.includes("accessor error"),
+      )
+    )
+      break;
+    await sleep(500);
+  }
+  await established();
 }

@@ -2,6 +2,7 @@ export { accessAfter, changedCaProblems, changeLines, classify, diffSpecs, fixed
 export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
 export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema } from "./input";
+export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export * from "./names";
 export {
   containsCertificate,

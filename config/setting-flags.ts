@@ -1,4 +1,5 @@
 import { milliseconds, quantityValue } from "./formats";
+import { tokenOptions } from "./jwt";
 import type { CorruptionCheckSpec, EtcdSpec } from "./types";
 import { isNewerMinor, minorOf } from "./versions";
 
@@ -11,7 +12,7 @@ export interface SettingFlag {
   value: string;
 }
 
-type FlagSpec = Pick<EtcdSpec, "settings" | "extraArgs" | "version">;
+type FlagSpec = Pick<EtcdSpec, "settings" | "extraArgs" | "version" | "auth">;
 type Row = [key: string, flag: string, value: string | number | boolean | undefined];
 
 /** The flags for `settings`, by the names that they have in the spec's version of etcd. */
@@ -56,11 +57,12 @@ function gatedChecks({ initial, compactHashInterval, interval }: CorruptionCheck
 }
 
 /**
- * The values of all flags that the user chose, in `settings` or in `extraArgs`. The feature gates of both are merged,
+ * The values of all flags that the user chose, in `settings`, `auth.jwt` or `extraArgs`. The feature gates are merged,
  * because etcd takes them in one flag.
  */
 export function chosenFlags(spec: FlagSpec): Record<string, string> {
   const flags = { ...spec.extraArgs };
+  if (spec.auth?.jwt) flags["auth-token"] = tokenOptions(spec.auth.jwt);
   for (const { flag, value } of settingFlags(spec)) flags[flag] = flags[flag] ? `${flags[flag]},${value}` : value;
   return flags;
 }

@@ -1,3 +1,4 @@
+import type { JwtSpec } from "./jwt";
 import type { HostsSpec } from "./types-hosts";
 import type { LeafAlias, TlsSpec } from "./types-tls";
 
@@ -47,6 +48,7 @@ export interface EtcdSpec {
   tls?: TlsSpec;
   /** Absent: requests to members have no user name; with TLS, the client certificate names the user. */
   auth?: AuthSpec;
+  jobs?: JobsSpec;
   /** Absent: no maintenance is asked for. */
   maintenance?: MaintenanceSpec;
   /** Absent: the cluster begins with data of its own. */
@@ -67,6 +69,8 @@ export interface AuthSpec {
   secretName: string;
   /** Whether etcd demands a user of every client. Absent: that stays as it is. */
   enabled?: boolean;
+  /** Absent: simple tokens. */
+  jwt?: JwtSpec;
   users?: UserSpec[];
 }
 
@@ -91,6 +95,12 @@ export interface MigrationSpec {
   statefulSet: string;
   /** Absent: the old members stay in the cluster. */
   removeOld?: true;
+}
+
+/** Additions to the pods that take and restore snapshots. */
+export interface JobsSpec
+  extends Pick<PodSpec, "labels" | "annotations" | "nodeSelector" | "affinity" | "tolerations" | "priorityClassName"> {
+  resources?: Partial<EtcdSpec["resources"]>;
 }
 
 /** Work on the members' databases. */

@@ -15,18 +15,27 @@ export const DEADLINE_SECONDS = 3600;
 export const KEPT_SECONDS = 6 * 3600;
 
 export interface PodParts
-  extends Pick<core.v1.PodSpec, "initContainers" | "containers" | "volumes" | "affinity" | "serviceAccountName"> {
+  extends Pick<
+    core.v1.PodSpec,
+    "initContainers" | "containers" | "volumes" | "affinity" | "nodeSelector" | "serviceAccountName"
+  > {
   annotations?: Record<string, string>;
 }
 
 /** A Job whose pods read or write snapshots. */
 export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodParts): batch.v1.JobSpec {
-  const { nodeSelector, tolerations, imagePullSecrets } = spec.pod ?? {};
+  const { pod = {}, jobs = {} } = spec;
+  const { nodeSelector, imagePullSecrets } = pod;
+  const tolerations = jobs.tolerations ? [...(pod.tolerations ?? []), ...jobs.tolerations] : pod.tolerations;
+  const placement = { nodeSelector, tolerations, imagePullSecrets, priorityClassName: jobs.priorityClassName };
   return {
     activeDeadlineSeconds: DEADLINE_SECONDS,
     backoffLimit: 3,
     template: {
-      metadata: { labels: labels(spec, "backup"), annotations },
+      metadata: {
+        labels: { ...jobs.labels, ...labels(spec, "backup") },
+        annotations: jobs.annotations ? { ...jobs.annotations, ...annotations } : annotations,
+      },
       spec: {
         // The pods of failed attempts stay, with their logs.
         restartPolicy: "Never",
@@ -34,8 +43,8 @@ export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodPa
         automountServiceAccountToken: false,
         enableServiceLinks: false,
         securityContext: podSecurity(spec.pod),
+        ...(placement as Partial<core.v1.PodSpec>),
         ...parts,
-        ...({ nodeSelector, tolerations, imagePullSecrets } as Partial<core.v1.PodSpec>),
       },
     },
   };
@@ -43,7 +52,7 @@ export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodPa
 
 /** One container of such a pod. */
 export function backupContainer(
-  { imagePullPolicy }: MemberSpec,
+  { imagePullPolicy, jobs }: MemberSpec,
   name: string,
   image: string,
   { env = [], ...fields }: Partial<core.v1.Container>,
@@ -53,7 +62,10 @@ export function backupContainer(
     image,
     imagePullPolicy,
     terminationMessagePolicy: "FallbackToLogsOnError",
-    resources: { requests: { cpu: "50m", memory: "64Mi" } },
+    resources: {
+      requests: { cpu: "50m", memory: "64Mi", ...jobs?.resources?.requests },
+      limits: jobs?.resources?.limits,
+    },
     securityContext: CONTAINER_SECURITY,
     volumeMounts: backupMounts(),
     ...fields,

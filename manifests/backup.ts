@@ -71,7 +71,8 @@ export class BackupJob extends ApiObject {
 
 function jobSpec(spec: MemberSpec, backup: BackupSpec, source: BackupSource): batch.v1.JobSpec {
   const containers = backupContainers(spec, backup, source);
-  return backupJobSpec(spec, { ...containers, volumes: backupVolumes(spec) });
+  const { nodeSelector = spec.pod?.nodeSelector, affinity } = spec.jobs ?? {};
+  return backupJobSpec(spec, { ...containers, nodeSelector, affinity, volumes: backupVolumes(spec) });
 }
 
 /** The volume for the snapshots. */

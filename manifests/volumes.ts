@@ -1,5 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { type Alias, backupClaimName, certificateOf, trustBundleName } from "../config";
+import { type Alias, backupClaimName, certificateOf, JWT_KEY, trustBundleName } from "../config";
 import { asksClients } from "./flags";
 import { CLIENT_PATH, PEER_PATH, SERVER_PATH, SNAPSHOTS_PATH, TRUST_PATH, VOLUME_PATH } from "./place";
 import { memberBundleKey, TRUST_BUNDLE_KEY } from "./trust-bundle";
@@ -38,14 +38,21 @@ function trustMount(spec: MemberSpec, revision: string | undefined): Mount {
   return { volume: { name: "tls-ca", configMap }, mountPath: TRUST_PATH };
 }
 
-/** Undefined on a stage without TLS. The data volume comes from the claim template. */
+function memberMounts(spec: MemberSpec, template: MemberTemplate): Mount[] {
+  const { jwt } = spec.auth ?? {};
+  if (!jwt) return tlsMounts(spec, template);
+  const secret = { secretName: jwt.secretName, defaultMode: KEY_MODE, items: [{ key: jwt.key, path: JWT_KEY.file }] };
+  return [{ volume: { name: "pulumi-etcd-jwt", secret }, mountPath: JWT_KEY.folder }, ...tlsMounts(spec, template)];
+}
+
+/** Undefined if members mount no key. The data volume comes from the claim template. */
 export function volumes(spec: MemberSpec, template: MemberTemplate) {
-  const mounts = tlsMounts(spec, template);
+  const mounts = memberMounts(spec, template);
   return mounts.length === 0 ? undefined : mounts.map(({ volume }) => volume);
 }
 
 export function volumeMounts(spec: MemberSpec, template: MemberTemplate) {
-  return [{ name: DATA_VOLUME, mountPath: VOLUME_PATH }, ...readOnly(tlsMounts(spec, template))];
+  return [{ name: DATA_VOLUME, mountPath: VOLUME_PATH }, ...readOnly(memberMounts(spec, template))];
 }
 
 function readOnly(mounts: Mount[]) {

@@ -53,6 +53,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch]
+  # Optional: previews ask in a dry run whether the namespace admits the pods. No pod is created this way.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [create]
   # Only for a repair: while members refuse each other's certificates, evictions are not possible. Preview checks this
   # right only if a repair is needed.
   - apiGroups: [""]

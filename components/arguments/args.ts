@@ -26,6 +26,8 @@ export interface EtcdClusterArgs {
   resources?: ResourcesArgs | undefined;
   /** Placement of the members' pods, and additions to them. Changes restart the members one at a time. */
   pod?: PodArgs | undefined;
+  /** Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts nothing. */
+  jobs?: JobsArgs | undefined;
   /** The Services of the cluster: how clients outside of the Kubernetes cluster reach the members, and the IP families. Changing it restarts nothing. */
   service?: ServiceArgs | undefined;
   /** Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts nothing. */
@@ -101,6 +103,8 @@ export interface AuthArgs {
   secretName: pulumi.Input<string>;
   /** Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is. */
   enabled?: boolean | undefined;
+  /** Members issue signed tokens, which every member accepts, also after its restart. A change restarts the members. Default: etcd's simple tokens. */
+  jwt?: JwtArgs | undefined;
   /** Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted; without the list, all stay. Other users and roles stay as they are. */
   users?: UserArgs[] | undefined;
 }
@@ -121,6 +125,17 @@ export interface PermissionArgs {
   key?: pulumi.Input<string> | undefined;
   /** What the user may do with these keys, in etcd's words. Default: `"readwrite"`. */
   access?: pulumi.Input<"read" | "write" | "readwrite"> | undefined;
+}
+
+export interface JwtArgs {
+  /** Name of a Secret in the cluster's namespace. */
+  secretName: pulumi.Input<string>;
+  /** The entry of that Secret with the private key in PEM; with `HS*`, with the shared secret. */
+  key: pulumi.Input<string>;
+  /** The algorithm, which must fit the key. Default: `"RS256"`. */
+  signMethod?: pulumi.Input<"RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "HS256" | "HS384" | "HS512"> | undefined;
+  /** How long a token is valid. Default: `"5m"`. */
+  ttl?: pulumi.Input<string> | undefined;
 }
 
 export interface TlsArgs {
@@ -530,6 +545,30 @@ export interface ServiceArgs {
   ipFamilyPolicy?: pulumi.Input<"SingleStack" | "PreferDualStack" | "RequireDualStack"> | undefined;
   /** IP families of the Services, also of the headless one. The first cannot be changed once the Services exist. Default: that of the Kubernetes cluster. */
   ipFamilies?: pulumi.Input<pulumi.Input<"IPv4" | "IPv6">[]> | undefined;
+}
+
+export interface JobsArgs {
+  /** As in a container's `resources`. The trial of a restore runs an etcd on the whole data. */
+  resources?: JobsResourcesArgs | undefined;
+  /** Additional labels of the pods. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Additional annotations of the pods. */
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Labels of the nodes on which snapshots are taken. A restore runs where members do. Default: `pod.nodeSelector`. */
+  nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Affinity of the pods that take snapshots. Default: none. */
+  affinity?: pulumi.Input<core.v1.Affinity> | undefined;
+  /** Taints of nodes that the pods tolerate, in addition to `pod.tolerations`. */
+  tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
+  /** Name of the PriorityClass. */
+  priorityClassName?: pulumi.Input<string> | undefined;
+}
+
+export interface JobsResourcesArgs {
+  /** Guaranteed resources of each container. Default: cpu 50m, memory 64Mi. */
+  requests?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Maximum resources of each container. Default: no limit. */
+  limits?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
 }
 
 export interface PodArgs {

@@ -3,10 +3,11 @@ import type { EtcdSpec, FieldChange } from "../types";
 
 /**
  * Fields that by themselves change no pod template and no certificate. `version` changes pods only through `image` and
- * flags; `settings` and `extraArgs` only through flags, which are compared as a whole. `monitoring.tls` opens a port.
+ * flags; `settings` and `extraArgs` only through flags, which are compared as a whole. `monitoring.tls` opens a port,
+ * and `auth.jwt` mounts a key.
  */
 const INDIRECT =
-  /^(replicas|storage|claims|rollout|createNamespace|version|auth|service|networkPolicy|monitoring(?!\.tls$)|settings|extraArgs|backup|maintenance|migrate)(\.|$)/;
+  /^(replicas|storage|claims|rollout|createNamespace|version|auth(?!\.jwt)|service|networkPolicy|monitoring(?!\.tls$)|settings|extraArgs|backup|jobs|maintenance|migrate)(\.|$)/;
 
 /** A new token rotates once. Removing the token does nothing. */
 export function isRotation(old: EtcdSpec, next: EtcdSpec): boolean {

@@ -1,6 +1,8 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text } from "../fields";
-import { NOT_EMPTY, OBJECT_NAME } from "./certificate";
+import { durationSeconds } from "../formats";
+import { SIGN_METHODS } from "../jwt";
+import { GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 
 /** Keys of other characters are possible in etcd, but nobody writes them into a config. */
 const PRINTABLE: Check<string> = {
@@ -36,6 +38,27 @@ const user = section({
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
 
+const SECRET_KEY: Check<string> = {
+  test: (v) => /^[\w.-]+$/.test(v),
+  rule: "must be the name of an entry in the Secret: letters, digits and `- _ .`",
+  fix: "Write a name such as `jwt-token.pem`, not the private key itself",
+};
+
+const LIFETIME: Check<string> = {
+  test: (v) => durationSeconds(v)! >= 10,
+  rule: "must be at least 10s",
+  fix: "Write a duration such as `10m`",
+};
+
+const jwt = section({
+  secretName: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace."),
+  key: text(SECRET_KEY).describe(
+    "The entry of that Secret with the private key in PEM; with `HS*`, with the shared secret.",
+  ),
+  signMethod: z.enum(SIGN_METHODS).prefault("RS256").describe("The algorithm, which must fit the key."),
+  ttl: text(GO_DURATION, LIFETIME).prefault("5m").describe("How long a token is valid."),
+});
+
 export const auth = section({
   secretName: text(OBJECT_NAME).describe(
     "Name of a Secret of type kubernetes.io/basic-auth in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored.",
@@ -44,6 +67,11 @@ export const auth = section({
     .optional()
     .describe(
       "Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is.",
+    ),
+  jwt: jwt
+    .optional()
+    .describe(
+      "Members issue signed tokens, which every member accepts, also after its restart. A change restarts the members. Default: etcd's simple tokens.",
     ),
   users: list(user)
     .optional()

@@ -6,10 +6,11 @@ import { auth } from "./auth";
 import { backup } from "./backup";
 import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 import { IMAGE } from "./image";
+import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
 import { monitoring } from "./monitoring";
 import { networkPolicy } from "./network-policy";
-import { annotations, labels, pod } from "./pod";
+import { annotations, labels, pod, quantities } from "./pod";
 import { POSITIVE, QUANTITY } from "./quantity";
 import { NOT_RESERVED } from "./reserved-flags";
 import { service } from "./service";
@@ -88,15 +89,6 @@ const ENV_NAME: Check<string>[] = [
   },
   { test: (v) => v !== "POD_NAME", rule: "is set by pulumi-etcd", fix: "Choose another name" },
 ];
-
-const RESOURCE: Check<string> = {
-  test: (v) => /^([a-z0-9.-]+\/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/.test(v),
-  rule: "must be the name of a resource",
-  fix: "Write `cpu`, `memory` or `ephemeral-storage`",
-};
-
-/** Quantities by resource, such as `{ cpu: "1" }`. */
-const quantities = () => mapOf(check(z.string(), RESOURCE), scalar(QUANTITY)).optional();
 
 const workload = z.preprocess(
   (value) => (typeof value === "string" && !value.trim().startsWith("{") ? { kind: value } : value),
@@ -213,6 +205,11 @@ export const clusterConfig = z.strictObject({
   pod: pod
     .optional()
     .describe("Placement of the members' pods, and additions to them. Changes restart the members one at a time."),
+  jobs: jobs
+    .optional()
+    .describe(
+      "Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts nothing.",
+    ),
   service: service
     .optional()
     .describe(

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text } from "../fields";
 import { OBJECT_NAME } from "./certificate";
+import { QUANTITY } from "./quantity";
 
 /** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
 export const KUBERNETES_TYPE = "x-kubernetes-type";
@@ -40,13 +41,14 @@ export const labels = () => mapOf(check(z.string(), LABEL_KEY, NOT_SELECTING), s
 /** Additional annotations of an object. */
 export const annotations = () => mapOf(check(z.string(), LABEL_KEY, NOT_OWN), scalar());
 
+/** Labels that a node must have. */
+export const nodeLabels = () => mapOf(check(z.string(), LABEL_KEY), scalar(LABEL_VALUE));
+
 /** Additions to the members' pods, by the names that they have in the Kubernetes API. */
 export const pod = section({
   labels: labels().optional().describe("Additional labels of the pods."),
   annotations: annotations().optional().describe("Additional annotations of the pods."),
-  nodeSelector: mapOf(check(z.string(), LABEL_KEY), scalar(LABEL_VALUE))
-    .optional()
-    .describe("Labels of the nodes on which members may run."),
+  nodeSelector: nodeLabels().optional().describe("Labels of the nodes on which members may run."),
   affinity: kubernetesObject("Affinity")
     .optional()
     .describe(
@@ -77,3 +79,12 @@ export const pod = section({
     ),
   volumes: list(kubernetesObject("Volume")).optional().describe("Volumes for `initContainers` and `sidecars`."),
 });
+
+const RESOURCE: Check<string> = {
+  test: (v) => /^([a-z0-9.-]+\/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$/.test(v),
+  rule: "must be the name of a resource",
+  fix: "Write `cpu`, `memory` or `ephemeral-storage`",
+};
+
+/** Quantities by resource, such as `{ cpu: "1" }`. */
+export const quantities = () => mapOf(check(z.string(), RESOURCE), scalar(QUANTITY)).optional();

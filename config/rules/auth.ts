@@ -8,8 +8,11 @@ export function maintainsUsers({ auth }: Pick<EtcdSpec, "auth">): boolean {
 }
 
 /** Settings of `auth` with which a user could not connect. */
-export function* authProblems({ auth, tls }: EtcdSpec): Iterable<ConfigProblem> {
+export function* authProblems({ auth, tls, extraArgs }: EtcdSpec): Iterable<ConfigProblem> {
   if (!auth) return;
+  const { "auth-token": token } = extraArgs;
+  if (auth.jwt && token !== undefined)
+    yield problem("extraArgs.auth-token", token, "cannot be combined with etcd:auth.jwt", "Leave it out");
   const showsCertificates = tls?.client.auth === "required";
   const users = auth.users ?? [];
   yield* repeated("auth.users", "name", users, "Remove one of the two");

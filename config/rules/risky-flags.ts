@@ -118,6 +118,7 @@ export function* riskyFlagWarnings({ extraArgs, hosts, tls }: EtcdSpec): Iterabl
     const file = /(^|=)(\/[^,]+)/.exec(extraArgs[flag] ?? "")?.[2];
     if (file === undefined || WRITABLE.test(file) || (!tls && flag !== "auth-token")) continue;
     const rule = `must be a file of the image, because pulumi-etcd mounts none: without ${file}, ${consequence}`;
-    yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, "Build an image with the file (etcd:image)");
+    const fix = flag === "auth-token" ? "Use etcd:auth.jwt, or build" : "Build";
+    yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, `${fix} an image with the file (etcd:image)`);
   }
 }

@@ -5,11 +5,12 @@ import {
   type Cluster,
   isOnKubernetes,
   MAKE_SECRET,
-  Refusal,
   readUser,
+  refuse,
   showsCertificates,
 } from "../cluster";
 import type { Authentication, LivePod } from "../ports";
+import { jwtProblems } from "./jwt";
 
 /**
  * Throws `Refusal` if etcd's authentication is on and the update has no user of the role root, or will have none after
@@ -17,14 +18,22 @@ import type { Authentication, LivePod } from "../ports";
  * cluster does not answer, this does not throw.
  */
 export async function demandAuthentication(cluster: Cluster, pods: LivePod[]): Promise<void> {
-  const { spec, ports } = cluster;
-  if (spec.auth && isOnKubernetes(cluster)) await readUser(cluster.ports, spec.namespace, spec.auth);
-  if (!pods.some((pod) => pod.ready)) return;
+  const { spec } = cluster;
+  if (spec.auth && isOnKubernetes(cluster)) {
+    await readUser(cluster.ports, spec.namespace, spec.auth);
+    refuse(await jwtProblems(cluster));
+  }
+  refuse(await denialProblems(cluster, pods));
+}
+
+/** What the members in these pods have against the update's user. */
+export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+  if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
-    .askAny(pods, (address) => ports.etcd.authentication(address, CALL_DEADLINE_MS))
+    .askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS))
     .catch(() => ({ on: false }) as Authentication);
-  const problem = found.on ? userProblem(spec, found.denied) : undefined;
-  if (problem) throw new Refusal([problem]);
+  const problem = found.on ? userProblem(cluster.spec, found.denied) : undefined;
+  return problem ? [problem] : [];
 }
 
 function userProblem(spec: EtcdSpec, denied: string | undefined): ConfigProblem | undefined {

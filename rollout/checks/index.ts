@@ -1,8 +1,9 @@
-export { demandAuthentication } from "./authentication";
+export { demandAuthentication, denialProblems } from "./authentication";
 export { backupNote, checkRestoreSource, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
+export { withMissingPods } from "./missing-pods";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {
   type Claim,
@@ -13,7 +14,9 @@ export {
   isOurs,
   refuseForeign,
 } from "./ownership";
+export { tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
+export { warnWithoutQuorum } from "./quorum";
 export { checkReplacement } from "./replacement";
 export {
   demandRights,

@@ -47,6 +47,7 @@ async function missingObjects(cluster: KubeCluster): Promise<ConfigProblem[]> {
     ];
   });
   if (auth) named.push({ path: "etcd:auth.secretName", kind: "Secret", name: auth.secretName });
+  if (auth?.jwt) named.push({ path: "etcd:auth.jwt.secretName", kind: "Secret", name: auth.jwt.secretName });
   const found = await Promise.all(named.map(({ kind, name }) => cluster.get("v1", kind, name)));
   return named
     .filter((_, index) => !found[index])

@@ -1,7 +1,7 @@
 import type { EtcdSpec, OperationKind } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { clockSkew, lateClockProblem, withClockSkew } from "../checks";
+import { clockSkew, lateClockProblem, withClockSkew, withMissingPods } from "../checks";
 import { Cluster, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
 import type { KubePorts } from "../ports";
 import { SERVE_STEP } from "../tls";
@@ -63,7 +63,8 @@ export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: E
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
   const update = async (guarded: KubePorts): Promise<Outcome> => {
     const execution = new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec));
-    return outcomeOf(execution, await wholeUpdate(execution, firstHalf, renewed));
+    const whole = () => wholeUpdate(execution, firstHalf, renewed);
+    return outcomeOf(execution, await withMissingPods(execution.cluster, whole));
   };
   return withFailureEvent(ports, spec, () => withClockSkew(ports, () => withLease(ports, spec, holder, update)));
 }

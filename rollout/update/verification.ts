@@ -1,6 +1,6 @@
 import { certificateOf, clientUrl, memberHost, memberName, peerUrl, serviceUrl } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
-import { withClockSkew } from "../checks";
+import { withClockSkew, withMissingPods } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, isOnKubernetes, ordinalOf, readBundle } from "../cluster";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 import { evaluateGate } from "../walk";
@@ -28,7 +28,7 @@ export interface MembershipFacts {
  * `knocks`: see `inspectMembership`.
  */
 export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
-  return withClockSkew(cluster.ports, () => awaitVerified(cluster, knocks));
+  return withClockSkew(cluster.ports, () => withMissingPods(cluster, () => awaitVerified(cluster, knocks)));
 }
 
 async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {

@@ -10,7 +10,14 @@ import {
   type Update,
   type UpdateRequest,
 } from "../action";
-import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
+import {
+  checkOwnership,
+  checkPrerequisites,
+  checkReplacement,
+  demandAuthentication,
+  refuseForeign,
+  warnWithoutQuorum,
+} from "../checks";
 import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -19,6 +26,7 @@ import { memberStates, refuseUnhealthy } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import { Execution } from "./execution";
 import { operationsOf, settle } from "./order";
+import { checkPods } from "./pods";
 import { demandQuota } from "./quota";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
@@ -29,13 +37,14 @@ export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed 
   // Problems of the config alone come first.
   const { kind } = classify(update.previous, update.request.spec);
   const start = await update.do(admit, firstHalf);
-  if (start === "planned") return kind;
+  if (start === "planned") return update.do(checkPods).then(() => kind);
   await update.do(checkMembers);
   await settle(update, await firstHalf(), renewed);
   if (start !== "new") {
     await update.do(confirm);
     await update.do(dropSecrets);
   }
+  await update.do(checkPods);
   return update.do(conclude, { kind, isNew: start === "new" });
 }
 
@@ -48,7 +57,10 @@ const admit: KubeAction<FirstHalf, "running" | "new" | "planned" | undefined> = 
     const { cluster, request, previous } = planning;
     // Without the kinds and rights that are missing, nothing below can be asked.
     refuse(await checkPrerequisites(cluster, previous));
-    const { workload } = (await planning.live()).observation;
+    const { observation } = await planning.live();
+    const { workload } = observation;
+    // With TLS, the preview of the first half has done so.
+    if (!request.spec.tls) await warnWithoutQuorum(observation);
     if (!workload) return { ...(await planFirst(planning)), result: "planned" };
     refuse(checkOwnership(request.spec, request, workload, previous));
     refuse(checkReplacement(request.spec, workload, previous));

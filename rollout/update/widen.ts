@@ -1,14 +1,23 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { demandAuthentication, demandRights, withClockSkew } from "../checks";
-import { Cluster, Journal, type KubeCluster, type Record, withFailureEvent, withLease } from "../cluster";
+import { demandAuthentication, demandRights, warnWithoutQuorum, withClockSkew, withMissingPods } from "../checks";
+import {
+  Cluster,
+  hasKubernetes,
+  Journal,
+  type KubeCluster,
+  type Record,
+  withFailureEvent,
+  withLease,
+} from "../cluster";
 import type { KubePorts } from "../ports";
 import { demandGivenSecrets, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { widen } from "./order";
+import { checkPods } from "./pods";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 
@@ -42,9 +51,11 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   await demandGivenSecrets(cluster);
   const rehearsal = new Rehearsal(cluster, request, previous);
   const { observation, bundle } = await rehearsal.live();
+  if (hasKubernetes(observation)) await warnWithoutQuorum(observation);
   await demandAuthentication(observation.cluster, observation.pods);
   await demandQuota(observation, spec, previous);
   const settled = await widen(rehearsal);
+  await rehearsal.do(checkPods);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = findings.steps.length > issuersOf(spec).length;
@@ -78,7 +89,7 @@ async function widenAlone(ports: KubePorts, request: TrustRequest): Promise<Trus
   const journal = new Journal(ports, request.spec);
   await demandGivenSecrets(cluster);
   const execution = new Execution(cluster, request, request.previous, journal);
-  const settled = (await widen(execution))!.pem!;
+  const settled = (await withMissingPods(cluster, () => widen(execution)))!.pem!;
   // Somebody may have deleted it since.
   await restoreBundle(execution);
   const caBundle = (await execution.look()).bundle!.pem!;

@@ -27,7 +27,9 @@ export class SimulatedKube implements KubePort {
   }
 
   async missingRights(rights: Right[]) {
-    return rights.filter(({ resource, verb }) => this.world.forbidden.has(`${verb} ${resource}`));
+    // A dry run would be a change to the schedules of faults, so only tests of admission allow it.
+    const isForbidden = (right: string) => right === "create pods" || this.world.forbidden.has(right);
+    return rights.filter(({ resource, verb }) => isForbidden(`${verb} ${resource}`));
   }
 
   async serves(apiVersion: string, kind: string) {

@@ -12,6 +12,9 @@ export const OLD = "old";
 export class OldSet {
   replicas: number;
   containers: object[] = [];
+  volumes: object[] = [];
+  labels: Record<string, string> = {};
+  annotations: Record<string, string> = {};
 
   constructor(
     private readonly world: World,
@@ -62,8 +65,8 @@ export class OldSet {
   }
 
   live(): LiveWorkload {
-    const metadata = { name: OLD, namespace: this.world.spec.namespace };
-    const spec = { serviceName: OLD, template: { spec: { containers: this.containers } } };
+    const metadata = { name: OLD, namespace: this.world.spec.namespace, labels: this.labels };
+    const spec = { serviceName: OLD, template: { spec: { containers: this.containers, volumes: this.volumes } } };
     const object: KubeObject = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
     return {
       kind: "StatefulSet",
@@ -72,7 +75,7 @@ export class OldSet {
       observedGeneration: 1,
       replicas: this.replicas,
       updateRevision: OLD,
-      annotations: {},
+      annotations: this.annotations,
       templateAnnotations: {},
       object,
     };

@@ -51,6 +51,8 @@ export class KubeError extends Error {
   readonly reason: KubeErrorReason;
   readonly status?: number;
   readonly server: string;
+  /** The message of the API server or of the network. */
+  readonly detail: string;
 
   constructor(details: KubeErrorDetails, options?: ErrorOptions) {
     const { server, verb, object, reason, status, detail } = details;
@@ -60,6 +62,7 @@ export class KubeError extends Error {
     this.reason = reason;
     this.status = status;
     this.server = server;
+    this.detail = detail;
   }
 }
 

@@ -11,7 +11,7 @@ import { type KubeObservation, type PlanStep, refuse } from "../../cluster";
 import { checkVolumes, lostClusterProblems } from "../../data";
 import type { KubePorts } from "../../ports";
 import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
-import { oldSettingsNotes, planMigration } from "../migrate";
+import { oldSetRemarks, planMigration } from "../migrate";
 import { planSize, sizePlanStep } from "../resize";
 import { callOffStep, firstRestore, planRestore } from "../restore";
 
@@ -36,10 +36,10 @@ export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
     ? await planMigration(cluster)
     : await planData(observation, { ...review.ledger, restoring }, asked);
   const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
-  if (spec.migrate) notes.push(...(await oldSettingsNotes(cluster)));
+  const old = await oldSetRemarks(cluster);
   const ended = restoring ? undefined : review.ledger.restoring;
   const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
-  return { steps, notes };
+  return { steps, notes: [...notes, ...old.notes], warnings: old.warnings };
 }
 
 async function planData(

@@ -14,12 +14,12 @@ import {
 } from "./migration";
 import { withoutOldMembers } from "./old-members";
 import { OldMembersChange } from "./old-members-change";
-import { oldSettingsNotes } from "./old-settings";
+import { oldSetRemarks } from "./remarks";
 import { createStopped, resumeMigration } from "./workload";
 
 export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
 export { planMigration } from "./migration";
-export { oldSettingsNotes } from "./old-settings";
+export { oldSetRemarks } from "./remarks";
 export { withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
@@ -58,7 +58,7 @@ export const joinOld: KubeOperation<true> = {
   async remarks(planning) {
     const { cluster } = planning;
     const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
-    return { notes: hasEnded ? leftForGoodNotes(cluster.spec) : await oldSettingsNotes(cluster), place: "last" };
+    return { ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldSetRemarks(cluster)), place: "last" };
   },
 };
 

@@ -1,6 +1,13 @@
-import { type ConfigProblem, describeProblem, type EtcdSpec, minorOf } from "../../../config";
+import {
+  type ConfigProblem,
+  describeProblem,
+  type EtcdSpec,
+  isNewerMinor,
+  minorOf,
+  OLDEST_VERSION,
+} from "../../../config";
 import { finalStage, peerScheme } from "../../../manifests";
-import { copyProblems } from "../../checks";
+import { copyProblems, denialProblems } from "../../checks";
 import {
   CALL_DEADLINE_MS,
   isMigrated,
@@ -13,8 +20,9 @@ import {
   withFirstMember,
 } from "../../cluster";
 import { usedVolumes } from "../../data";
-import type { LivePod, Member } from "../../ports";
+import type { LivePod, LiveWorkload, Member } from "../../ports";
 import { learnerProblem, planSize, sizePlanStep } from "../resize";
+import { oldFlag } from "./old-flags";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
 import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
 
@@ -105,6 +113,7 @@ export function migrationNotes({ migrate }: EtcdSpec, removes: boolean): string[
 const PATH = "etcd:migrate.statefulSet";
 /** For how long an update waits for an answer, in milliseconds. */
 const ANSWER_DEADLINE_MS = 30_000;
+const IMPOSSIBLE = "This cannot be migrated: restore a snapshot of it into the new cluster instead (docs/backups.md)";
 const WITHOUT_TLS = "Leave etcd:tls out, and add it once they have left (etcd:migrate.removeOld)";
 
 function refusal({ migrate }: EtcdSpec, rule: string, fix: string): ConfigProblem {
@@ -112,15 +121,31 @@ function refusal({ migrate }: EtcdSpec, rule: string, fix: string): ConfigProble
 }
 
 /** Why nobody can join the other StatefulSet, as far as Kubernetes knows. */
-async function podProblems({ spec, ports }: KubeCluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+  const { spec, ports } = cluster;
   const down = pods.filter(({ ready }) => !ready).map(({ name }) => name);
-  if (down.length === 0 && pods.length > 0) return [];
-  if (!(await oldWorkload(ports.kube, spec))) {
+  const old = await oldWorkload(ports.kube, spec);
+  if (down.length === 0 && pods.length > 0) return ownCertificateProblems(cluster, old);
+  if (!old) {
     const rule = `there is no StatefulSet ${spec.namespace}/${spec.migrate!.statefulSet}`;
     return [refusal(spec, rule, "Write the name of the StatefulSet that runs etcd")];
   }
   const rule = `all its pods must be ready: ${down.join(", ") || "there is none"}`;
   return [refusal(spec, rule, "Fix them first (kubectl describe pod, kubectl logs)")];
+}
+
+/** No issuer can be chosen for members that sign their own certificates. */
+async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | undefined): Promise<ConfigProblem[]> {
+  const isAutomatic = async (flag: string, urls: string): Promise<boolean> =>
+    /^(1|t|true)$/i.test((await oldFlag(cluster, old, flag)) ?? "") &&
+    /https:/.test((await oldFlag(cluster, old, urls)) ?? "");
+  const found = await Promise.all([
+    isAutomatic("auto-tls", "listen-client-urls"),
+    isAutomatic("peer-auto-tls", "listen-peer-urls"),
+  ]);
+  return found.includes(true)
+    ? [refusal(cluster.spec, "its members sign their own certificates (auto-tls)", IMPOSSIBLE)]
+    : [];
 }
 
 /** What an answer of the other StatefulSet's members tells. */
@@ -150,12 +175,15 @@ async function findJoinable(cluster: KubeCluster): Promise<Joinable> {
   const { spec } = cluster;
   const pods = await cluster.oldPods();
   const found = await podProblems(cluster, pods);
+  if (found.length === 0) found.push(...(await denialProblems(cluster, pods)));
   if (found.length > 0) return { problems: found, members: [] };
   const all = await cluster.members([]);
   // An interrupted update may have added the first member already.
   const members = all.filter((member) => ordinalOf(spec, member) === undefined);
   const { version } = await cluster.status(pods[0]!);
   const names = pods.map(({ name }) => name);
+  const unfit = unfitProblem(spec, members, version);
+  if (unfit) return { problems: [unfit], members: [] };
   const problems = [...strangers(spec, members, names), ...differences(spec, members, version)];
   problems.push(...(await copyProblems(cluster, pods)));
   const learners = members.filter(({ isLearner }) => isLearner);
@@ -172,6 +200,24 @@ function silence(spec: EtcdSpec, { message }: Error): ConfigProblem {
     ? `Use the CA that has signed their certificates as the issuer of etcd:tls. If they have no TLS: ${WITHOUT_TLS}`
     : "If they have TLS, set etcd:tls with the CA that has signed their certificates as the issuer";
   return refusal(spec, `its members must answer on port 2379 ${how}: ${message}`, fix);
+}
+
+/** What no config can meet. The members have answered with the scheme of the spec. */
+function unfitProblem(spec: EtcdSpec, members: Member[], version: string): ConfigProblem | undefined {
+  if (isNewerMinor(minorOf(OLDEST_VERSION), minorOf(version))) {
+    const rule = `its members run etcd ${version}, and pulumi-etcd needs ${minorOf(OLDEST_VERSION)} or later`;
+    return refusal(spec, rule, `Upgrade them to ${minorOf(OLDEST_VERSION)} first, one minor release at a time`);
+  }
+  const { peer, client } = finalStage(spec);
+  const isOther = members.some(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${peerScheme({ peer })}:`)));
+  // With `alsoPlaintext`, an answer does not tell whether they have TLS for clients.
+  if (!isOther || client === "bridge") return undefined;
+  const [has, lacks] = spec.tls ? ["for clients", "between members"] : ["between members", "for clients"];
+  return refusal(
+    spec,
+    `its members have TLS ${has}, but not ${lacks}, and new members have both or neither`,
+    IMPOSSIBLE,
+  );
 }
 
 /** Members elsewhere would stay in the cluster for ever. */

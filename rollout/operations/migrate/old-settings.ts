@@ -1,64 +1,113 @@
-import { chosenFlags } from "../../../config";
-import { bytes, type KubeCluster, oldWorkload, quotaOf } from "../../cluster";
+import { chosenFlags, type EtcdSpec } from "../../../config";
+import { bytes, type KubeCluster, quotaOf } from "../../cluster";
+import type { LiveWorkload } from "../../ports";
+import { oldFlag, secretAt } from "./old-flags";
 
-interface Container {
-  command?: string[];
-  args?: string[];
-  env?: { name: string; value?: string; valueFrom?: { configMapKeyRef?: { name: string; key: string } } }[];
-  envFrom?: { prefix?: string; configMapRef?: { name: string } }[];
+/** What the old members have and the config lacks. */
+interface Lack {
+  note?: string;
+  warning?: string;
+  /** The config that keeps it. */
+  keys: Record<string, string>;
 }
 
-/** Notes on what keeps the old members from running full, if the config lacks it. */
-export async function oldSettingsNotes(cluster: KubeCluster): Promise<string[]> {
-  const { spec, ports } = cluster;
-  const old = await oldWorkload(ports.kube, spec);
-  const { template } = (old?.object.spec ?? {}) as { template?: { spec: { containers: Container[] } } };
-  const setting = async (flag: string): Promise<string | undefined> => {
-    const values = await Promise.all((template?.spec.containers ?? []).map((each) => flagOf(cluster, each, flag)));
-    return values.find((value) => value !== undefined);
-  };
+type Flag = (name: string) => Promise<string | undefined>;
+
+/** Flags that one key stands for, and how its value is written. */
+const PLAIN: [flag: string, key: string, value: (number: number) => string][] = [
+  ["heartbeat-interval", "heartbeatInterval", (ms) => `${ms}ms`],
+  ["election-timeout", "electionTimeout", (ms) => `${ms}ms`],
+  ["snapshot-count", "snapshotCount", String],
+  ["max-request-bytes", "maxRequestSize", quantity],
+  ["max-txn-ops", "maxTxnOps", String],
+  ["max-concurrent-streams", "maxConcurrentStreams", String],
+];
+
+/** What the new members would do differently, and the command that keeps the settings of the old ones. */
+export async function oldSettings(
+  cluster: KubeCluster,
+  old: LiveWorkload,
+): Promise<{ notes: string[]; warnings: string[] }> {
+  const { spec } = cluster;
+  const flag: Flag = (name) => oldFlag(cluster, old, name);
   const members = `the members of StatefulSet ${spec.migrate!.statefulSet}`;
-  const notes: string[] = [];
-  const extraArgs = { "quota-backend-bytes": (await setting("quota-backend-bytes")) ?? "0" };
-  const quota = quotaOf({ ...spec, settings: {}, extraArgs });
-  if (quota > quotaOf(spec))
-    notes.push(
-      `${members} have ${Number.isFinite(quota) ? `a quota of ${bytes(quota)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one counts for all. To keep theirs, set etcd:settings.quota`,
-    );
-  const retention = await setting("auto-compaction-retention");
-  if (compacts(retention) && !compacts(chosenFlags(spec)["auto-compaction-retention"]))
-    notes.push(
-      `${members} compact their history (mode ${(await setting("auto-compaction-mode")) ?? "periodic"}, retention ${retention}), and the new ones do not: it grows without limit once a new member leads. To keep that, set etcd:settings.autoCompaction`,
-    );
-  return notes;
+  const found = await Promise.all([
+    quota(spec, flag),
+    compaction(spec, flag),
+    limits(spec, flag),
+    tokens(spec, flag, old),
+  ]);
+  const lacks = found.filter((lack) => lack !== undefined);
+  const keys = lacks.flatMap((lack) => Object.entries(lack.keys).map(([key, value]) => `--plaintext ${key}=${value}`));
+  const command = `to keep the settings of ${members}: pulumi config set-all --path ${keys.join(" ")}`;
+  return {
+    notes: [
+      ...lacks.flatMap(({ note }) => (note ? [`${members} ${note}`] : [])),
+      ...(keys.length > 0 ? [command] : []),
+    ],
+    warnings: lacks.flatMap(({ warning }) => (warning ? [`${members} ${warning}`] : [])),
+  };
+}
+
+async function quota(spec: EtcdSpec, flag: Flag): Promise<Lack | undefined> {
+  const extraArgs = { "quota-backend-bytes": (await flag("quota-backend-bytes")) ?? "0" };
+  const theirs = quotaOf({ ...spec, settings: {}, extraArgs });
+  if (!(theirs > quotaOf(spec))) return undefined;
+  const isLimited = Number.isFinite(theirs);
+  return {
+    note: `have ${isLimited ? `a quota of ${bytes(theirs)}` : "no quota"}, and the new ones ${bytes(quotaOf(spec))}: the smaller one counts for all. To keep theirs, set etcd:settings.quota`,
+    keys: isLimited ? { "settings.quota": quantity(theirs) } : {},
+  };
+}
+
+async function compaction(spec: EtcdSpec, flag: Flag): Promise<Lack | undefined> {
+  const [retention, mode = "periodic"] = [await flag("auto-compaction-retention"), await flag("auto-compaction-mode")];
+  if (!compacts(retention) || compacts(chosenFlags(spec)["auto-compaction-retention"])) return undefined;
+  return {
+    note: `compact their history (mode ${mode}, retention ${retention}), and the new ones do not: it grows without limit once a new member leads. To keep that, set etcd:settings.autoCompaction`,
+    keys: ifPlain({ "settings.autoCompaction.mode": mode, "settings.autoCompaction.retention": retention }),
+  };
 }
 
 function compacts(retention = ""): boolean {
   return !/^(0+[a-z]*)?$/.test(retention);
 }
 
-/** From the command, also inside a script, or from the flag's variable. */
-async function flagOf(cluster: KubeCluster, container: Container, flag: string): Promise<string | undefined> {
-  const line = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
-  const given = new RegExp(`-${flag}[= ]["']?([^\\s"']+)`).exec(line)?.[1];
-  if (given === undefined) return variableOf(cluster, container, `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`);
-  const variable = /^\$[({]?(\w+)/.exec(given)?.[1];
-  return variable === undefined ? given : variableOf(cluster, container, variable);
+/** A value in the config is a decision. */
+async function limits(spec: EtcdSpec, flag: Flag): Promise<Lack> {
+  const open = PLAIN.filter(([name]) => chosenFlags(spec)[name] === undefined);
+  const values = await Promise.all(open.map(([name]) => flag(name)));
+  const keys = open.flatMap(([, key, write], index) => {
+    const value = values[index] ?? "";
+    return /^[1-9]\d*$/.test(value) ? [[`settings.${key}`, write(Number(value))]] : [];
+  });
+  return { keys: Object.fromEntries(keys) };
 }
 
-async function variableOf(
-  { ports, spec }: KubeCluster,
-  container: Container,
-  name: string,
-): Promise<string | undefined> {
-  const read = async (map: string, key: string): Promise<string | undefined> =>
-    (await ports.kube.configMapData(spec.namespace, map))?.[key];
-  const own = container.env?.find((each) => each.name === name);
-  const ref = own?.valueFrom?.configMapKeyRef;
-  if (own) return ref ? read(ref.name, ref.key) : own.value;
-  let value: string | undefined;
-  for (const { prefix = "", configMapRef } of container.envFrom ?? [])
-    if (configMapRef && name.startsWith(prefix))
-      value = (await read(configMapRef.name, name.slice(prefix.length))) ?? value;
-  return value;
+/** Clients send the token of one member to the others. */
+async function tokens(spec: EtcdSpec, flag: Flag, old: LiveWorkload): Promise<Lack | undefined> {
+  const [type, ...given] = ((await flag("auth-token")) ?? "").split(",");
+  // Without a user, no client has a token.
+  if (type !== "jwt" || !spec.auth || spec.extraArgs["auth-token"] !== undefined) return undefined;
+  const options = new Map(given.map((option) => option.split("=") as [string, string]));
+  const source = secretAt(old, options.get("priv-key") ?? "/");
+  const [signMethod, ttl = "5m"] = [options.get("sign-method"), options.get("ttl")];
+  const { jwt } = spec.auth;
+  // A copy of their Secret is as good, and outlives their chart.
+  if (jwt && jwt.signMethod === signMethod) return undefined;
+  const theirs = { secretName: source?.secretName, key: source?.key, signMethod, ttl };
+  return {
+    warning: `issue JWT tokens that the new members do not accept: a client that knows endpoints of both fails. Set etcd:auth.jwt to their key and method, or give each client the endpoints of one side only`,
+    keys: ifPlain(Object.fromEntries(Object.entries(theirs).map(([key, value]) => [`auth.jwt.${key}`, value]))),
+  };
+}
+
+/** All or none. They come from somebody else's object, and go into a command that people paste into a shell. */
+function ifPlain(keys: Record<string, string | undefined>): Record<string, string> {
+  return Object.values(keys).every((value = "") => /^[\w.-]+$/.test(value)) ? (keys as Record<string, string>) : {};
+}
+
+function quantity(size: number): string {
+  const exponent = [3, 2, 1].find((each) => size % 1024 ** each === 0) ?? 0;
+  return `${size / 1024 ** exponent}${["", "Ki", "Mi", "Gi"][exponent]}`;
 }

@@ -18,10 +18,11 @@ const path = join(__dirname, "../../..", MANIFEST);
 const objects = parseAllDocuments(readFileSync(path, "utf8")).map((document) => document.toJS() as Manifest);
 
 /**
- * Rights in the manifest that no check asks for: they add details to errors, write Events, or only programs with an
+ * Rights in the manifest that no check asks for: they add details to errors or previews, write Events, or only programs with an
  * explicit provider need them.
  */
 const OPTIONAL = [
+  "Role create pods",
   "Role list events",
   "Role create events",
   "ClusterRole list issuers.cert-manager.io",

@@ -1,0 +1,27 @@
+import { list, section, text } from "../fields";
+import { OBJECT_NAME } from "./certificate";
+import { annotations, kubernetesObject, labels, nodeLabels, quantities } from "./pod";
+
+/** The pods that take snapshots, and that try and write restored data. */
+export const jobs = section({
+  resources: section({
+    requests: quantities().describe("Guaranteed resources of each container. Default: cpu 50m, memory 64Mi."),
+    limits: quantities().describe("Maximum resources of each container. Default: no limit."),
+  })
+    .optional()
+    .describe("As in a container's `resources`. The trial of a restore runs an etcd on the whole data."),
+  labels: labels().optional().describe("Additional labels of the pods."),
+  annotations: annotations().optional().describe("Additional annotations of the pods."),
+  nodeSelector: nodeLabels()
+    .optional()
+    .describe(
+      "Labels of the nodes on which snapshots are taken. A restore runs where members do. Default: `pod.nodeSelector`.",
+    ),
+  affinity: kubernetesObject("Affinity")
+    .optional()
+    .describe("Affinity of the pods that take snapshots. Default: none."),
+  tolerations: list(kubernetesObject("Toleration"))
+    .optional()
+    .describe("Taints of nodes that the pods tolerate, in addition to `pod.tolerations`."),
+  priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
+});

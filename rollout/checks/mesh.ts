@@ -1,0 +1,48 @@
+import { memberName, PEER_PORT } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+
+/** By the name of their sidecar: the annotations that take a port out of the mesh, and the key that takes a Job out. */
+const MESHES = [
+  {
+    sidecar: "istio-proxy",
+    ports: ["traffic.sidecar.istio.io/excludeInboundPorts", "traffic.sidecar.istio.io/excludeOutboundPorts"],
+    off: 'etcd:jobs.labels["sidecar.istio.io/inject"] to "false"',
+  },
+  {
+    sidecar: "linkerd-proxy",
+    ports: ["config.linkerd.io/skip-inbound-ports", "config.linkerd.io/skip-outbound-ports"],
+    off: 'etcd:jobs.annotations["linkerd.io/inject"] to "disabled"',
+  },
+];
+
+function has(pod: KubeObject, sidecar: string, ...lists: ("containers" | "initContainers")[]): boolean {
+  const spec = (pod.spec ?? {}) as Record<string, { name: string }[] | undefined>;
+  return lists.some((list) => spec[list]?.some(({ name }) => name === sidecar));
+}
+
+/** etcd compares the address of a peer's connection with the peer's certificate. `coming`: the next pod, if it is known. */
+export async function memberMeshWarnings(
+  { ports, spec }: KubeCluster,
+  coming: KubeObject | undefined,
+): Promise<string[]> {
+  if (!spec.tls) return [];
+  const pods = coming ? [coming] : await ports.kube.list("v1", "Pod", spec.namespace);
+  const members = pods.filter((pod) => pod === coming || pod.metadata.name === memberName(spec, 0));
+  return MESHES.flatMap(({ sidecar, ports: keys }) => {
+    const pod = members.find((each) => has(each, sidecar, "containers", "initContainers"));
+    const annotations = { ...pod?.metadata.annotations, ...spec.pod?.annotations };
+    if (!pod || annotations[keys[0]!]?.split(",").some((port) => Number(port) === PEER_PORT)) return [];
+    return [
+      `the members' pods have the sidecar ${sidecar}. With TLS, etcd refuses peers that connect through it: set ${keys.join(" and ")} to "${PEER_PORT}" in etcd:pod.annotations, in an update before TLS is added`,
+    ];
+  });
+}
+
+/** A native sidecar, which is an init container, starts first and ends with the Job. */
+export function jobMeshWarnings(pod: KubeObject | undefined): string[] {
+  return MESHES.filter(({ sidecar }) => pod && has(pod, sidecar, "containers")).map(
+    ({ sidecar, off }) =>
+      `the pods that take and restore snapshots get the sidecar ${sidecar}, and would never end: set ${off}`,
+  );
+}

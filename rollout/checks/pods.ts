@@ -1,0 +1,107 @@
+import { type ConfigProblem, problem } from "../../config";
+import {
+  DATA_VOLUME,
+  finalStage,
+  type KubeObject,
+  renderBackup,
+  renderWorkload,
+  renderWriteJob,
+} from "../../manifests";
+import { type KubeCluster, refuse } from "../cluster";
+import { claimName, may } from "../data";
+import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
+
+/** The pods that are to come. */
+export interface ComingPods {
+  /** `again`: each takes the place of one that has ended. */
+  members: "none" | "again" | "more";
+  /** Whether a restore runs its Jobs. Those of `backup` always come. */
+  restores: boolean;
+}
+
+interface Template {
+  metadata?: object;
+  spec: { volumes?: object[] };
+}
+
+/** The API server's answer to a dry run: the pod as it would be, or why not. Neither if the user may not ask. */
+interface Answer {
+  pod?: KubeObject;
+  refusal?: string;
+}
+
+/**
+ * The words of ResourceQuota, LimitRange and Pod Security, which judge a pod the same whoever creates it. Other policies may
+ * refuse only pods that no controller makes.
+ */
+const CERTAIN = /(failed|exceeded) quota|usage per (Container|Pod)|limit to request ratio|violates PodSecurity/;
+
+/** What the program may create in the same update. */
+const NOT_YET = /error looking up service account|no PriorityClass with name/;
+
+/** Returns warnings. Throws `Refusal` if a member would not get its pod. */
+export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
+  const [member, job] = await Promise.all([
+    coming.members === "none" ? ({} as Answer) : dryRun(cluster, memberTemplate(cluster)),
+    dryRun(cluster, jobTemplate(cluster, coming.restores)),
+  ]);
+  // The dry run counts its pod beside the one that it replaces.
+  const refusal = coming.members === "again" && member.refusal?.includes("exceeded quota") ? undefined : member.refusal;
+  refuse(refusal && CERTAIN.test(refusal) ? [memberProblem(cluster, refusal)] : []);
+  return [
+    ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal}`] : []),
+    ...(job.refusal
+      ? [
+          `Kubernetes refuses the pods that take and restore snapshots: ${job.refusal}. Set etcd:jobs, such as etcd:jobs.resources.limits`,
+        ]
+      : []),
+    ...(await memberMeshWarnings(cluster, member.pod)),
+    ...jobMeshWarnings(job.pod),
+  ];
+}
+
+function memberProblem({ spec }: KubeCluster, refusal: string): ConfigProblem {
+  const fix = refusal.includes("PodSecurity")
+    ? "Correct etcd:pod: the defaults fit the standard `restricted`"
+    : "Set etcd:resources to fit, or have the rule of the namespace changed";
+  return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal}`, fix);
+}
+
+function memberTemplate({ spec }: KubeCluster): Template {
+  const { template } = renderWorkload(spec, { stage: finalStage(spec) }).spec as { template: Template };
+  const data = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claimName(spec, 0) } };
+  return { ...template, spec: { ...template.spec, volumes: [data, ...(template.spec.volumes ?? [])] } };
+}
+
+function jobTemplate({ spec }: KubeCluster, restores: boolean): Template | undefined {
+  const [cronJob] = renderBackup(spec);
+  if (cronJob) return (cronJob.spec as { jobTemplate: { spec: { template: Template } } }).jobTemplate.spec.template;
+  if (!restores) return undefined;
+  const task = {
+    id: "dry-run",
+    from: claimName(spec, 1),
+    into: claimName(spec, 0),
+    scheme: "http",
+    bump: "1",
+  } as const;
+  return (renderWriteJob(spec, task).spec as { template: Template }).template;
+}
+
+async function dryRun(cluster: KubeCluster, template: Template | undefined): Promise<Answer> {
+  const { name, namespace } = cluster.spec;
+  if (!template || !(await may(cluster, { group: "", resource: "pods", verb: "create", namespace }))) return {};
+  const metadata = { ...template.metadata, name: `${name}-dry-run`, namespace };
+  try {
+    return {
+      pod: await cluster.ports.kube.apply(
+        { apiVersion: "v1", kind: "Pod", metadata, spec: template.spec },
+        { dryRun: true },
+      ),
+    };
+  } catch (error) {
+    const { reason = "", detail = "" } = error as { reason?: string; detail?: string };
+    // Such as a namespace that does not exist yet, or a webhook that is down: that tells nothing about the pod.
+    if (!["Forbidden", "Invalid"].includes(reason) || NOT_YET.test(detail)) return {};
+    return { refusal: detail.replace(/^pods? "[^"]*" is (forbidden|invalid): /i, "").replace(/\s+/g, " ") };
+  }
+}

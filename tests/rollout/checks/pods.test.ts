@@ -1,0 +1,142 @@
+import { renderBackup, renderWriteJob } from "../../../manifests";
+import { withMissingPods } from "../../../rollout/checks/missing-pods";
+import { Cluster, DeadlineError } from "../../../rollout/cluster";
+import { plainSpec, Scenario, tlsSpec } from "../../world";
+import { override } from "../../world/override";
+import { preview } from "../../world/program";
+
+const backup = { schedule: "@daily" };
+const restart = { rollout: { restart: "1" } };
+const limits = { limits: { cpu: "1", memory: "1Gi" } };
+const refusal = (text: string) =>
+  Object.assign(new Error(text), { reason: "Forbidden", detail: `pods "db-dry-run" is forbidden: ${text}` });
+const containersOf = ({ spec }) => [...(spec.initContainers ?? []), ...spec.containers];
+
+function quota(pod) {
+  if (containersOf(pod).every(({ resources }) => resources.limits)) return pod;
+  throw refusal("failed quota: team: must specify limits.cpu");
+}
+
+const always = (text: string) => () => {
+  throw refusal(text);
+};
+
+const injecting =
+  (name: string, list = "containers") =>
+  (pod) => ({ ...pod, spec: { ...pod.spec, [list]: [...(pod.spec[list] ?? []), { name }] } });
+
+/** The warnings of a preview in a namespace that treats pods so. */
+async function warnings(from, to, admit): Promise<string[]> {
+  const { faults, state } = from ? await Scenario.settled(from) : new Scenario(to);
+  return faults.run(async (ports) => {
+    const apply = async (object, options) => {
+      expect(options).toEqual({ dryRun: true });
+      return object.kind === "Pod" ? admit(object) : ports.kube.apply(object, options);
+    };
+    const kube = override(ports.kube, { missingRights: async () => [], apply });
+    return (await preview({ ...ports, kube }, to, state)).warnings;
+  });
+}
+
+describe("a quota that demands limits", () => {
+  const text = /^etcd:namespace = "data": .*members' pods: failed quota: team.*etcd:resources/;
+
+  test.each([
+    ["a new cluster", undefined, plainSpec()],
+    ["a restart", plainSpec(), plainSpec(3, restart)],
+    ["more members", plainSpec(), plainSpec(5)],
+    ["the restarts for a new CA", tlsSpec(), tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } })],
+  ])("refuses %s", (_, from, to) => expect(warnings(from, to, quota)).rejects.toThrow(text));
+
+  test("lets an update pass that makes no pod, or that adds the limits", async () => {
+    expect(await warnings(plainSpec(), plainSpec(), quota)).toEqual([]);
+    expect(await warnings(plainSpec(), plainSpec(3, { resources: limits }), quota)).toEqual([]);
+  });
+
+  test("is named for snapshots in every preview, until its advice is followed", async () => {
+    const spec = plainSpec(3, { backup, resources: limits });
+    expect((await warnings(spec, spec, quota)).join()).toMatch(
+      /snapshots: failed quota: team.*etcd:jobs.resources.limits/,
+    );
+    const mended = plainSpec(3, { backup, resources: limits, jobs: { resources: limits } });
+    expect((await warnings(spec, mended, quota)).join()).not.toContain("quota");
+  });
+});
+
+test("a full quota refuses more members, but no restart", async () => {
+  const full = always("exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3");
+  expect(await warnings(plainSpec(), plainSpec(3, restart), full)).toEqual([]);
+  await expect(warnings(plainSpec(), plainSpec(5), full)).rejects.toThrow("exceeded quota");
+});
+
+test.each([
+  'violates PodSecurity "restricted:latest": privileged',
+  "maximum cpu usage per Container is 1, but limit is 2",
+])("%s refuses a restart", (text) =>
+  expect(warnings(plainSpec(), plainSpec(3, restart), always(text))).rejects.toThrow(text),
+);
+
+test("other policies warn, and a ServiceAccount that is yet to come does not", async () => {
+  const found = (text: string) => warnings(plainSpec(), plainSpec(3, restart), always(text));
+  expect(await found("no pods without a controller")).toEqual([expect.stringMatching(/dry run: no pods without/)]);
+  expect(await found("error looking up service account data/db")).toEqual([]);
+});
+
+describe("a mesh", () => {
+  test.each([
+    ["istio-proxy", "containers", "traffic.sidecar.istio.io/excludeInboundPorts"],
+    ["linkerd-proxy", "initContainers", "config.linkerd.io/skip-inbound-ports"],
+  ])("with %s in %s needs %s for TLS", async (name, list, key) => {
+    const found = async (to) =>
+      (await warnings(plainSpec(), to, injecting(name, list))).filter((w) => w.includes(name));
+    expect(await found(tlsSpec())).toEqual([expect.stringContaining(key)]);
+    expect(await found(tlsSpec(3, { pod: { annotations: { [key]: "2381, 2380" } } }))).toEqual([]);
+    expect(await found(plainSpec(3, restart))).toEqual([]);
+  });
+
+  test("keeps Jobs from ending, unless its sidecar is a native one", async () => {
+    const found = async (list: string) =>
+      (await warnings(plainSpec(), plainSpec(3, { backup }), injecting("istio-proxy", list))).join();
+    expect(await found("containers")).toContain('etcd:jobs.labels["sidecar.istio.io/inject"]');
+    expect(await found("initContainers")).not.toContain("istio");
+  });
+});
+
+test("all Jobs get the keys of `jobs`, but a restore stays where members run", () => {
+  const [own, theirs] = [{ key: "backups" }, { key: "etcd" }];
+  const jobs = { resources: limits, labels: { a: "b" }, annotations: { c: "d" }, priorityClassName: "low" };
+  const spec = plainSpec(3, {
+    backup,
+    pod: { nodeSelector: { pool: "etcd" }, tolerations: [theirs] },
+    jobs: { ...jobs, nodeSelector: { pool: "batch" }, tolerations: [own] },
+  });
+  const snapshot = renderBackup(spec)[0].spec.jobTemplate.spec.template;
+  const restore = renderWriteJob(spec, { id: "1", from: "a", into: "b", scheme: "http", bump: "1" }).spec.template;
+  for (const pod of [snapshot, restore]) {
+    expect(pod.metadata).toMatchObject({ labels: jobs.labels, annotations: jobs.annotations });
+    expect(pod.spec).toMatchObject({ priorityClassName: "low", tolerations: [theirs, own] });
+    expect(containersOf(pod).filter(({ resources }) => resources.limits?.memory !== "1Gi")).toEqual([]);
+  }
+  expect([snapshot, restore].map((pod) => pod.spec.nodeSelector.pool)).toEqual(["batch", "etcd"]);
+});
+
+test.each([
+  [2, "waited\nKubernetes cannot create the pod: newer"],
+  [3, "waited"],
+])("with %i of 3 pods, a deadline says: %j", async (count, expected) => {
+  const event = (message: string, lastTimestamp: string, uid = "ours") => ({
+    reason: "FailedCreate",
+    involvedObject: { uid },
+    message,
+    lastTimestamp,
+  });
+  const kube = {
+    workload: async () => ({ uid: "ours", replicas: 3 }),
+    pods: async () => Array(count).fill({}),
+    list: async () => [event("newer", "2026-02"), event("older", "2026-01"), event("foreign", "2026-03", "theirs")],
+  };
+  const failing = withMissingPods(new Cluster({ kube }, plainSpec()), () =>
+    Promise.reject(new DeadlineError("waited")),
+  );
+  await expect(failing.catch(({ message }) => message)).resolves.toBe(expected);
+});

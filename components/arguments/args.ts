@@ -48,7 +48,7 @@ export interface EtcdClusterArgs {
   tls?: TlsArgs | undefined;
   /** etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing. */
   auth?: AuthArgs | undefined;
-  /** Work on the members' databases that an update does once. Restarts nothing. */
+  /** Work on the members' databases. Restarts nothing. */
   maintenance?: MaintenanceArgs | undefined;
   /** Whether Pulumi refuses to delete or replace the workload and the namespace that it created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts nothing. Default: `true`. */
   protect?: boolean | undefined;
@@ -92,9 +92,9 @@ export interface MaintenanceArgs {
 }
 
 export interface DefragmentAboveArgs {
-  /** Share of the database that must be free, from 10 to 99. */
+  /** Share of the database that must be free, from 10 to 99, such as `50`. Required. */
   freePercent: pulumi.Input<number>;
-  /** Smaller databases are left alone. The size is that of the file, with its free space. */
+  /** Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi. */
   minSize?: pulumi.Input<string | number> | undefined;
 }
 

@@ -13,7 +13,7 @@ export interface EtcdHostsKeys {
   extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
   /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. */
   extraEnv?: HostExtraEnvArgs[] | undefined;
-  /** Work on the members' databases that an update does once. Restarts nothing. */
+  /** Work on the members' databases. Restarts nothing. */
   maintenance?: HostMaintenanceArgs | undefined;
   /** How updates are carried out. */
   rollout?: HostRolloutArgs | undefined;
@@ -280,9 +280,9 @@ export interface HostMaintenanceArgs {
 }
 
 export interface HostDefragmentAboveArgs {
-  /** Share of the database that must be free, from 10 to 99. */
+  /** Share of the database that must be free, from 10 to 99, such as `50`. Required. */
   freePercent: pulumi.Input<number>;
-  /** Smaller databases are left alone. The size is that of the file, with its free space. */
+  /** Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi. */
   minSize?: pulumi.Input<string | number> | undefined;
 }
 

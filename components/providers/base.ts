@@ -107,7 +107,7 @@ const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
 
 /** A member that could not be asked looks like one that is down: nothing that was found then counts. */
-function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {
+export function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {
   if (!error) return;
   throw new Error(
     `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${error.message}). Check the network, and that proxies let WebSockets pass`,

@@ -32,7 +32,7 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   /** Certificates with their keys, by folder on the hosts. A Pulumi secret. */
   leaves?: Record<string, HandedLeaf>;
   /** Found by `check`, as are the fields below. */
-  operation?: string;
+  operation?: LastOperation["operation"];
   plan?: string[];
   cost?: Cost;
   drift?: string[];
@@ -91,7 +91,11 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     // New settings must reach the state even if members are down: a destroy has no others.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
       return { ...olds, ...news };
-    const outcome = await carryOutHosts(ports, { ...requestOf(olds, news), holder }, earlierOf(olds));
+    const outcome = await carryOutHosts(
+      ports,
+      { ...requestOf(olds, news), holder, planned: news.operation },
+      earlierOf(olds),
+    );
     const { endpoints, members } = await verifyMembership(new Cluster(ports, news.spec));
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
     return { ...last, endpoints, members };

@@ -13,7 +13,7 @@ import {
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
+import { type AwaitingInputs, claimOf, demandReached, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
@@ -35,6 +35,7 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   leaves?: Record<string, string> | string;
   /** Found by `check`, as are the fields below: the plan of the rollout. */
   plan?: string[];
+  operation?: LastOperation["operation"];
   /** The plans of TrustBundle and of the rollout. */
   wholePlan?: string[];
   /** The cost of the whole plan. */
@@ -56,6 +57,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     }
     const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
+    demandReached(ports);
     const page = withAccess(pageOf(news.spec, found), olds.spec, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
@@ -77,7 +79,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 
   async apply(ports, olds, news) {
     const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
-    const { timeline, ...outcome } = await carryOut(ports, { ...requestOf(olds, news), holder }, previous);
+    const request = { ...requestOf(olds, news), holder, planned: news.operation };
+    const { timeline, ...outcome } = await carryOut(ports, request, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     return { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) } satisfies LastOperation;
   },

@@ -265,9 +265,7 @@ export const clusterConfig = z.strictObject({
     .describe(
       "etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing.",
     ),
-  maintenance: maintenance
-    .optional()
-    .describe("Work on the members' databases that an update does once. Restarts nothing."),
+  maintenance: maintenance.optional().describe("Work on the members' databases. Restarts nothing."),
   protect: flag()
     .prefault(true)
     .describe(

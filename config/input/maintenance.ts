@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { type Check, fromJson, scalar, section, wholeNumber } from "../fields";
+import { quantityValue } from "../formats";
 import { NOT_EMPTY } from "./certificate";
-import { atLeast, QUANTITY } from "./quantity";
 
 const NOT_NEGATIVE: Check<number> = {
   test: (v) => v >= 0,
@@ -16,16 +16,28 @@ const SHARE: Check<number> = {
   fix: "Write the percentage as a whole number, such as `50`",
 };
 
+const FILE_SIZE: Check<string> = {
+  test: (v) => (quantityValue(v) ?? 0) >= 1024 ** 2,
+  rule: "must be a Kubernetes quantity of at least 1Mi",
+  fix: "Write a size such as `100Mi` or `1Gi`",
+};
+
+const withoutPercentSign = (value: unknown): unknown => (typeof value === "string" ? value.replace(/ ?%$/, "") : value);
+
 const defragmentAbove = section({
-  freePercent: wholeNumber(SHARE).describe("Share of the database that must be free, from 10 to 99."),
-  minSize: scalar(QUANTITY, atLeast("1Mi"))
+  freePercent: z
+    .preprocess(withoutPercentSign, wholeNumber(SHARE))
+    .describe("Share of the database that must be free, from 10 to 99, such as `50`. Required."),
+  minSize: scalar(FILE_SIZE)
     .default("100Mi")
-    .describe("Smaller databases are left alone. The size is that of the file, with its free space."),
+    .describe("Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi."),
 });
 
 /** The key reads as if it took a number. */
 function refuseBareShare(value: unknown, context: z.RefinementCtx): unknown {
-  if (typeof fromJson(value) === "object") return value;
+  const found = fromJson(value);
+  // `pulumi config rm` of both keys leaves an empty map.
+  if (typeof found === "object") return Object.keys(found ?? {}).length > 0 ? value : undefined;
   const fix = "Write the share under the key freePercent, such as `{ freePercent: 50, minSize: 100Mi }`";
   context.addIssue({ code: "custom", message: "must be a map", params: { fix } });
   return value;
@@ -38,7 +50,7 @@ export const maintenance = section({
       "A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing.",
     ),
   defragmentAbove: z
-    .preprocess(refuseBareShare, defragmentAbove)
+    .preprocess(refuseBareShare, defragmentAbove.optional())
     .optional()
     .describe(
       "Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down.",

@@ -35,6 +35,8 @@ export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, u
   throw new ConfigError(problems.map(withoutSecret));
 }
 
+const WITH_PATH = "Remove it, and set it with `pulumi config set --path`";
+
 function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProblem[] {
   if (issue.code === "invalid_key") {
     return issue.issues.flatMap((each) => problemsOf({ ...each, path: [...issue.path, ...each.path] }, raw, schema));
@@ -43,7 +45,8 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     const known = keysAt(schemaOf(schema), issue.path);
     return issue.keys.map((key) => {
       const path = [...issue.path, key];
-      const fix = MISPLACED.get(keyPath(path)) ?? suggestion(key, known);
+      const isPath = issue.path.length === 0 && key.includes(".") && known.includes(key.split(".")[0]!);
+      const fix = MISPLACED.get(keyPath(path)) ?? (isPath ? WITH_PATH : suggestion(key, known));
       return problem(keyPath(path), valueAt(raw, path), "is not a known config key", fix);
     });
   }

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import type { EtcdSpec, OperationKind } from "../../config";
 import { PLAIN, stageOf } from "../../manifests";
 import type { Claim } from "../checks";
 import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
@@ -19,6 +19,8 @@ export interface UpdateRequest extends Claim {
   createsCaKey?: boolean;
   /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
   previousOfFirstHalf?: EtcdSpec | undefined;
+  /** Only in an update: what its preview has called it. An unchanged config does not tell. */
+  planned?: OperationKind | undefined;
   /**
    * Name of the process that carries out the update, such as host and process ID. Only one holder at a time may update
    * a cluster. Absent: no other update is possible, so there is no Lease.

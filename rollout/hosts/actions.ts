@@ -1,5 +1,5 @@
 import type { EtcdSpec, OperationKind } from "../../config";
-import type { Action } from "../action";
+import type { Action, UpdateRequest } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { Cluster, observe, type PlanStep, refuse } from "../cluster";
 import type { HostsPorts } from "../ports";
@@ -21,7 +21,7 @@ import {
 } from "./tls";
 
 /** An update of hosts. */
-export interface HostsRequest extends HostsClaim, HandedTls {
+export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned"> {
   /** Name of the process that carries out the update; see `UpdateRequest`. */
   holder?: string;
 }

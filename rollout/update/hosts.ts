@@ -98,7 +98,12 @@ export async function carryOutHosts(
     const standing = await readStanding(guarded, request, earlier !== undefined);
     const previous = previousOf(standing, earlier);
     const cluster = new Cluster(guarded, spec);
-    const execution = new Execution(cluster, { spec, owner: request.owner }, previous, journal);
+    const execution = new Execution(
+      cluster,
+      { spec, owner: request.owner, planned: request.planned },
+      previous,
+      journal,
+    );
     return outcomeOf(execution, await updateHosts(execution, { cluster, request, standing }));
   });
 }

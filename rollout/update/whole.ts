@@ -113,7 +113,8 @@ const conclude: Action<{ kind: OperationKind; isNew: boolean }, OperationKind> =
     return { result: kind === "none" ? kindOf(planning.parts) : kind };
   },
 
-  async run({ journal }, { kind, isNew }) {
+  async run({ journal, request: { planned = "none" } }, { kind: changed, isNew }) {
+    const kind = changed === "none" ? planned : changed;
     if (!isNew) journal.condition("UpdateDatabase", "every member matches the spec");
     journal.succeeded(kind);
     return kind;

@@ -23,7 +23,7 @@ test("an update of an unchanged config defragments, once, and keeps the history"
   expect(shown.notes.join("\n")).toContain(
     "more than 50 % is free (etcd:maintenance.defragmentAbove): db-0 600 MiB of 1000 MiB, db-1",
   );
-  expect(scenario.state.dynamic.resources.get("rollout ")!.inputs).toMatchObject({ operation: "defragment" });
+  expect(scenario.state.dynamic.outputs("rollout")!.operation).toBe("defragment");
   expect(scenario.world.databases.compacted).toBe(600n);
   expect((await scenario.once(above())).preview.changed).toEqual([]);
   scenario.verify();
@@ -84,11 +84,20 @@ test("the alarm stays if the databases would be full again at once", async () =>
 
 test.each([
   [50, /defragmentAbove = 50: .*freePercent/s],
-  [{ freePercent: "50%" }, /freePercent = "50%"/],
+  [{ freePercent: 50, minSize: "10MB" }, /minSize = "10MB".*`100Mi`/],
   [{ freePercent: 0.5 }, /freePercent = 0.5/],
   [{ freePercent: 5 }, /must be from 10 to 99/],
   [{ minSize: "1Gi" }, /freePercent.*is required/],
-  [{ freePercent: 50, minSize: 100 }, /minSize = .*must be at least 1Mi/],
+  [{ freePercent: 50, minSize: 100 }, /minSize = .*of at least 1Mi/],
 ])("%j is refused", (defragmentAbove, message) => {
   expect(() => plainSpec(3, { maintenance: { defragmentAbove } })).toThrow(message);
+});
+
+test("a percent sign is accepted, and an empty map turns it off", () => {
+  expect(above("50%")).toEqual(above(50));
+  expect(plainSpec(3, { maintenance: { defragmentAbove: {} } })).toEqual(plainSpec());
+});
+
+test("the key without --path gets that advice", () => {
+  expect(() => plainSpec(3, { "maintenance.defragmentAbove.freePercent": "50" })).toThrow("pulumi config set --path");
 });

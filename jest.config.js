@@ -13,7 +13,5 @@ module.exports = {
       { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } },
     ],
   },
-  // The first test that needs a library which the product loads late pays for that, beside the simulation.
-  testTimeout: 30_000,
   snapshotFormat: { escapeString: false, printBasicPrototype: false },
 };

@@ -54,7 +54,6 @@ export {
   inspectMembership,
   lossWarnings,
   type MembershipFacts,
-  notesWithoutLeader,
   type Outcome,
   type OutlineStage,
   outlineUpdate,
@@ -73,4 +72,13 @@ export {
   widenTrust,
 } from "./update";
 export { accountStepText, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./users";
-export { deployedVersion, type Pass, type Plan, type PlanInput, planRollout, reportedVersion, type Step } from "./walk";
+export {
+  deployedVersion,
+  notesWithoutLeader,
+  type Pass,
+  type Plan,
+  type PlanInput,
+  planRollout,
+  reportedVersion,
+  type Step,
+} from "./walk";

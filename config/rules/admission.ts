@@ -1,8 +1,9 @@
 import { ownMemberName } from "../names";
-import { joinPath, problem } from "../problems";
+import { problem } from "../problems";
 import { certificateOf, leafPath, ownCertificates, roleOf } from "../source";
 import type { ConfigProblem, EtcdSpec } from "../types";
 import { isAtLeast } from "../versions";
+import { flagsBeside } from "./flags-beside";
 import { matches } from "./risky-flags";
 
 const MEMBERS_ONLY = "tls.peer.membersOnly";
@@ -48,11 +49,6 @@ function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
     const rule = "is a name of a member, with which this certificate would be admitted on the peer port";
     yield problem(`${leafPath(alias)}.dnsNames`, name, rule, `Leave it out, or ${turnOff}`);
   }
-}
-
-function* flagsBeside({ extraArgs }: EtcdSpec, flags: string[], key: string, fix: string): Iterable<ConfigProblem> {
-  for (const flag of flags.filter((each) => extraArgs[each] !== undefined))
-    yield problem(joinPath("extraArgs", flag), extraArgs[flag], `cannot be combined with etcd:${key}`, fix);
 }
 
 export function* admissionWarnings({ tls }: EtcdSpec): Iterable<ConfigProblem> {

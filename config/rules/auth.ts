@@ -1,5 +1,6 @@
 import { joinPath, problem } from "../problems";
 import type { ConfigProblem, EtcdSpec } from "../types";
+import { flagsBeside } from "./flags-beside";
 import { repeated } from "./repeated";
 
 /** Whether updates maintain etcd's users, or turn authentication on or off. */
@@ -8,11 +9,10 @@ export function maintainsUsers({ auth }: Pick<EtcdSpec, "auth">): boolean {
 }
 
 /** Settings of `auth` with which a user could not connect. */
-export function* authProblems({ auth, tls, extraArgs }: EtcdSpec): Iterable<ConfigProblem> {
+export function* authProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const { auth, tls } = spec;
   if (!auth) return;
-  const { "auth-token": token } = extraArgs;
-  if (auth.jwt && token !== undefined)
-    yield problem("extraArgs.auth-token", token, "cannot be combined with etcd:auth.jwt", "Leave it out");
+  if (auth.jwt) yield* flagsBeside(spec, ["auth-token"], "auth.jwt", "Leave it out");
   const showsCertificates = tls?.client.auth === "required";
   const users = auth.users ?? [];
   yield* repeated("auth.users", "name", users, "Remove one of the two");

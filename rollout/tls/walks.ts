@@ -3,7 +3,17 @@ import { finalStage } from "../../manifests";
 import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
 import { saveFirst } from "../operations/snapshot";
 import { currentStage } from "../repair";
-import { afterWalk, type Plan, planWalk, type Rendering, renderStage, restarts, sameStage, walk } from "../walk";
+import {
+  afterWalk,
+  notesWithoutLeader,
+  type Plan,
+  planWalk,
+  type Rendering,
+  renderStage,
+  restarts,
+  sameStage,
+  walk,
+} from "../walk";
 import { beyond, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
 import { copyLeaves } from "./leaves";
@@ -26,7 +36,7 @@ const restartMembers: Action<Walk> = {
     return {
       steps,
       place: "pass",
-      ...(hasOtherLeader ? { notes: notes.filter((note) => note !== leaderNote) } : { notes, leaderNote }),
+      ...(hasOtherLeader ? { notes: notesWithoutLeader(plan) } : { notes, leaderNote }),
       ...(restarts(plan)
         ? { after: { ...after, answers: true }, health: { restarts: true }, kind: "template" }
         : { after }),

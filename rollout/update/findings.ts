@@ -32,8 +32,3 @@ export function findingsOf(shown: Part[], all: Part[]): Findings {
 export function withPlan<const T extends Findings>(found: T): T & { plan: string[] } {
   return { ...found, plan: textsOf(found.steps) };
 }
-
-/** For notes that are read when another member may lead. */
-export function notesWithoutLeader({ notes, leaderNote }: Pick<Findings, "notes" | "leaderNote">): string[] {
-  return notes.filter((note) => note !== leaderNote);
-}

@@ -1,8 +1,8 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
 import { renderTrustBundle } from "../../manifests";
 import type { Action, Planned, Script, State } from "../action";
+import { notesWithoutLeader } from "../walk";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
-import { notesWithoutLeader } from "./findings";
 import { OPERATIONS, settle, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { type OutlineStage, Stages } from "./stages";

@@ -5,7 +5,16 @@ export { evaluateGate, NO_SPACE } from "./gate";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { afterWalk, planWalk, walk } from "./passes";
-export { type Pass, type Plan, type PlanInput, pauseNote, planRollout, type Step, StepWording } from "./plan";
+export {
+  notesWithoutLeader,
+  type Pass,
+  type Plan,
+  type PlanInput,
+  pauseNote,
+  planRollout,
+  type Step,
+  StepWording,
+} from "./plan";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";

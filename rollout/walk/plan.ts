@@ -177,3 +177,8 @@ export function pauseNote(voters: number): string {
     ? "one member: reads and writes pause briefly while it restarts"
     : "two members: reads and writes pause briefly at each restart";
 }
+
+/** For notes that are read when another member may lead. */
+export function notesWithoutLeader({ notes, leaderNote }: Pick<Plan, "notes" | "leaderNote">): string[] {
+  return notes.filter((note) => note !== leaderNote);
+}

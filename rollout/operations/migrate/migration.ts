@@ -208,16 +208,20 @@ function unfitProblem(spec: EtcdSpec, members: Member[], version: string): Confi
     const rule = `its members run etcd ${version}, and pulumi-etcd needs ${minorOf(OLDEST_VERSION)} or later`;
     return refusal(spec, rule, `Upgrade them to ${minorOf(OLDEST_VERSION)} first, one minor release at a time`);
   }
-  const { peer, client } = finalStage(spec);
-  const isOther = members.some(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${peerScheme({ peer })}:`)));
   // With `alsoPlaintext`, an answer does not tell whether they have TLS for clients.
-  if (!isOther || client === "bridge") return undefined;
+  if (!withOtherScheme(spec, members) || finalStage(spec).client === "bridge") return undefined;
   const [has, lacks] = spec.tls ? ["for clients", "between members"] : ["between members", "for clients"];
   return refusal(
     spec,
     `its members have TLS ${has}, but not ${lacks}, and new members have both or neither`,
     IMPOSSIBLE,
   );
+}
+
+/** A member whose peer URL has another scheme than those of new members. */
+function withOtherScheme(spec: EtcdSpec, members: Member[]): Member | undefined {
+  const scheme = peerScheme(finalStage(spec));
+  return members.find(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${scheme}:`)));
 }
 
 /** Members elsewhere would stay in the cluster for ever. */
@@ -235,7 +239,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): Config
   const { statefulSet } = spec.migrate!;
   const scheme = peerScheme(finalStage(spec));
   const problems: ConfigProblem[] = [];
-  const other = members.find(({ peerUrls }) => peerUrls.some((url) => !url.startsWith(`${scheme}:`)));
+  const other = withOtherScheme(spec, members);
   if (other)
     problems.push({
       path: "etcd:tls",

@@ -1,0 +1,13 @@
+import { joinPath, problem } from "../problems";
+import type { ConfigProblem, EtcdSpec } from "../types";
+
+/** Refuses these flags in `extraArgs`, because the config key `key` decides the same. */
+export function* flagsBeside(
+  { extraArgs }: EtcdSpec,
+  flags: string[],
+  key: string,
+  fix: string,
+): Iterable<ConfigProblem> {
+  for (const flag of flags.filter((each) => extraArgs[each] !== undefined))
+    yield problem(joinPath("extraArgs", flag), extraArgs[flag], `cannot be combined with etcd:${key}`, fix);
+}

@@ -36,6 +36,8 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
   guard?(planning: Planning<P>): Promise<ConfigProblem[]>;
   /** Continues first of all, if the workload is gone. `settle` runs the second half of an update to a spec. */
   resume?(running: Running<P>, settle: (spec: EtcdSpec) => Promise<void>): Promise<void>;
+  /** What it knows about a lost quorum, and what helps. */
+  whyNoQuorum?(observation: Observation<P>): Promise<string | undefined>;
   /** What every preview says at its end. */
   remarks?(planning: Planning<P>): Promise<Part>;
   /** For GitOps: the problems if the change asks for it, and applying YAML cannot do it. */

@@ -16,7 +16,6 @@ export {
 } from "./ownership";
 export { tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
-export { warnWithoutQuorum } from "./quorum";
 export { checkReplacement } from "./replacement";
 export {
   demandRights,

@@ -10,14 +10,7 @@ import {
   type Update,
   type UpdateRequest,
 } from "../action";
-import {
-  checkOwnership,
-  checkPrerequisites,
-  checkReplacement,
-  demandAuthentication,
-  refuseForeign,
-  warnWithoutQuorum,
-} from "../checks";
+import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
 import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -27,6 +20,7 @@ import { mergeTrust, type Trust } from "../x509";
 import { Execution } from "./execution";
 import { operationsOf, settle } from "./order";
 import { checkPods } from "./pods";
+import { warnWithoutQuorum } from "./quorum";
 import { demandQuota } from "./quota";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */

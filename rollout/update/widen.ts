@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { demandAuthentication, demandRights, warnWithoutQuorum, withClockSkew, withMissingPods } from "../checks";
+import { demandAuthentication, demandRights, withClockSkew, withMissingPods } from "../checks";
 import {
   Cluster,
   hasKubernetes,
@@ -18,6 +18,7 @@ import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { widen } from "./order";
 import { checkPods } from "./pods";
+import { warnWithoutQuorum } from "./quorum";
 import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 

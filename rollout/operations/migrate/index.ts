@@ -14,7 +14,7 @@ import {
 } from "./migration";
 import { withoutOldMembers } from "./old-members";
 import { OldMembersChange } from "./old-members-change";
-import { oldSetRemarks } from "./remarks";
+import { oldMembersCause, oldSetRemarks } from "./remarks";
 import { createStopped, resumeMigration } from "./workload";
 
 export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
@@ -54,6 +54,7 @@ export const joinOld: KubeOperation<true> = {
   },
 
   resume: resumeMigration,
+  whyNoQuorum: oldMembersCause,
 
   async remarks(planning) {
     const { cluster } = planning;

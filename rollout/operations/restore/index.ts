@@ -4,7 +4,7 @@ import { checkRestoreSource } from "../../checks";
 import { MOST_MEMBERS, refuse } from "../../cluster";
 import { classProblems } from "../../data";
 import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
-import { lostQuorumWarnings } from "./lost-quorum";
+import { lostDataCause } from "./lost-quorum";
 import { RECOVER, RESTORE } from "./request";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
@@ -64,11 +64,7 @@ export const restore: KubeOperation<{ asked: string | undefined }> = {
     if (next) await running.do(restore, next);
   },
 
-  async remarks(planning) {
-    if (planning.partsOf(restore).some(({ mends }) => mends)) return {};
-    const { observation } = await planning.live();
-    return { warnings: lostQuorumWarnings(observation, planning.review.ledger), place: "first" };
-  },
+  whyNoQuorum: lostDataCause,
 
   *liveOnly(from, to) {
     if (!isRestore(from, to)) return;

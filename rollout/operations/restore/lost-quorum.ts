@@ -1,12 +1,14 @@
+import { dataSource } from "../../../config";
 import { type KubeObservation, Refusal } from "../../cluster";
 import { hasLostData } from "../../data";
-import { type Ledger, type Request, requestProblem, unused } from "../../requests";
+import { dataRequest, entryFor, type Ledger, type Request, readLedger, requestProblem, unused } from "../../requests";
 
 const GUIDE = "docs/recovery.md (Most of the volumes are lost)";
 
 /** So many members have lost their data that none can be replaced. */
 interface LostQuorum {
-  reason: string;
+  /** Their names, as one text. */
+  lost: string;
   /** The values of `rollout.recover` that can help, as one text; empty if no member has data. */
   values: string;
 }
@@ -19,23 +21,28 @@ function lostQuorum(
   if (members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
   const left = pods.filter(({ name }) => !lost.includes(name));
   return {
-    reason: `the cluster has no quorum, because the data of ${lost.join(", ")} is gone`,
+    lost: lost.join(", "),
     values: left.map(({ name }) => unused({ kind: "recover", value: name }, entries).value).join(" or "),
   };
 }
 
-export function lostQuorumWarnings(observation: KubeObservation, ledger: Ledger): string[] {
+export async function lostDataCause(observation: KubeObservation): Promise<string | undefined> {
+  const { cluster, workload } = observation;
+  const ledger = await readLedger(cluster, workload);
   const found = lostQuorum(observation, ledger);
-  if (!found) return [];
+  if (!found) return undefined;
+  const cause = `The data of ${found.lost} is gone`;
+  const source = dataSource(cluster.spec);
+  if (ledger.restoring || (source !== undefined && !entryFor(ledger, dataRequest(source)))) return cause;
   const fix = found.values ? `name ${found.values} in etcd:rollout.recover` : "restore a snapshot";
-  return [`${found.reason}. If no volume comes back, ${fix}: see ${GUIDE}`];
+  return `${cause}. If no volume comes back, ${fix}: see ${GUIDE}`;
 }
 
 /** A warning would let the update wait for minutes, for members that cannot start. */
 export function refuseUsedRecovery(observation: KubeObservation, request: Request, ledger: Ledger): void {
   const found = lostQuorum(observation, ledger);
   if (!found) return;
-  const rule = `${found.reason}, but this value was used or declined before, and each value counts once`;
+  const rule = `the cluster has no quorum, because the data of ${found.lost} is gone, but this value was used or declined before, and each value counts once`;
   const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
   throw new Refusal([requestProblem(request, { rule, fix: `${advice}, if no volume comes back: see ${GUIDE}` })]);
 }

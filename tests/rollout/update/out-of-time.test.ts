@@ -1,3 +1,4 @@
+import "../../world/quick";
 import { trustBundleName } from "../../../config";
 import { ownCaSpec, plainSpec, Scenario, tlsSpec } from "../../world";
 import { authority } from "../../world/leaves";
@@ -35,12 +36,12 @@ describe("simulated members, like those in Go,", () => {
   test("refuse a leaf of an expired CA", async () => {
     const scenario = new Scenario(tlsSpec());
     const { world } = scenario;
-    const until = { notAfter: new Date(BEGINNING + 24 * HOUR) };
+    const until = { notAfter: new Date(BEGINNING + 2 * HOUR) };
     Object.assign(world.certManager.issuers.get("Issuer/ca-a")!, { authority: authority("ca-a").renewed(until) });
     await scenario.until(tlsSpec());
     const [a, b] = world.raft.members as [never, never];
     expect(world.raft.canDial(a, b)).toBe(true);
-    world.timeline.advance(25 * HOUR);
+    world.timeline.advance(3 * HOUR);
     expect(world.raft.canDial(a, b)).toBe(false);
     expect(bundleOf(world.configMaps.get(trustBundleName(tlsSpec())))).toContain("BEGIN CERTIFICATE");
   });

@@ -1,3 +1,4 @@
+export { mostData, newBackupSize, quotaOf } from "./capacity";
 export { accessAfter, changedCaProblems, changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
 export { longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
@@ -54,4 +55,5 @@ export {
   OLDEST_VERSION,
   promotionFloor,
   promotionRisk,
+  upgradesToSupported,
 } from "./versions";

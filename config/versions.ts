@@ -52,6 +52,16 @@ const UPGRADE_FROM: Partial<Record<Minor, string>> = { "3.6": "3.5.26", "3.7": "
 /** The newest known patch releases, suggested as intermediate steps. */
 const LAST: Partial<Record<Minor, string>> = { "3.5": "3.5.36", "3.6": "3.6.17", "3.7": "3.7.3" };
 
+/** The releases through which an etcd that is too old gets to a supported one. */
+export function upgradesToSupported(version: string): string[] {
+  const oldest = minorOf(OLDEST_VERSION);
+  const steps = minorsBetween(minorOf(version), oldest);
+  const between = Array.from({ length: Number.isFinite(steps) ? steps - 1 : 0 }, (_, step) =>
+    nextMinor(minorOf(version), step + 1),
+  );
+  return [...between, LAST[oldest]!];
+}
+
 /** Why members cannot go from one version to another by a rolling restart; undefined if they can. */
 export function jumpProblem(from: string, to: string): RuleAndFix | undefined {
   const [old, next] = [minorOf(from), minorOf(to)];

@@ -80,10 +80,11 @@ export class Cluster<P extends Ports = Ports> {
   wait<T>(
     what: string,
     look: Look<T>,
-    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon">> = {},
+    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "work">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
-    return waitFor({ clock: this.ports.clock, deadlineMs, what, ...options }, look);
+    const show = (line: string): void => this.ports.report.progress?.(line);
+    return waitFor({ clock: this.ports.clock, deadlineMs, what, show, ...options }, look);
   }
 
   /** Repeats a call that does no harm twice, until it succeeds. */

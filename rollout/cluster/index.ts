@@ -33,4 +33,5 @@ export {
   writeBundle,
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
-export { DeadlineError, early, FatalError, lastingProblem, waitFor } from "./wait";
+export { DeadlineError, early, FatalError, lastingProblem, type Work, waitFor } from "./wait";
+export { dataSize, followingMembers, timeFor } from "./work";

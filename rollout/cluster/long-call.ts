@@ -1,8 +1,11 @@
 import type { Cluster } from "./cluster";
 import { FatalError } from "./wait";
 
-/** Waits for a call to etcd that can take minutes, and renews the Lease meanwhile. */
-export async function untilAnswered(cluster: Cluster, call: Promise<void>): Promise<void> {
+/** Waits for a call to etcd that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
+export async function untilAnswered(cluster: Cluster, call: Promise<void>, doing?: string): Promise<void> {
+  const { clock, report } = cluster.ports;
+  const start = clock.monotonic();
+  let shown = 0;
   let isOpen = true;
   const ended = call.finally(() => {
     isOpen = false;
@@ -13,7 +16,10 @@ export async function untilAnswered(cluster: Cluster, call: Promise<void>): Prom
     await cluster.pods().catch((error: Error) => {
       if (error instanceof FatalError) throw error;
     });
-    await cluster.ports.clock.sleep(250);
+    await clock.sleep(250);
+    const seconds = 10 * Math.floor((clock.monotonic() - start) / 10_000);
+    if (doing && seconds > shown) report.progress?.(`${doing} (${seconds} s)`);
+    shown = seconds;
   }
   return ended;
 }

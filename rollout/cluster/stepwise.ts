@@ -1,6 +1,7 @@
 import type { ConditionType } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Journal } from "./journal";
+import { followingMembers } from "./work";
 
 /** A change of the members that is done one step at a time. `Seen`: the members at one moment. */
 export interface StepwiseChange<Seen, Step> {
@@ -38,7 +39,7 @@ async function perform<Seen, Step>(
 ): Promise<void> {
   const text = change.textOf(step);
   journal.progress(text);
-  const isDone = await cluster.wait(`this step: ${text}`, async () => {
+  const look = async (): Promise<{ done: boolean } | string> => {
     const seen = await change.look();
     const shown = change.shows(seen, step);
     if (typeof shown === "string") return shown;
@@ -47,6 +48,7 @@ async function perform<Seen, Step>(
     // Another member leads now, or somebody else has changed the members.
     if (!next || change.textOf(next) !== text) return { done: false };
     return change.act(seen, step);
-  });
+  };
+  const isDone = await cluster.wait(`this step: ${text}`, look, followingMembers(cluster));
   if (isDone) journal.note(text, "", change.conditionOf(step));
 }

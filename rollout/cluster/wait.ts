@@ -7,6 +7,17 @@ export class DeadlineError extends Error {
 
 const SHORTEST_PAUSE_MS = 40;
 
+/** Most waits are over before they ask for work. */
+const WORK_INTERVAL_MS = 10_000;
+
+/** Something that goes on, and that takes longer the more data there is. */
+export interface Work {
+  /** Such as `etcd-3 receives the data of the leader`. */
+  doing: string;
+  /** How long the whole wait may last because of it, in milliseconds. */
+  longestMs: number;
+}
+
 export interface WaitOptions {
   clock: Pick<Clock, "monotonic" | "sleep">;
   deadlineMs: number;
@@ -16,6 +27,10 @@ export interface WaitOptions {
   soon?: boolean;
   /** What is awaited, such as `etcd-1 to be ready`. */
   what: string;
+  /** The deadline counts from the last time that this found some. */
+  work?: (() => Promise<Work | undefined>) | undefined;
+  /** Shows the work to the user. */
+  show?: (line: string) => void;
 }
 
 /** Checks whether the awaited state is reached. Returns `done` with the result, or the reason why not yet. */
@@ -27,22 +42,31 @@ export type Look<T> = () => Promise<{ done: T } | string>;
  * the wait.
  */
 export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T> {
-  const { intervalMs = 250, soon } = options;
-  const start = options.clock.monotonic();
-  const end = start + options.deadlineMs;
+  const { clock, deadlineMs, intervalMs = 250, soon, work } = options;
+  const start = clock.monotonic();
+  let end = start + deadlineMs;
+  let asked = start;
   for (;;) {
-    const outcome = await look().catch((error: Error) => {
-      if (error instanceof FatalError) throw error;
-      return error.message;
-    });
+    const outcome = await look().catch(reasonOf);
     if (typeof outcome !== "string") return outcome.done;
-    if (options.clock.monotonic() >= end) {
-      const seconds = Math.round(options.deadlineMs / 1000);
-      throw new DeadlineError(`waited ${seconds} s for ${options.what}: ${outcome}`);
+    if (work && clock.monotonic() >= Math.min(asked + WORK_INTERVAL_MS, end)) {
+      const found = await work().catch(reasonOf);
+      asked = clock.monotonic();
+      if (typeof found === "object") {
+        end = Math.max(end, Math.min(asked + deadlineMs, start + found.longestMs));
+        options.show?.(`${found.doing} (${Math.round((asked - start) / 1000)} s)`);
+      }
     }
-    const share = Math.max(SHORTEST_PAUSE_MS, Math.round((options.clock.monotonic() - start) / 8));
-    await options.clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
+    if (clock.monotonic() >= end)
+      throw new DeadlineError(`waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`);
+    const share = Math.max(SHORTEST_PAUSE_MS, Math.round((clock.monotonic() - start) / 8));
+    await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }
+}
+
+function reasonOf(error: Error): string {
+  if (error instanceof FatalError) throw error;
+  return error.message;
 }
 
 /** A problem that ends within some seconds does not count. Returns what `check` has found last; undefined if it ended. */

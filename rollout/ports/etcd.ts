@@ -152,7 +152,11 @@ export interface Vitals {
   applied: number;
   /** Revision of its data. */
   revision?: number;
+  activity?: Activity | undefined;
 }
+
+/** What a member does with its whole database, and serves no client meanwhile. */
+export type Activity = "receiving" | "loading" | "defragmenting";
 
 export interface PodAddress {
   namespace: string;

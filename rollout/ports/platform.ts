@@ -37,6 +37,10 @@ export interface LivePod {
   host?: string;
   /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. */
   trouble?: string;
+  /** Absent on hosts, and until the pod is scheduled. */
+  node?: string;
+  /** Whether its first process runs, and has never been ready. */
+  starting?: true;
 }
 
 export interface SecretMaterial {

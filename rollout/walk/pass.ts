@@ -6,6 +6,7 @@ import {
   DeadlineError,
   early,
   FatalError,
+  followingMembers,
   type Journal,
   type RestartRecord,
   restoreFromCopy,
@@ -94,7 +95,7 @@ export class PassWalker {
    * not healthy yet.
    */
   private next(): Promise<Turn | undefined> {
-    return this.cluster.wait<Turn | undefined>("the cluster to be healthy", async () => {
+    const find = async (): Promise<{ done: Turn | undefined } | string> => {
       const look = await this.look();
       const step = nextStep(look.state, this.target);
       if (!step) return look.silence ?? { done: undefined };
@@ -108,7 +109,8 @@ export class PassWalker {
       // Another member may have become leader since the look.
       const confirmed = nextStep({ ...look.state, leader: opening.verdict.leader }, this.target)!;
       return this.notShownYet(confirmed) ?? { done: { step: confirmed, look, opening } };
-    });
+    };
+    return this.cluster.wait("the cluster to be healthy", find, followingMembers(this.cluster));
   }
 
   private async look(): Promise<Look> {
@@ -281,7 +283,7 @@ export class PassWalker {
   private async waitForPod(name: string, oldUid: string | undefined, revision: string): Promise<void> {
     const { clock } = this.cluster.ports;
     const expectedUntil = clock.monotonic() + EXPECTED_MS;
-    const ready = this.cluster.wait(`${name} to be ready`, async () => {
+    const look = async (): Promise<{ done: undefined } | string> => {
       const pod = (await this.cluster.pods()).find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
       if (pod.uid === oldUid) return "its old pod is still there";
@@ -297,11 +299,13 @@ export class PassWalker {
       }
       if (!pod.ready) return withAdvice(this.cluster.spec, pod.trouble ?? "its pod is not ready");
       return { done: undefined };
-    });
-    return ready.catch(async (error: Error) => {
-      if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
-      throw new DeadlineError(`${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`);
-    });
+    };
+    return this.cluster
+      .wait(`${name} to be ready`, look, followingMembers(this.cluster))
+      .catch(async (error: Error) => {
+        if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
+        throw new DeadlineError(`${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`);
+      });
   }
 }
 

@@ -1,5 +1,5 @@
 import { METRICS_PORT } from "../../../config";
-import type { MemberStorage, MemberVersions, PodAddress, Vitals } from "../../ports";
+import type { Activity, MemberStorage, MemberVersions, PodAddress, Vitals } from "../../ports";
 import { EtcdError } from "./error";
 
 /** The label of this metric is the member's ID. */
@@ -12,6 +12,11 @@ const REVISION = /^etcd_debugging_mvcc_current_revision (\S+)$/m;
 const SNAPSHOTS = /^etcd_snap_fsync_duration_seconds_count (\d+)$/m;
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const DEFRAGMENTATIONS = /^etcd_disk_backend_defrag_duration_seconds_count (\d+)$/m;
+const ACTIVITIES: [Activity, RegExp][] = [
+  ["receiving", /^etcd_network_snapshot_receive_inflights_total\{.*\} [1-9]/m],
+  ["loading", /^etcd_server_snapshot_apply_in_progress_total 1$/m],
+  ["defragmenting", /^etcd_disk_defrag_inflight 1$/m],
+];
 /** The answer of /health while an alarm is raised, with or without quorum. */
 const ALARM = /"reason":"ALARM (\w+)"/;
 
@@ -31,6 +36,7 @@ export function vitalsIn(metrics: string, health: string): Omit<Vitals, "id"> {
     alarm: ALARM.exec(health)?.[1],
     applied: Number(APPLIED.exec(metrics)?.[1] ?? 0),
     revision: Number(REVISION.exec(metrics)?.[1] ?? 0),
+    activity: ACTIVITIES.find(([, metric]) => metric.test(metrics))?.[0],
   };
 }
 

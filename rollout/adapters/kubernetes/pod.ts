@@ -33,6 +33,7 @@ export interface PodObject {
     deletionTimestamp?: string;
     ownerReferences?: { uid: string; controller?: boolean }[];
   };
+  spec?: { nodeName?: string };
   status?: {
     phase?: string;
     reason?: string;
@@ -58,7 +59,14 @@ export function livePod(pod: PodObject): LivePod {
     terminating,
     annotations: metadata.annotations ?? {},
     trouble: podTrouble(pod),
+    ...(pod.spec?.nodeName && { node: pod.spec.nodeName }),
+    ...(isStarting(pod) && { starting: true }),
   };
+}
+
+function isStarting({ status }: PodObject): boolean {
+  const etcd = status?.containerStatuses?.find(({ name }) => name === "etcd");
+  return etcd?.state?.running !== undefined && etcd.started === false && !etcd.lastState?.terminated;
 }
 
 /**

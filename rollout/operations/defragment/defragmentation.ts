@@ -1,4 +1,13 @@
-import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, untilAnswered } from "../../cluster";
+import {
+  bytes,
+  CALL_DEADLINE_MS,
+  type Cluster,
+  FatalError,
+  followingMembers,
+  type Journal,
+  timeFor,
+  untilAnswered,
+} from "../../cluster";
 import type { LivePod, Member } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
 import { evaluateGate, NO_SPACE } from "../../walk";
@@ -31,7 +40,10 @@ export class Defragmentation {
   async run(): Promise<void> {
     const read = async () => ({ done: await doneFor(this.cluster, this.task) });
     this.defragmented = await this.cluster.wait("the progress to be read", read);
-    while (await this.cluster.wait("the next step of the maintenance", () => this.next()));
+    // The member of a killed update may still be at it.
+    while (
+      await this.cluster.wait("the next step of the maintenance", () => this.next(), followingMembers(this.cluster))
+    );
     const { token: value } = this.task;
     if (value !== undefined)
       await changeLedger(this.cluster, (ledger) => withEntry(ledger, { kind: "defragment", value }));
@@ -78,20 +90,19 @@ export class Defragmentation {
 
   private async compact(keep: number, { pods }: Look): Promise<void> {
     const { etcd } = this.cluster.ports;
-    const { revision } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
+    const { revision, size } = await this.cluster.askAny(pods, (address) => etcd.storage(address, CALL_DEADLINE_MS));
     const oldest = revision - BigInt(keep);
     if (oldest > 0n) {
-      await untilAnswered(
-        this.cluster,
-        this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, this.deadlineMs)),
-      );
-      await this.awaitCompaction(pods);
+      const deadlineMs = Math.max(this.deadlineMs, timeFor(size));
+      const call = this.cluster.askAny(pods, (address) => etcd.compact(address, oldest, deadlineMs));
+      await untilAnswered(this.cluster, call);
+      await this.awaitCompaction(pods, deadlineMs);
     }
     await this.keep([]);
   }
 
   /** The call waits for one member. The others need about the same time, during which their databases shrink. */
-  private async awaitCompaction(pods: LivePod[]): Promise<void> {
+  private async awaitCompaction(pods: LivePod[], deadlineMs: number): Promise<void> {
     let before: number[] = [];
     const look = async () => {
       await this.renewLease();
@@ -100,7 +111,7 @@ export class Defragmentation {
       before = now;
       return isDone ? { done: undefined } : "a member still frees space in its database";
     };
-    await this.cluster.wait("every member to compact its history", look, { intervalMs: 500 });
+    await this.cluster.wait("every member to compact its history", look, { intervalMs: 500, deadlineMs });
   }
 
   private async moveLeader({ member, heir }: { member: string; heir: string }, { pods, members }: Look): Promise<void> {
@@ -116,16 +127,18 @@ export class Defragmentation {
     const before = await this.cluster.storage(pod);
     const answer = async () => {
       await this.renewLease();
+      // etcd 3.5 tells the size meanwhile.
+      if (failure && (await this.cluster.vitals(pod)).activity === "defragmenting") return "it still defragments";
       return { done: await this.cluster.storage(pod) };
     };
     const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
-    const failure = await untilAnswered(this.cluster, call).then(
+    const failure = await untilAnswered(this.cluster, call, `${member} defragments its database`).then(
       () => undefined,
       (error: Error) => error,
     );
     if (failure instanceof FatalError) throw failure;
-    // If the connection breaks, the member goes on, and answers when it is done.
-    const after = await this.cluster.wait(`${member} to answer again`, answer);
+    // If the call times out or its connection breaks, the member goes on, and answers when it is done.
+    const after = await this.cluster.wait(`${member} to answer again`, answer, followingMembers(this.cluster, member));
     if (failure && after.defragmentations <= before.defragmentations) throw failure;
     await this.keep([...(this.defragmented ?? []), member]);
     return `database ${bytes(before.size)} -> ${bytes(after.size)}`;

@@ -1,5 +1,14 @@
 import { describeProblem, problem, quantityValue } from "../../../config";
-import { bytes, CALL_DEADLINE_MS, FatalError, FULL, type KubeCluster, quotaOf, untilAnswered } from "../../cluster";
+import {
+  bytes,
+  CALL_DEADLINE_MS,
+  FatalError,
+  FULL,
+  type KubeCluster,
+  quotaOf,
+  timeFor,
+  untilAnswered,
+} from "../../cluster";
 import type { MemberStorage } from "../../ports";
 import type { Trial } from "./trial";
 
@@ -15,8 +24,9 @@ export async function makeFit(cluster: KubeCluster, trial: Trial): Promise<strin
     await cluster.retry(`the alarm ${alarm} to end`, () => ports.etcd.disarm(address, alarm, CALL_DEADLINE_MS));
   const [quota, volume] = [quotaOf(spec), quantityValue(spec.storage.size)!];
   const limit = FULL * Math.min(quota, volume);
-  if ((await storageOf(cluster, trial)).size <= limit) return alarms;
-  const size = await shrink(cluster, trial);
+  const found = await storageOf(cluster, trial);
+  if (found.size <= limit) return alarms;
+  const size = await shrink(cluster, trial, found.size);
   if (size <= limit) return alarms;
   const [key, value] = quota <= volume ? ["settings.quota", spec.settings?.quota] : ["storage.size", spec.storage.size];
   const rule = `allows ${bytes(limit / FULL)}, and the data needs ${bytes(size)} even without its history`;
@@ -24,9 +34,9 @@ export async function makeFit(cluster: KubeCluster, trial: Trial): Promise<strin
 }
 
 /** A restore drops the history anyway. Returns the new size. */
-async function shrink(cluster: KubeCluster, trial: Trial): Promise<number> {
+async function shrink(cluster: KubeCluster, trial: Trial, size: number): Promise<number> {
   const { etcd } = cluster.ports;
-  const deadlineMs = cluster.spec.rollout.stepTimeoutSeconds * 1000;
+  const deadlineMs = Math.max(cluster.spec.rollout.stepTimeoutSeconds * 1000, timeFor(size));
   await cluster.retry("the data to be defragmented", async () => {
     await untilAnswered(cluster, etcd.compact(trial.address, trial.revision, deadlineMs));
     await untilAnswered(cluster, etcd.defragment(trial.address, deadlineMs));

@@ -2,6 +2,7 @@ import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import {
   DeadlineError,
+  followingMembers,
   type KubeCluster,
   type KubeObservation,
   withTemplateStorage,
@@ -80,13 +81,14 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     await markVolumes(cluster);
     await kube.apply(wanted);
   });
-  await cluster.wait(`${memberName(spec, 0)} to serve the data`, async () => {
+  const look = async (): Promise<{ done: unknown } | string> => {
     const [pod] = await cluster.pods();
     if (!pod || pod.terminating) return "it has no pod yet";
     if (pod.ready) return { done: await cluster.members([pod]) };
     if (pod.annotations[TEMPLATE_HASH] !== templateHash(wanted)) await kube.evict(spec.namespace, pod.name, pod.uid);
     return pod.trouble ?? "it is not ready yet";
-  });
+  };
+  await cluster.wait(`${memberName(spec, 0)} to serve the data`, look, followingMembers(cluster));
 }
 
 /** Starts members whose volumes were not touched. `wereHealthy`: whether they can be expected to answer. */
@@ -94,7 +96,7 @@ export async function resumeMembers(cluster: KubeCluster, members: number, wereH
   await scale(cluster, members);
   const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
   await cluster
-    .wait("the members to answer", answer, wereHealthy ? {} : { deadlineMs: START_MS })
+    .wait("the members to answer", answer, wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS })
     .catch((error: Error) => {
       if (wereHealthy || !(error instanceof DeadlineError)) throw error;
     });

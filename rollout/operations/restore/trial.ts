@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { CLIENT_PORT, restoreJobName } from "../../../config";
+import { CLIENT_PORT, mostData, restoreJobName } from "../../../config";
 import { renderTrialJob, SNAPSHOT_FOR, TRIAL_HOST, type TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, FatalError, type KubeCluster, ROOT } from "../../cluster";
 import type { MemberAddress } from "../../ports";
@@ -40,7 +40,7 @@ async function start(cluster: KubeCluster, name: string, task: { from: TrialSour
   const ca = await TemporaryCa.create(name, ports.clock.now());
   const privateKey = { algorithm: "ECDSA", size: 256, encoding: "PKCS8", rotationPolicy: "Always" } as const;
   const root = await ca.issue({ commonName: ROOT, dnsNames: [], ipAddresses: [], privateKey });
-  return awaitJob(cluster, name, "the trial restore", async () => {
+  const look = async (): Promise<{ done: Trial } | string> => {
     const job = await readJob(cluster, name);
     if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: ca.certificate }));
     const pods = (await podsOfJob(cluster, name)).filter(({ metadata }) => metadata.annotations?.[SNAPSHOT_FOR] === id);
@@ -56,7 +56,8 @@ async function start(cluster: KubeCluster, name: string, task: { from: TrialSour
     const address: MemberAddress = { ...pod, scheme: "https", credentials: { caBundle, ...root } };
     const { revision } = await ports.etcd.storage(address, CALL_DEADLINE_MS);
     return { done: { address, revision } };
-  });
+  };
+  return awaitJob(cluster, name, "the trial restore", look, mostData(spec));
 }
 
 /** Failures of the surroundings. */

@@ -33,6 +33,10 @@ export function isRunning(pod: KubeObject): boolean {
   return (statusOf(pod).containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
 }
 
+export function runningContainer(pods: KubeObject[]): string | undefined {
+  return pods.flatMap(containersOf).find(({ state }) => state?.running !== undefined)?.name;
+}
+
 /** The last container of these pods that has failed. */
 export function lastExit(pods: KubeObject[]): Exit | undefined {
   const failed = pods.flatMap(containersOf).findLast(({ state }) => state?.terminated?.exitCode);

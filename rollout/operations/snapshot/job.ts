@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
-import { DeadlineError, FatalError, type KubeCluster } from "../../cluster";
-import { holdUp, lastExit, podsOfJob } from "./job-pods";
+import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
+import { holdUp, lastExit, podsOfJob, runningContainer } from "./job-pods";
 
 interface JobStatus {
   completionTime?: string;
@@ -49,15 +49,24 @@ export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<vo
   });
 }
 
-/** Waits for something that a Job does. If the time runs out, the error quotes what Kubernetes says. */
+/**
+ * Waits for something that a Job does. If the time runs out, the error quotes what Kubernetes says. `size`: of the data that
+ * it works on, if that is not the members'.
+ */
 export async function awaitJob<T>(
   cluster: KubeCluster,
   name: string,
   what: string,
   look: () => Promise<{ done: T } | string>,
+  size?: number,
 ): Promise<T> {
+  const work = async (): Promise<Work | undefined> => {
+    const container = runningContainer(await podsOfJob(cluster, name));
+    if (container === undefined) return undefined;
+    return { doing: `${what}: the container ${container} runs`, longestMs: timeFor(size ?? (await dataSize(cluster))) };
+  };
   try {
-    return await cluster.wait(what, look);
+    return await cluster.wait(what, look, { work });
   } catch (error) {
     const job = error instanceof DeadlineError ? await readJob(cluster, name).catch(() => undefined) : undefined;
     const said = job && (await holdUp(cluster, job).catch(() => undefined));

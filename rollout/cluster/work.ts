@@ -1,0 +1,44 @@
+import { mostData } from "../../config";
+import type { Activity, LivePod } from "../ports";
+import type { Cluster } from "./cluster";
+import type { Work } from "./wait";
+
+/** A member that reports the same work for longer repeats a transfer that fails, or its disk hangs. */
+const LONGEST_REPORTED_MS = 2 * 3_600_000;
+
+const DOING: Record<Activity, string> = {
+  receiving: "receives the data of the leader",
+  loading: "loads the data that it has received",
+  defragmenting: "defragments its database",
+};
+
+/** For work that tells nothing about itself: one second for each MiB, which the slowest disks manage. */
+export function timeFor(size: number): number {
+  return Math.round((size / 1024 ** 2) * 1000);
+}
+
+/** The size of the database, in bytes. If no member tells it, the largest that it can be. */
+export async function dataSize(cluster: Cluster): Promise<number> {
+  const ready = (await cluster.allPods()).filter((pod) => pod.ready);
+  const answers = await Promise.allSettled(ready.map((pod) => cluster.status(pod)));
+  const sizes = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value.size ?? 0] : []));
+  return sizes.length > 0 ? Math.max(...sizes) : mostData(cluster.spec);
+}
+
+/** The option of a wait that members may hold up with work on their data. `member`: one that may still count as ready. */
+export function followingMembers(cluster: Cluster, member?: string): { work: () => Promise<Work | undefined> } {
+  return {
+    async work() {
+      const pods = (await cluster.allPods()).filter((pod) => !pod.terminating && (!pod.ready || pod.name === member));
+      return (await Promise.all(pods.map((pod) => workOf(cluster, pod)))).find((found) => found !== undefined);
+    },
+  };
+}
+
+async function workOf(cluster: Cluster, pod: LivePod): Promise<Work | undefined> {
+  const vitals = await cluster.vitals(pod).catch(() => undefined);
+  if (vitals?.activity) return { doing: `${pod.name} ${DOING[vitals.activity]}`, longestMs: LONGEST_REPORTED_MS };
+  // etcd opens its ports only after it has read its whole database.
+  if (vitals || !pod.starting) return undefined;
+  return { doing: `${pod.name} reads its database`, longestMs: timeFor(await dataSize(cluster)) };
+}

@@ -169,6 +169,8 @@ type KubernetesFields = Record<string, unknown>;
 
 /** Additions to the members' pods. The fields have the names of the Kubernetes API, except `sidecars` (`containers`). */
 export interface PodSpec {
+  /** Absent: `read`. */
+  liveness?: Liveness;
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
   nodeSelector?: Record<string, string>;
@@ -236,9 +238,10 @@ export interface BackupSpec {
   schedule: string;
   /** Absent: no snapshot is deleted. */
   retention?: RetentionSpec | undefined;
-  /** Absent: the snapshots are in a bucket. */
+  /** Absent: the snapshots are in a bucket or a remote. */
   volume?: BackupVolume | undefined;
   s3?: BucketSpec | undefined;
+  remote?: RemoteSpec | undefined;
   /** Whether an update that changes TLS or etcd's version takes a snapshot first. */
   before?: true | undefined;
   /** Absent: no snapshot is restored. */
@@ -257,10 +260,11 @@ export interface RestoreSpec {
   from?: SnapshotPlace | undefined;
 }
 
-/** Where a snapshot is read: a PersistentVolumeClaim or a bucket. */
+/** Where a snapshot is read: a PersistentVolumeClaim, a bucket or a remote. */
 export interface SnapshotPlace {
   claim?: string | undefined;
   s3?: BucketSpec | undefined;
+  remote?: RemoteSpec | undefined;
   /** Image with a shell; for a bucket, with rclone. */
   image: string;
 }
@@ -279,10 +283,29 @@ export interface BucketSpec {
   /** URL of the storage. Absent: AWS. */
   endpoint?: string | undefined;
   region?: string | undefined;
+  /** In rclone's spelling. Absent: it follows from `endpoint`. */
+  provider?: string | undefined;
+  ca?: StorageCa | undefined;
   /** Secret with environment variables for rclone, such as `AWS_ACCESS_KEY_ID`. Absent: the pod has an identity of its own. */
   secretName?: string | undefined;
   /** ServiceAccount of the pods that take snapshots. Absent: the default one. */
   serviceAccountName?: string | undefined;
+}
+
+/** Any storage that rclone knows. */
+export interface RemoteSpec {
+  /** Such as `azure:container/folder`. */
+  path: string;
+  /** Secret with `rclone.conf`. */
+  secretName: string;
+  ca?: StorageCa | undefined;
+  serviceAccountName?: string | undefined;
+}
+
+/** Where the CA of a storage's certificate is. Exactly one is set. */
+export interface StorageCa {
+  configMap?: { name: string; key: string } | undefined;
+  secret?: { name: string; key: string } | undefined;
 }
 
 export interface RolloutSpec {
@@ -372,3 +395,6 @@ export interface Operation {
 
 /** The URL scheme that a member's port expects. */
 export type Scheme = "http" | "https";
+
+/** What the liveness probe of a member checks. */
+export type Liveness = "read" | "process";

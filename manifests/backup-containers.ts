@@ -32,7 +32,7 @@ export function backupContainers(
   backup: BackupSpec,
   { url, passwordKey, keptAs }: BackupSource,
 ): Pick<core.v1.PodSpec, "initContainers" | "containers"> {
-  const { s3 } = backup;
+  const { volume } = backup;
   const etcdctl = (name: string, ...args: string[]) =>
     backupContainer(spec, name, spec.image, {
       command: ["/usr/local/bin/etcdctl"],
@@ -42,14 +42,14 @@ export function backupContainers(
     });
   return {
     initContainers: [
-      ...(s3 ? [] : [shellContainer(spec, backup, "clean", cleanScript(spec, DEADLINE_SECONDS))]),
+      ...(volume ? [shellContainer(spec, backup, "clean", cleanScript(spec, DEADLINE_SECONDS))] : []),
       // If no member answers, `snapshot save` would wait until the pod's deadline.
       etcdctl("connect", "endpoint", "status", "--command-timeout=30s"),
       etcdctl("save", "snapshot", "save", UNVERIFIED),
       verification(spec, UNVERIFIED),
     ],
     containers: [
-      shellContainer(spec, backup, s3 ? "upload" : "keep", keepScript(spec, backup, keptAs), {
+      shellContainer(spec, backup, volume ? "keep" : "upload", keepScript(spec, backup, keptAs), {
         env: retentionEnv(spec),
       }),
     ],

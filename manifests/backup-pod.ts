@@ -1,9 +1,9 @@
 import type { batch, core } from "@pulumi/kubernetes/types/input";
 import type { BackupSpec } from "../config";
-import { bucketAccess } from "./backup-scripts";
 import { labels } from "./labels";
 import { SNAPSHOTS_PATH } from "./place";
 import { podName } from "./pod";
+import { rcloneOf } from "./rclone";
 import { CONTAINER_SECURITY, podSecurity } from "./security";
 import type { MemberSpec } from "./types";
 import { backupMounts } from "./volumes";
@@ -39,7 +39,7 @@ export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodPa
       spec: {
         // The pods of failed attempts stay, with their logs.
         restartPolicy: "Never",
-        serviceAccountName: spec.backup?.s3?.serviceAccountName,
+        serviceAccountName: rcloneOf(spec.backup)?.serviceAccountName,
         automountServiceAccountToken: false,
         enableServiceLinks: false,
         securityContext: podSecurity(spec.pod),
@@ -76,18 +76,19 @@ export function backupContainer(
 /** A container that runs a script in the folder with the snapshots. */
 export function shellContainer(
   spec: MemberSpec,
-  { image, s3 }: Pick<BackupSpec, "image" | "s3">,
+  place: Pick<BackupSpec, "image" | "s3" | "remote">,
   name: string,
   script: string,
   fields: Partial<core.v1.Container> = {},
 ): core.v1.Container {
   const command = ["/bin/sh", "-euc", script];
-  const access = s3 && bucketAccess(s3);
-  return backupContainer(spec, name, image, {
+  const { container, mounts = [] } = rcloneOf(place) ?? {};
+  return backupContainer(spec, name, place.image, {
     command,
     workingDir: SNAPSHOTS_PATH,
-    ...access,
+    ...container,
     ...fields,
-    env: [access?.env ?? [], fields.env ?? []].flat() as core.v1.EnvVar[],
+    env: [container?.env ?? [], fields.env ?? []].flat() as core.v1.EnvVar[],
+    volumeMounts: [fields.volumeMounts ?? backupMounts(), mounts].flat() as core.v1.VolumeMount[],
   });
 }

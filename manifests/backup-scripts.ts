@@ -1,5 +1,5 @@
-import type { core } from "@pulumi/kubernetes/types/input";
-import type { BackupSpec, BucketSpec, SnapshotPlace } from "../config";
+import type { BackupSpec, SnapshotPlace } from "../config";
+import { type Rclone, rcloneOf } from "./rclone";
 import { namingLines, retentionLines, type SnapshotStore } from "./snapshot-retention";
 import type { MemberSpec } from "./types";
 
@@ -23,11 +23,12 @@ const CHECKSUM = [
  * deleted.
  */
 export function keepScript(spec: MemberSpec, backup: BackupSpec, name?: string): string {
-  const { s3, retention } = backup;
-  const place = s3 ? inBucket(s3) : IN_VOLUME;
+  const { retention } = backup;
+  const rclone = rcloneOf(backup);
+  const place = rclone ? inStorage(rclone) : IN_VOLUME;
   const naming = name === undefined ? namingLines(spec, backup) : [`new=${name}`];
   const deletion = retention && name === undefined ? retentionLines(retention, place) : [];
-  return [...CHECKSUM, ...naming, place.store, 'echo "saved $new"', ...deletion].join("\n");
+  return [...CHECKSUM, ...naming, ...(rclone?.setup ?? []), place.store, 'echo "saved $new"', ...deletion].join("\n");
 }
 
 const IN_VOLUME: SnapshotStore = {
@@ -37,47 +38,24 @@ const IN_VOLUME: SnapshotStore = {
   remove: 'rm -f "$old"',
 };
 
-function inBucket(bucket: BucketSpec): SnapshotStore {
-  const place = bucketPath(bucket);
-  const list = `rclone lsf ${place} --files-only --include "/$own"`;
+function inStorage({ folder, file }: Rclone): SnapshotStore {
+  const list = `rclone lsf ${folder} --files-only --include "/$own"`;
   return {
-    store: `rclone copyto "$file" "${place}/$new"`,
+    store: `rclone copyto "$file" "${file("$new")}"`,
     list,
     listOlder: (minutes) => `${list} --min-age ${minutes}m`,
-    remove: `rclone deletefile "${place}/$old"`,
+    remove: `rclone deletefile "${file("$old")}"`,
   };
 }
 
 /** Brings a snapshot into the folder, or says which there are. */
-export function fetchScript({ s3 }: SnapshotPlace, snapshot: string): string {
+export function fetchScript(place: SnapshotPlace, snapshot: string): string {
   const newest = "sort -r | head -n 20 | tr '\\n' ' '";
   const demand = (list: string) =>
     `[ -e ./${snapshot} ] || { echo "there is no snapshot ${snapshot}. The newest ones: $(${list} | ${newest})"; exit 1; }`;
-  if (!s3) return demand(`ls | grep '[.]db$'`);
-  const place = bucketPath(s3);
-  // rclone takes a file that does not exist for an empty folder, and copies nothing.
-  return `rclone copyto "${place}/${snapshot}" ./${snapshot}\n${demand(`rclone lsf ${place} --files-only`)}`;
-}
-
-/** The place of the snapshots, for rclone. */
-function bucketPath({ bucket, prefix }: BucketSpec): string {
-  return `:s3:${bucket}/${prefix}`;
-}
-
-/** The settings of rclone. The Secret may add others. */
-export function bucketAccess({ endpoint, region, secretName }: BucketSpec): Partial<core.v1.Container> {
-  const settings = {
-    // No file, and so no warning that there is none.
-    RCLONE_CONFIG: "/dev/null",
-    RCLONE_S3_PROVIDER: endpoint === undefined ? "AWS" : "Other",
-    RCLONE_S3_ENV_AUTH: "true",
-    // Otherwise rclone would need the right to create the bucket.
-    RCLONE_S3_NO_CHECK_BUCKET: "true",
-    ...(endpoint !== undefined && { RCLONE_S3_ENDPOINT: endpoint }),
-    ...(region !== undefined && { RCLONE_S3_REGION: region }),
-  };
-  return {
-    env: Object.entries(settings).map(([name, value]) => ({ name, value })),
-    ...(secretName !== undefined && { envFrom: [{ secretRef: { name: secretName } }] }),
-  };
+  const rclone = rcloneOf(place);
+  if (!rclone) return demand(`ls | grep '[.]db$'`);
+  // rclone takes a file that does not exist for a folder: an empty one in a bucket, else a missing one (exit code 3).
+  const copy = `rclone copyto "${rclone.file(snapshot)}" ./${snapshot}${place.remote ? " || [ $? = 3 ]" : ""}`;
+  return [...rclone.setup, copy, demand(`rclone lsf ${rclone.folder} --files-only`)].join("\n");
 }

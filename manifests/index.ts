@@ -172,3 +172,7 @@ function synthesize(build: (scope: Chart) => void): KubeObject[] {
 function synthesizeOne(build: (scope: Chart) => void): KubeObject {
   return synthesize(build)[0]!;
 }
+
+export { smallCloudInit } from "./hosts";
+export { LIVE_PROCESS } from "./pod";
+export { RCLONE_CONF } from "./rclone";

@@ -13,6 +13,9 @@ import { volumeMounts, volumes } from "./volumes";
 /** Name of the port with metrics over TLS. */
 export const METRICS_TLS = "metrics-tls";
 
+/** The path of a liveness probe that a defragmentation does not fail. */
+export const LIVE_PROCESS = "/livez?exclude=serializable_read";
+
 /** Open watches take some seconds to end, and etcd may still have to transfer leadership. */
 const TERMINATION_SECONDS = 60;
 
@@ -86,7 +89,7 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     resources: resources(spec),
     securityContext: CONTAINER_SECURITY,
     volumeMounts: volumeMounts(spec, template),
-    ...probes(),
+    ...probes(spec),
   } satisfies core.v1.Container;
 }
 
@@ -104,17 +107,22 @@ function port(name: string, containerPort: number) {
 }
 
 /**
- * Startup and readiness check that the member serves requests (/readyz needs a leader). Liveness only checks that the
- * process responds.
+ * Startup and readiness check that the member serves requests (/readyz needs a leader). Liveness needs no
+ * other member.
  *
  * A member may take half an hour to start: a restart would not help a member that waits for quorum or reads a large
  * database.
  */
-function probes() {
+function probes({ pod }: MemberSpec) {
   const probe = (path: string) => ({ httpGet: { path, port: "metrics", scheme: "HTTP" } });
   return {
     startupProbe: { ...probe("/readyz"), periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },
     readinessProbe: { ...probe("/readyz"), periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 3 },
-    livenessProbe: { ...probe("/livez"), periodSeconds: 10, timeoutSeconds: 15, failureThreshold: 8 },
+    livenessProbe: {
+      ...probe(pod?.liveness === "process" ? LIVE_PROCESS : "/livez"),
+      periodSeconds: 10,
+      timeoutSeconds: 15,
+      failureThreshold: 8,
+    },
   } satisfies Partial<core.v1.Container>;
 }

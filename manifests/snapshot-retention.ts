@@ -42,10 +42,10 @@ export function namingLines(spec: MemberSpec, backup: BackupSpec): string[] {
  * A copied config shares the place and the name of its original. The CA of the Kubernetes cluster and the namespace tell
  * the two apart, and no copy of config, state or objects takes them along.
  */
-function suffixLines({ name, namespace }: MemberSpec, { s3, volume }: BackupSpec): string[] {
+function suffixLines({ name, namespace }: MemberSpec, { volume }: BackupSpec): string[] {
   if (volume && "size" in volume) return ["suffix="];
   const suffix = `suffix=-$(echo "\${KUBERNETES_CA:-} ${namespace}" | sha256sum | cut -c1-8)`;
-  if (s3) return [suffix];
+  if (!volume) return [suffix];
   // Snapshots without a suffix would fill a volume if nobody deleted them: they belong to its first user.
   const marker = `.${name}.owner`;
   return [

@@ -3,6 +3,7 @@ import { CLIENT_PORT, METRICS_PORT, PEER_PORT, type SnapshotPlace } from "../con
 import { type PodParts, shellContainer } from "./backup-pod";
 import { fetchScript } from "./backup-scripts";
 import { DATA_PATH } from "./place";
+import { rcloneOf } from "./rclone";
 import { claimVolume, DATA_MOUNT, DATABASE, etcdContainer, onlyMember, restoration, SOURCE_MOUNT } from "./restore";
 import type { MemberSpec } from "./types";
 import { DATA_VOLUME } from "./volumes";
@@ -31,7 +32,7 @@ export interface TrialTask {
 }
 
 export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask): PodParts {
-  const { readers, volume, ...placement } = "snapshot" in from ? fromSnapshot(spec, from) : fromVolume(spec, from);
+  const { readers, volumes, ...placement } = "snapshot" in from ? fromSnapshot(spec, from) : fromVolume(spec, from);
   const check = { args: ["snapshot", "status", `${DATA_PATH}/${DATABASE}`], volumeMounts: [DATA_MOUNT] };
   const caFile = { path: "ca.crt", fieldRef: { fieldPath: `metadata.annotations['${CLIENT_CA}']` } };
   return {
@@ -40,7 +41,7 @@ export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask):
     initContainers: [...readers, etcdContainer(spec, "check", "etcdutl", check)],
     containers: [etcdContainer(spec, "etcd", "etcd", { args: FLAGS, volumeMounts: [DATA_MOUNT, CA_MOUNT] })],
     volumes: [
-      volume,
+      ...volumes,
       into === undefined ? { name: DATA_VOLUME, emptyDir: {} } : claimVolume(DATA_VOLUME, into),
       { name: CA_MOUNT.name, downwardAPI: { items: [caFile] } },
     ],
@@ -49,24 +50,25 @@ export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask):
 
 interface Reading extends Pick<PodParts, "affinity" | "serviceAccountName"> {
   readers: core.v1.Container[];
-  volume: core.v1.Volume;
+  volumes: core.v1.Volume[];
 }
 
 function fromSnapshot(spec: MemberSpec, { snapshot, place }: { snapshot: string; place: SnapshotPlace }): Reading {
   const { name, mountPath: workingDir } = SOURCE_MOUNT;
-  const { s3, claim: claimName } = place;
-  const volumeMounts = [{ ...SOURCE_MOUNT, readOnly: !s3 }];
+  const { claim: claimName } = place;
+  const rclone = rcloneOf(place);
+  const volumeMounts = [{ ...SOURCE_MOUNT, readOnly: !rclone }];
   const fetch = shellContainer(spec, place, "fetch", fetchScript(place, snapshot), { workingDir, volumeMounts });
   return {
     readers: [fetch, restoration(spec, snapshot, MEMBER)],
-    volume: claimName === undefined ? { name, emptyDir: {} } : claimVolume(name, claimName),
-    serviceAccountName: s3?.serviceAccountName,
+    volumes: rclone ? [{ name, emptyDir: {} }, ...rclone.volumes] : [claimVolume(name, claimName!)],
+    serviceAccountName: rclone?.serviceAccountName,
   };
 }
 
 /** The scheduler does not know that most volumes can be attached to one node only. */
 function fromVolume(spec: MemberSpec, { claim, node }: { claim: string; node?: string | undefined }): Reading {
-  const reading = { readers: [restoration(spec, undefined, MEMBER)], volume: claimVolume(SOURCE_MOUNT.name, claim) };
+  const reading = { readers: [restoration(spec, undefined, MEMBER)], volumes: [claimVolume(SOURCE_MOUNT.name, claim)] };
   if (node === undefined) return reading;
   const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
   const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };

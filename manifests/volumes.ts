@@ -2,6 +2,7 @@ import type { core } from "@pulumi/kubernetes/types/input";
 import { type Alias, backupClaimName, certificateOf, JWT_KEY, trustBundleName } from "../config";
 import { asksClients } from "./flags";
 import { CLIENT_PATH, PEER_PATH, SERVER_PATH, SNAPSHOTS_PATH, TRUST_PATH, VOLUME_PATH } from "./place";
+import { rcloneOf } from "./rclone";
 import { memberBundleKey, TRUST_BUNDLE_KEY } from "./trust-bundle";
 import type { MemberSpec, MemberTemplate } from "./types";
 
@@ -70,12 +71,15 @@ function clientMounts(spec: MemberSpec): Mount[] {
 
 /** The volumes of a pod that takes snapshots. */
 export function backupVolumes(spec: MemberSpec): core.v1.Volume[] {
-  return [snapshotsVolume(spec), ...clientMounts(spec).map(({ volume }) => volume)];
+  const forRclone = rcloneOf(spec.backup)?.volumes ?? [];
+  return [snapshotsVolume(spec), ...clientMounts(spec).map(({ volume }) => volume), ...forRclone];
 }
 
 function snapshotsVolume(spec: MemberSpec): core.v1.Volume {
   // On its way to a bucket, a snapshot is on the node's disk.
-  const place = spec.backup?.s3 ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: backupClaimName(spec) } };
+  const place = rcloneOf(spec.backup)
+    ? { emptyDir: {} }
+    : { persistentVolumeClaim: { claimName: backupClaimName(spec) } };
   return { name: SNAPSHOTS_VOLUME, ...place };
 }
 

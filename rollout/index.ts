@@ -33,8 +33,10 @@ export {
   checkVolumes,
   claimDrift,
   closeBootstrap,
+  deployedBackupSize,
   forgetCluster,
   guardBootstrap,
+  livenessOf,
   markVolumes,
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";

@@ -34,7 +34,7 @@ export interface EtcdClusterArgs {
   networkPolicy?: NetworkPolicyArgs | undefined;
   /** Makes a monitoring system read the members' metrics, and alert. Only `tls` restarts the members. */
   monitoring?: MonitoringArgs | undefined;
-  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume or an S3 bucket. Changing it restarts nothing. */
+  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts nothing. */
   backup?: BackupArgs | undefined;
   /** DNS domain of the Kubernetes cluster. Cannot be changed once the cluster runs, because it is part of the members' addresses. Default: `"cluster.local"`. */
   clusterDomain?: pulumi.Input<string> | undefined;
@@ -61,7 +61,7 @@ export interface EtcdClusterArgs {
 }
 
 export interface RolloutArgs {
-  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Default: `"5m"`. */
+  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
   /** Longest wait for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
   issueTimeout?: pulumi.Input<string> | undefined;
@@ -174,20 +174,6 @@ export interface TrustedCAArgs {
   configMap?: ConfigMapArgs | undefined;
   /** Secret with the certificates. Its other keys are not read. */
   secret?: SecretArgs | undefined;
-}
-
-export interface SecretArgs {
-  /** Name of a Secret in the cluster's namespace. */
-  name: pulumi.Input<string>;
-  /** Key that contains the certificates. Default: `"ca.crt"`. */
-  key?: pulumi.Input<string> | undefined;
-}
-
-export interface ConfigMapArgs {
-  /** Name of a ConfigMap in the cluster's namespace. */
-  name: pulumi.Input<string>;
-  /** Key that contains the certificates. Default: `"ca.crt"`. */
-  key?: pulumi.Input<string> | undefined;
 }
 
 export interface PeerArgs {
@@ -439,11 +425,13 @@ export interface BackupArgs {
   volume?: VolumeArgs | undefined;
   /** A bucket for the snapshots, in S3 or in storage with the same API. Instead of `volume`. */
   s3?: S3Args | undefined;
+  /** Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. Instead of `volume`. */
+  remote?: RemoteArgs | undefined;
   /** Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot. */
   restore?: RestoreArgs | undefined;
-  /** Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with `s3`, an image with a shell and `rclone`. etcd's own image has no shell. Default: docker.io/library/busybox:1.37.0; with `s3`, docker.io/rclone/rclone:1.76.0. */
+  /** Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with `s3` or `remote`, an image with a shell and `rclone`. etcd's own image has no shell. Default: docker.io/library/busybox:1.37.0; with `s3` or `remote`, docker.io/rclone/rclone:1.76.0. */
   image?: pulumi.Input<string> | undefined;
 }
 
@@ -461,8 +449,21 @@ export interface FromArgs {
   claim?: pulumi.Input<string> | undefined;
   /** A bucket with snapshots. Instead of `claim`. */
   s3?: S3Args | undefined;
-  /** Image with a shell; with `s3`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place. */
+  /** A remote of rclone with snapshots. Instead of `claim`. */
+  remote?: RemoteArgs | undefined;
+  /** Image with a shell; with `s3` or `remote`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place. */
   image?: pulumi.Input<string> | undefined;
+}
+
+export interface RemoteArgs {
+  /** A remote of `rclone.conf` and the folder in it, such as `azure:etcd-backups/production`. Clusters may share it: each deletes only its own snapshots. */
+  path: pulumi.Input<string>;
+  /** Name of a Secret in the cluster's namespace with the key `rclone.conf`. All its keys are files in `/etc/rclone`. */
+  secretName: pulumi.Input<string>;
+  /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
+  ca?: StorageCaArgs | undefined;
+  /** ServiceAccount of the pods that take snapshots, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
+  serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
 export interface S3Args {
@@ -472,6 +473,10 @@ export interface S3Args {
   prefix?: pulumi.Input<string> | undefined;
   /** URL of the storage, if it is not that of AWS. */
   endpoint?: pulumi.Input<string> | undefined;
+  /** Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some reject requests that are meant for another. Default: `AWS`; with `endpoint`, `Other`. */
+  provider?: pulumi.Input<string> | undefined;
+  /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
+  ca?: StorageCaArgs | undefined;
   /** Region of the bucket. Default: us-east-1. */
   region?: pulumi.Input<string> | undefined;
   /** Name of a Secret in the cluster's namespace with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have options of rclone, such as `RCLONE_S3_SERVER_SIDE_ENCRYPTION`. Default: none, because the pods have an identity of their own, from `serviceAccountName` or from their node. */
@@ -480,17 +485,38 @@ export interface S3Args {
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
+export interface StorageCaArgs {
+  /** ConfigMap with the certificates. */
+  configMap?: ConfigMapArgs | undefined;
+  /** Secret with the certificates. Instead of `configMap`. */
+  secret?: SecretArgs | undefined;
+}
+
+export interface SecretArgs {
+  /** Name of a Secret in the cluster's namespace. */
+  name: pulumi.Input<string>;
+  /** Key that contains the certificates. Default: `"ca.crt"`. */
+  key?: pulumi.Input<string> | undefined;
+}
+
+export interface ConfigMapArgs {
+  /** Name of a ConfigMap in the cluster's namespace. */
+  name: pulumi.Input<string>;
+  /** Key that contains the certificates. Default: `"ca.crt"`. */
+  key?: pulumi.Input<string> | undefined;
+}
+
 export interface VolumeArgs {
   /** Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: one is created, `<name>-backups`. */
   claim?: string | undefined;
-  /** Size of the volume that is created. It must hold one snapshot more than are kept. It can be raised if the StorageClass allows that. Default: 16Gi. */
+  /** Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps: 16Gi. */
   size?: pulumi.Input<string> | undefined;
   /** StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. Cannot be changed once the volume exists. */
   class?: pulumi.Input<string> | undefined;
 }
 
 export interface RetentionArgs {
-  /** How many snapshots are kept. Default: 7; in a bucket, all. */
+  /** How many snapshots are kept. Default: 7; with `s3` or `remote`, all. */
   count?: pulumi.Input<number> | undefined;
   /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
   age?: pulumi.Input<string> | undefined;
@@ -594,6 +620,8 @@ export interface PodArgs {
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
   /** Fields that replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
+  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps. */
+  liveness?: pulumi.Input<"read" | "process"> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
   /** Containers that run next to etcd. A member is only ready if they are ready, too, and an update waits for that. */

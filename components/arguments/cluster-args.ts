@@ -85,12 +85,13 @@ function decidingMonitoring({ podMonitor, rules }: Args): Args {
   return { ...(podMonitor !== undefined && { podMonitor: {} }), ...(rules !== undefined && { rules: {} }) };
 }
 
-function decidingBackup({ volume, s3 }: Args): Args {
+function decidingBackup({ volume, s3, remote }: Args): Args {
   const { claim } = (volume ?? {}) as Args;
   return {
     schedule: "@daily",
     ...(claim !== undefined && { volume: { claim } }),
     ...(s3 != null && { s3: { bucket: "bucket" } }),
+    ...(remote != null && { remote: { path: "remote:", secretName: "secret" } }),
   };
 }
 

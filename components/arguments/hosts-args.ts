@@ -260,7 +260,7 @@ export interface HostJumpHostArgs {
 }
 
 export interface HostRolloutArgs {
-  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Default: `"5m"`. */
+  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
   /** Longest wait for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
   issueTimeout?: pulumi.Input<string> | undefined;

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { applicationSecrets, describeProblem, type EtcdSpec, trustBundleName } from "../../config";
+import { applicationSecrets, describeProblem, type EtcdSpec, newBackupSize, trustBundleName } from "../../config";
 import {
   CLIENT_STAGE,
   finalStage,
@@ -14,7 +14,7 @@ import {
 } from "../../manifests";
 import type { EtcdClusterArgs } from "../arguments/args";
 import { ClusterArgs } from "../arguments/cluster-args";
-import { atVersion, offeredVersion } from "../arguments/default-version";
+import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { connectionOf } from "../resources/connection";
 import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
@@ -128,12 +128,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     );
     void pulumi.output(given.from(declareOnce));
     const place = { name, parent: this, connection: connectionOf(this, name) };
-    const offered = offeredVersion(args);
-    const identity = this.declareIdentity(place, given, offered);
-    const cluster = offered
-      ? given.withSpec(args, (each, spec) => atVersion(name, each, spec, identity.defaultVersion))
-      : given;
-    const { namespace, services, objects } = this.declareSurroundings(place, given, identity);
+    const identity = this.declareIdentity(place, given, offeredVersion(args));
+    const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
+    const { namespace, services, objects } = this.declareSurroundings(place, given, cluster, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;
     const { bundle, certificates, ca, caKey, leaves } = declareTls(place, cluster, owner, prerequisites);
@@ -183,11 +180,12 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     const { shape, adopt, spec: coming } = cluster;
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
     const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, defaultVersion };
-    return new Identity(name, args, { parent: this, connection });
+    const backupSize = shape.backup && cluster.from(newBackupSize);
+    return new Identity(name, { ...args, backupSize }, { parent: this, connection });
   }
 
-  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. */
-  private declareSurroundings(place: Place, cluster: ClusterArgs, identity: Identity) {
+  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept`: with the stack's defaults. */
+  private declareSurroundings(place: Place, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
     const namespace = cluster.shape.createNamespace
       ? [
@@ -211,7 +209,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       declareObject(name, cluster, (spec) => renderNetworkPolicy(spec)[index]!, opts),
     );
     const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
-    const claims = declareBackupClaim(name, cluster, opts);
+    const claims = declareBackupClaim(name, kept, opts);
     return { namespace, services, objects: [...memberServices, ...policies, budget, ...claims] };
   }
 

@@ -7,10 +7,10 @@ import {
   type ParsedHosts,
   type TrustedCa,
 } from "../../config";
-import { cloudInit, type HostMaterial, installScript } from "../../manifests";
-import { offeredVersion } from "../arguments/default-version";
+import { cloudInit, type HostMaterial, installScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
+import { offeredVersion } from "../arguments/kept-defaults";
 import type { ReadArgs } from "../arguments/read-args";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
@@ -89,7 +89,10 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
     const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
     this.installScripts = scripts(spec, ca, leaves, owner, rollCall);
-    this.cloudInits = this.installScripts.apply((all) => mapValues(all, cloudInit));
+    // Without a roll call the stack is one of an earlier release, whose user data must not change.
+    this.cloudInits = pulumi
+      .all([this.installScripts, rollCall])
+      .apply(([all, isNew]) => mapValues(all, isNew ? smallCloudInit : cloudInit));
     this.registerOutputs({ endpoints: this.endpoints, members: this.members, conditions: this.conditions });
   }
 

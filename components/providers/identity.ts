@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import type { EtcdSpec } from "../../config";
+import type { EtcdSpec, Liveness } from "../../config";
 import { ownerText } from "../../manifests";
-import { claimCluster, demandOwnNamespace, deployedVersion } from "../../rollout";
+import { claimCluster, demandOwnNamespace, deployedBackupSize, deployedVersion, livenessOf } from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 
@@ -22,6 +22,10 @@ interface IdentityInputs extends CommonInputs {
    * the state, then that of a running cluster. It stays while `version` is set, so that a revert returns to it.
    */
   defaultVersion?: string;
+  /** The default of `pod.liveness`: that of the running members, so that none restarts because of it. */
+  liveness?: Liveness;
+  /** The default of `backup.volume.size`. The program offers one for a new volume; `check` prefers that of an existing one. */
+  backupSize?: string;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
 }
@@ -34,7 +38,7 @@ interface IdentityInputs extends CommonInputs {
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
 
-  async check(ports, olds, { place, stack, adopt, createNamespace, defaultVersion, dryRun }) {
+  async check(ports, olds, { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun }) {
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
@@ -47,15 +51,29 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const adopts = step !== undefined;
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
-    return { ...kept, adopts, defaultVersion: running ?? defaultVersion };
+    const workload = olds.ownerId === undefined || adopts ? await ports.kube.workload(place as EtcdSpec) : undefined;
+    const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
+    return {
+      ...kept,
+      adopts,
+      defaultVersion: running ?? defaultVersion,
+      ...(workload && { liveness: livenessOf(workload) }),
+      backupSize: (isSizeOpen ? await deployedBackupSize(ports, place) : undefined) ?? backupSize,
+    };
   },
 
-  unforeseen: (olds, news) => ({ defaultVersion: olds.defaultVersion ?? news.defaultVersion }),
+  unforeseen: (olds, news) => ({
+    defaultVersion: olds.defaultVersion ?? news.defaultVersion,
+    ...(news.place && { liveness: olds.liveness ?? (olds.ownerId === undefined ? "process" : "read") }),
+    backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
+  }),
 
   // New values must reach the outputs: a preview takes a missing one for unknown, and all that follows from it.
   diff: (olds, news) =>
     olds.stack !== news.stack ||
     olds.defaultVersion !== news.defaultVersion ||
+    olds.liveness !== news.liveness ||
+    olds.backupSize !== news.backupSize ||
     olds.rollCall !== news.rollCall ||
     news.adopts === true,
 };

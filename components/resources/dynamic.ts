@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec, HostsAccess, IssuerSpec } from "../../config";
+import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness } from "../../config";
 import { ownerText } from "../../manifests";
 import type { Connection } from "../providers";
 import type { Condition, LastOperation, Member } from "../state/outputs";
@@ -54,18 +54,29 @@ export interface IdentityArgs {
   coming?: pulumi.Input<EtcdSpec>;
   createNamespace?: boolean;
   defaultVersion?: pulumi.Input<string | undefined>;
+  backupSize?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;
 }
 
 /** The owner of a cluster: an ID in the stack's state. */
 export class Identity extends EtcdDynamicResource {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
-    super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined }, opts);
+    // The provider replaces it. Where none runs, as with Pulumi's mocks, the output would be unknown.
+    const liveness = args.place && "read";
+    super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined, liveness }, opts);
   }
 
   /** The version of etcd if the arguments have none. */
   get defaultVersion(): pulumi.Output<string | undefined> {
     return this.output("defaultVersion");
+  }
+
+  get liveness(): pulumi.Output<Liveness | undefined> {
+    return this.output("liveness");
+  }
+
+  get backupSize(): pulumi.Output<string | undefined> {
+    return this.output("backupSize");
   }
 
   get rollCall(): pulumi.Output<boolean | undefined> {

@@ -12,6 +12,9 @@ export interface ArgsTypes {
 
 /** These sections would take the name of another one's interface, which programs import. */
 const NAMES: Record<string, string> = {
+  ...Object.fromEntries(
+    ["s3", "remote", "restore.from.s3", "restore.from.remote"].map((place) => [`backup.${place}.ca`, "StorageCaArgs"]),
+  ),
   "tls.issuer.subject": "IssuerSubjectArgs",
   "tls.issuer.privateKey": "IssuerPrivateKeyArgs",
   "tls.clients[0]": "ClientCertificateArgs",

@@ -1,7 +1,7 @@
 import { longestPause } from "../cron";
 import { type Check, flag, section, text, wholeNumber } from "../fields";
 import { durationSeconds, isDnsSubdomain } from "../formats";
-import { bucket } from "./bucket";
+import { bucket, remote } from "./bucket";
 import { GO_DURATION, OBJECT_NAME } from "./certificate";
 import { IMAGE } from "./image";
 import { POSITIVE, QUANTITY } from "./quantity";
@@ -47,10 +47,11 @@ const from = section({
     .optional()
     .describe("Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace."),
   s3: bucket.optional().describe("A bucket with snapshots. Instead of `claim`."),
+  remote: remote.optional().describe("A remote of rclone with snapshots. Instead of `claim`."),
   image: text(IMAGE)
     .optional()
     .describe(
-      "Image with a shell; with `s3`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place.",
+      "Image with a shell; with `s3` or `remote`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place.",
     ),
 });
 
@@ -77,7 +78,7 @@ export const backup = section({
     count: wholeNumber(COUNT)
       .optional()
       .meta({
-        description: "How many snapshots are kept. Default: 7; in a bucket, all.",
+        description: "How many snapshots are kept. Default: 7; with `s3` or `remote`, all.",
         type: ["integer", "string"],
         minimum: 1,
       }),
@@ -98,7 +99,7 @@ export const backup = section({
     size: text(QUANTITY, POSITIVE)
       .optional()
       .describe(
-        "Size of the volume that is created. It must hold one snapshot more than are kept. It can be raised if the StorageClass allows that. Default: 16Gi.",
+        "Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps: 16Gi.",
       ),
     class: text({ ...OBJECT_NAME, test: (v) => v === "" || isDnsSubdomain(v) })
       .optional()
@@ -111,6 +112,11 @@ export const backup = section({
   s3: bucket
     .optional()
     .describe("A bucket for the snapshots, in S3 or in storage with the same API. Instead of `volume`."),
+  remote: remote
+    .optional()
+    .describe(
+      "Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. Instead of `volume`.",
+    ),
   before: flag()
     .optional()
     .describe(
@@ -120,6 +126,6 @@ export const backup = section({
   image: text(IMAGE)
     .optional()
     .describe(
-      `Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with \`s3\`, an image with a shell and \`rclone\`. etcd's own image has no shell. Default: ${DEFAULT_BACKUP.image}; with \`s3\`, ${DEFAULT_BACKUP.s3Image}.`,
+      `Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with \`s3\` or \`remote\`, an image with a shell and \`rclone\`. etcd's own image has no shell. Default: ${DEFAULT_BACKUP.image}; with \`s3\` or \`remote\`, ${DEFAULT_BACKUP.s3Image}.`,
     ),
 });

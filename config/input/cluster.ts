@@ -41,7 +41,7 @@ const VERSION: Check<string>[] = [
   {
     test: isSupported,
     rule: `must be ${OLDEST_VERSION} or later, because older releases have no /readyz to probe`,
-    fix: `Choose \`${DEFAULT_VERSION}\``,
+    fix: `Choose \`${DEFAULT_VERSION}\`. To adopt one on hosts, see docs/hosts.md (An etcd that is too old)`,
   },
 ];
 
@@ -110,7 +110,7 @@ export const rolloutFields = {
   stepTimeout: text(...TIMEOUT)
     .prefault("5m")
     .describe(
-      "Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there.",
+      "Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time.",
     ),
   issueTimeout: text(...TIMEOUT)
     .optional()
@@ -226,7 +226,7 @@ export const clusterConfig = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume or an S3 bucket. Changing it restarts nothing.",
+      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts nothing.",
     ),
   clusterDomain: text({
     test: (v) => isDnsSubdomain(v),

@@ -5,7 +5,7 @@ const DECIDING = [
   /^service\.perMember$/,
   /^(networkPolicy|monitoring(\.(podMonitor|rules))?)$/,
   /^auth(\.(enabled|users))?$/,
-  /^backup(\.s3|\.volume(\.claim)?)?$/,
+  /^backup(\.s3|\.remote|\.volume(\.claim)?)?$/,
   // Of `EtcdHosts`: the hosts and their names. The other keys of a host may be Outputs.
   /^hosts(\[\d+\](\.name)?)?$/,
   /^certificates$/,

@@ -71,6 +71,12 @@ export const pod = section({
     .describe(
       "Fields that replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves.",
     ),
+  liveness: z
+    .enum(["read", "process"])
+    .optional()
+    .describe(
+      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps.",
+    ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))
     .optional()

@@ -3,6 +3,7 @@ import { type Check, flag, list, scalar, section, text } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
 import { containsCertificate, containsPrivateKey, orFault, PemError, readCas } from "../pem";
 import type { ClientTlsSpec, TlsSpec } from "../types";
+import { caReference } from "./ca-reference";
 import {
   application,
   COMMON_NAME,
@@ -105,24 +106,12 @@ export const CERTIFICATES: Check<string>[] = [
   },
 ];
 
-const OBJECT_KEY: Check<string> = {
-  test: (v) => /^[-._a-zA-Z0-9]{1,253}$/.test(v) && v !== "." && v !== "..",
-  rule: "must be a key of a ConfigMap or Secret: letters, digits, `-`, `_` and `.`",
-  fix: "Write the key as `kubectl describe` prints it, such as `ca.crt`",
-};
-
-const reference = (kind: string) =>
-  section({
-    name: text(OBJECT_NAME).describe(`Name of a ${kind} in the cluster's namespace.`),
-    key: text(OBJECT_KEY).prefault("ca.crt").describe("Key that contains the certificates."),
-  });
-
 const trustedCa = section({
   pem: text(...CERTIFICATES)
     .optional()
     .describe("CA certificates in PEM, without keys."),
-  configMap: reference("ConfigMap").optional().describe("ConfigMap with the certificates."),
-  secret: reference("Secret").optional().describe("Secret with the certificates. Its other keys are not read."),
+  configMap: caReference("ConfigMap").optional().describe("ConfigMap with the certificates."),
+  secret: caReference("Secret").optional().describe("Secret with the certificates. Its other keys are not read."),
 });
 
 export const tls = section({

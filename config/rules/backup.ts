@@ -1,25 +1,32 @@
 import type { ClusterConfig } from "../input";
 import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import type { ConfigProblem, EtcdSpec, StorageCa } from "../types";
 
 /** Keys of `backup` that exclude each other, and a volume that is no place for snapshots. */
 export function* backupProblems(
-  { retention, volume, s3, restore }: NonNullable<ClusterConfig["backup"]>,
+  { retention, volume, s3, remote, restore }: NonNullable<ClusterConfig["backup"]>,
   { name }: EtcdSpec,
 ): Iterable<ConfigProblem> {
   const from = restore?.from;
-  if (from && (from.claim === undefined) === (from.s3 === undefined)) {
-    const fix = "Write one of the two, or leave `from` out to restore a snapshot of this cluster";
-    yield problem("backup.restore.from", from, "must have either `claim` or `s3`", fix);
+  if (from && [from.claim, from.s3, from.remote].filter((place) => place !== undefined).length !== 1) {
+    const fix = "Write one of them, or leave `from` out to restore a snapshot of this cluster";
+    yield problem("backup.restore.from", from, "must have either `claim`, `s3` or `remote`", fix);
   }
+  const storages = { s3, remote, "restore.from.s3": from?.s3, "restore.from.remote": from?.remote };
+  for (const [key, { ca } = {}] of Object.entries<{ ca?: StorageCa | undefined } | undefined>(storages)) {
+    if (ca && (ca.configMap === undefined) === (ca.secret === undefined))
+      yield problem(`backup.${key}.ca`, ca, "must have either `configMap` or `secret`", "Write one of the two");
+  }
+  if (s3 && remote)
+    yield problem("backup.remote", remote, "cannot be combined with etcd:backup.s3", "Leave one of the two out");
   if (retention.count !== undefined && retention.age !== undefined) {
     const rule = "cannot be combined with etcd:backup.retention.count";
     yield problem("backup.retention.age", retention.age, rule, "Leave one of the two out");
   }
-  if (s3) {
+  if (s3 || remote) {
     const key = (["claim", "size", "class"] as const).find((each) => volume[each] !== undefined);
     if (!key) return;
-    const rule = "cannot be combined with etcd:backup.s3: snapshots are either in a volume or in a bucket";
+    const rule = `cannot be combined with etcd:backup.${s3 ? "s3" : "remote"}: snapshots are either in a volume or in a bucket`;
     return yield problem(`backup.volume.${key}`, volume[key], rule, "Leave one of the two out");
   }
   const { claim } = volume;

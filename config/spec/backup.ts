@@ -6,7 +6,7 @@ type BackupConfig = NonNullable<ClusterConfig["backup"]>;
 
 /** The section `backup` with its defaults. */
 export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec {
-  const { schedule, retention, volume, s3, before, restore, image } = config;
+  const { schedule, retention, volume, s3, remote, before, restore, image } = config;
   const common = {
     schedule,
     before: before || undefined,
@@ -16,12 +16,13 @@ export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec
       from: sourceSpec(config, identity),
     },
   };
-  if (s3) {
+  if (s3 || remote) {
     return {
       ...common,
       // The bucket may have rules of its own for old objects.
       retention: retentionSpec(retention),
-      s3: bucketSpec(s3, identity),
+      s3: s3 && bucketSpec(s3, identity),
+      remote,
       image: image ?? DEFAULT_BACKUP.s3Image,
     };
   }
@@ -40,8 +41,9 @@ function bucketSpec(s3: NonNullable<BackupConfig["s3"]>, { name, namespace }: Id
 
 function sourceSpec({ restore, image: own }: BackupConfig, identity: Identity): SnapshotPlace | undefined {
   if (!restore?.from) return undefined;
-  const { claim, s3, image = own } = restore.from;
+  const { claim, s3, remote, image = own } = restore.from;
   if (s3) return { s3: bucketSpec(s3, identity), image: image ?? DEFAULT_BACKUP.s3Image };
+  if (remote) return { remote, image: image ?? DEFAULT_BACKUP.s3Image };
   return { claim, image: image ?? DEFAULT_BACKUP.image };
 }
 

@@ -76,7 +76,7 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
       requests: resources.requests ?? (resources.limits ? {} : { cpu: "100m", memory: "256Mi" }),
       limits: resources.limits ?? {},
     },
-    pod: whatIsSet<PodSpec>(config.pod, { automountServiceAccountToken: false }),
+    pod: whatIsSet<PodSpec>(config.pod, { automountServiceAccountToken: false, liveness: "read" }),
     jobs: whatIsSet<JobsSpec>(config.jobs, {}),
     service: whatIsSet<ServiceSpec>(config.service, { type: DEFAULT_SERVICE_TYPE, perMember: false }),
     networkPolicy: config.networkPolicy,

@@ -133,20 +133,3 @@ function refuseOtherSettings(spec: EtcdSpec, ordinal: number, files: HostFile[])
   const refusal = `${memberName(spec, ordinal)} is installed with other settings: change them with pulumi up, which restarts the members one at a time`;
   return [`[ ! -e ${unit} ] || grep -qF ${quote(hash)} ${unit} || stop ${quote(refusal)}`];
 }
-
-/** User data for cloud-init that runs the script once, on the host's first boot. With TLS it contains private keys. */
-export function cloudInit(script: string): string {
-  const path = "/run/pulumi-etcd-install.sh";
-  return [
-    "#cloud-config",
-    "write_files:",
-    `  - path: ${path}`,
-    '    permissions: "0700"',
-    "    encoding: b64",
-    `    content: ${Buffer.from(script).toString("base64")}`,
-    "runcmd:",
-    `  - [sh, ${path}]`,
-    `  - [rm, -f, ${path}]`,
-    "",
-  ].join("\n");
-}

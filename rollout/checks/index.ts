@@ -1,5 +1,5 @@
 export { demandAuthentication, denialProblems } from "./authentication";
-export { backupNote, checkRestoreSource, lastBackup } from "./backup";
+export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { horizonNote } from "./horizon";
@@ -24,5 +24,7 @@ export {
   otherClassProblems,
   volumeRightsProblems,
 } from "./rights";
+export { checkRestoreSource } from "./snapshot-place";
+export { spreadNotes } from "./spread";
 export { deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
 export { readTerms, type TrustOutputs, trustOutputs } from "./trust-horizon";

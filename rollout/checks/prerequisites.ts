@@ -3,8 +3,8 @@ import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manife
 import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { sourceOf } from "../sources";
-import { checkBackupPlace } from "./backup";
 import { checkRights } from "./rights";
+import { checkBackupPlace } from "./snapshot-place";
 
 /**
  * Checks whether the Kubernetes cluster can run the spec: it answers, the user has the rights, the API server knows the

@@ -1,4 +1,4 @@
-import { type ConfigProblem, dataSource, type EtcdSpec, type TlsSpec } from "../../config";
+import { type ConfigProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
 import type { Right } from "../ports";
@@ -41,7 +41,7 @@ export function neededRights(spec: EtcdSpec): Right[] {
     ...(rollout.replace === undefined ? [] : here("", "persistentvolumeclaims", ["delete"])),
     ...here("coordination.k8s.io", "leases", ["get", "create", "update", "delete"]),
     ...here("", "configmaps", ["get", "create", "patch", "delete"]),
-    ...(auth || backup?.s3?.secretName || backup?.restore?.from?.s3?.secretName ? here("", "secrets", ["get"]) : []),
+    ...(auth || [backup, backup?.restore?.from].some(readsSecret) ? here("", "secrets", ["get"]) : []),
     ...sourceOf(spec).rights(spec),
   ];
 }
@@ -103,4 +103,8 @@ async function verbProblems({ ports, spec }: KubeCluster, resource: string, verb
   const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights(rights));
   return problem ? [problem] : [];
+}
+
+function readsSecret({ s3, remote }: Pick<SnapshotPlace, "s3" | "remote"> = {}): boolean {
+  return (s3?.secretName ?? s3?.ca?.secret ?? remote) !== undefined;
 }

@@ -11,6 +11,7 @@ export {
 export { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
+export { deployedBackupSize, livenessOf } from "./kept-defaults";
 export { fixedByRestart, hasLostData, isUnknownMember, lostMember, replaceAdvice, withAdvice } from "./lost-data";
 export { roomProblem } from "./room";
 export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";

@@ -28,7 +28,8 @@ export function requestOf({ backup, rollout, maintenance }: EtcdSpec, kind: Requ
   }
   if (!backup?.restore) return undefined;
   const { snapshot, discard, from } = backup.restore;
-  const terms = [discard && "discard", from?.claim, from?.s3?.bucket, from?.s3?.prefix].filter(Boolean).join(" ");
+  const place = [from?.claim, from?.s3?.bucket, from?.s3?.prefix, from?.remote?.path];
+  const terms = [discard && "discard", ...place].filter(Boolean).join(" ");
   return { kind, value: snapshot, ...(terms && { terms }) };
 }
 

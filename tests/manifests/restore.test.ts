@@ -75,6 +75,21 @@ test("the bucket of another cluster is read with its own identity", () => {
   expect([image, pod.serviceAccountName]).toEqual([expect.stringContaining("rclone"), "reader"]);
 });
 
+test.each([
+  [{ s3: { bucket: "production", provider: "GCS" } }, "RCLONE_S3_PROVIDER", "GCS"],
+  [{ remote: { path: "vault:", secretName: "read" } }, "RCLONE_CONFIG", "/etc/rclone/rclone.conf"],
+])("only the container that fetches from %j gets its settings and its CA", (from, name, value) => {
+  const [[kind, storage]] = Object.entries(from);
+  const ca = { secret: { name: "storage", key: "root.pem" } };
+  const raw = { backup: { schedule: "@daily", restore: { snapshot: SNAPSHOT, from: { [kind]: { ...storage, ca } } } } };
+  const { initContainers, volumes } = trialOf({ snapshot: SNAPSHOT, place: specOf(raw).backup!.restore!.from! }, raw);
+  expect(initContainers[0].env).toContainEqual({ name, value });
+  const items = [{ key: "root.pem", path: "ca.crt" }];
+  expect(volumes).toContainEqual({ name: "storage-ca", secret: { secretName: "storage", items } });
+  const mounting = initContainers.filter(({ volumeMounts }) => JSON.stringify(volumeMounts).includes("storage-ca"));
+  expect(mounting.map((each) => each.name)).toEqual(["fetch"]);
+});
+
 test("an error names the newest snapshots", () => {
   const folder = mkdtempSync(join(tmpdir(), "snapshots-"));
   const { command } = trialOf(inVolume).initContainers[0];

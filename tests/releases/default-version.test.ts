@@ -1,5 +1,7 @@
 import { UNKNOWN } from "../../components/providers/base";
 import { keepVersion } from "../../components/providers/hosts-version";
+import { identity } from "../../components/providers/identity";
+import { newBackupSize, parseSpec } from "../../config";
 import { finalStage, renderWorkload } from "../../manifests";
 import { plainSpec, Scenario } from "../world";
 import { OWNER } from "../world/program";
@@ -55,5 +57,59 @@ test.each([
   expect(await faults.run((ports) => keepVersion(ports, olds, news))).toMatchObject({
     keptVersion: version,
     spec: { version },
+  });
+});
+
+describe("the defaults of the liveness probe and of the volume for snapshots", () => {
+  async function defaultsOf({ faults }, olds, more = {}) {
+    const { name, namespace, workload } = plainSpec();
+    const news = { stack: "organization/etcd/test", place: { name, namespace, workload }, backupSize: "40Gi", ...more };
+    const inputs = { ...news, ...identity.unforeseen(olds, news) };
+    const { liveness, backupSize } = {
+      ...inputs,
+      ...(await faults.run((ports) => identity.check(ports, olds, inputs))),
+    };
+    return [liveness, backupSize];
+  }
+
+  async function running(spec = plainSpec()) {
+    const scenario = await Scenario.settled(spec);
+    const claim = { metadata: { name: "db-backups" }, spec: { resources: { requests: { storage: "16Gi" } } } };
+    scenario.world.surroundings.set("PersistentVolumeClaim/db-backups", claim);
+    return scenario;
+  }
+
+  const ownerId = OWNER.split(" ")[1];
+
+  test("are the new ones for a new cluster", async () => {
+    expect(await defaultsOf(new Scenario(plainSpec()), {})).toEqual(["process", "40Gi"]);
+  });
+
+  test("stay for the state of an earlier release, and after a lost state", async () => {
+    expect(await defaultsOf(await running(), { ownerId })).toEqual(["read", "16Gi"]);
+    expect(await defaultsOf(await running(), {}, { adopt: ownerId })).toEqual(["read", "16Gi"]);
+    const newer = await running(plainSpec(3, { pod: { liveness: "process" } }));
+    expect(await defaultsOf(newer, {}, { adopt: ownerId })).toEqual(["process", "16Gi"]);
+  });
+
+  test("stay when the quota changes", async () => {
+    const olds = { ownerId, liveness: "process", backupSize: "20Gi" };
+    expect(await defaultsOf(await running(), olds)).toEqual(["process", "20Gi"]);
+  });
+
+  test.each([
+    [{}, "20Gi"],
+    [{ settings: { quota: "4Gi" } }, "40Gi"],
+    [{ settings: { quota: "64Mi" } }, "16Gi"],
+    [
+      {
+        settings: { quota: "8Gi" },
+        storage: { size: "20Gi" },
+        backup: { schedule: "@daily", retention: { count: 3 } },
+      },
+      "44Gi",
+    ],
+  ])("a new volume for %j has %s", (config, size) => {
+    expect(newBackupSize(parseSpec({ backup: { schedule: "@daily" }, ...config }).spec)).toBe(size);
   });
 });

@@ -2,6 +2,7 @@ import { type Operation, wantedCluster } from "../../action";
 import { NO_SPACE } from "../../walk";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planMaintenance } from "./plan";
+import { probeWarnings } from "./probe";
 import { readStorage, storageNotes } from "./storage";
 import { planAbove } from "./threshold";
 
@@ -30,7 +31,7 @@ export const defragment: Operation<MaintenancePlan> = {
     const { observation } = await planning.look();
     const after = { observation: { ...observation, ...(leader !== undefined && { leader }) }, hasOtherLeader: true };
     const kind = task.token === undefined ? "defragment" : undefined;
-    return { steps, notes, after, kind, health: { disarms: [NO_SPACE] } };
+    return { steps, notes, warnings: await probeWarnings(observation), after, kind, health: { disarms: [NO_SPACE] } };
   },
 
   async run(running, { task }) {

@@ -69,10 +69,10 @@ export class Proof {
     const { backup } = cluster.spec;
     const snapshot = withoutToken(this.goal);
     if (!backup) throw new FatalError(`the restore of ${snapshot} is not complete: set etcd:backup as it was`);
-    const { s3, image, restore } = backup;
+    const { volume, s3, remote, image, restore } = backup;
     // So that the way back is one line, also after the snapshot of another cluster.
     const isOwn = [state.restore, ...ledger.entries].some(({ saved }) => saved === snapshot);
-    const own = s3 ? { s3, image } : { claim: backupClaimName(cluster.spec), image };
+    const own = volume ? { claim: backupClaimName(cluster.spec), image } : { s3, remote, image };
     return { snapshot, place: isOwn ? own : (restore?.from ?? own) };
   }
 

@@ -25,6 +25,10 @@ export const CLUSTERS = [
   restoring({ claim: "old", image: "localhost/shell:1" }),
   restoring({ s3: { ...s3, secretName: "s3" } }),
   restoring({ s3: { ...s3, serviceAccountName: "s3" } }),
+  ...[{ configMap: { name: "a", key: "b" } }, { secret: { name: "a", key: "b" } }].flatMap((ca) => [
+    restoring({ s3: { ...s3, provider: "GCS", ca } }),
+    restoring({ remote: { path: "a:b", secretName: "a", serviceAccountName: "a", ca } }),
+  ]),
   { protect: false, adopt: "id", maintenance, storage: { labels: { a: "b" }, annotations: { a: "b" } } },
   {
     backup: { schedule: "@daily" },

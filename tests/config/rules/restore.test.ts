@@ -39,5 +39,5 @@ test("each new value restores once", () => {
 
 test.each([{}, { claim: "other", s3: { bucket: "other" } }])("a snapshot has one place, not %j", (from) => {
   const backup = { schedule: "@daily", restore: { snapshot: "etcd-1.db", from } };
-  expect(() => spec({ backup })).toThrow(/etcd:backup.restore.from = .*either `claim` or `s3`/);
+  expect(() => spec({ backup })).toThrow(/etcd:backup.restore.from = .*either `claim`, `s3` or `remote`/);
 });

@@ -32,6 +32,16 @@ const BASES: Record<string, Config> = {
 };
 
 const nightly = { backup: { schedule: "0 3 * * *" } };
+const inRemote = { backup: { schedule: "0 3 * * *", remote: { path: "gcs:etcd", secretName: "rclone" } } };
+const CA_KEYS = ["configMap.name", "configMap.key", "secret.name", "secret.key"];
+const storageCas = (section: string, storage: object) =>
+  Object.fromEntries(
+    CA_KEYS.map((key) => {
+      const ca = { [key.split(".")[0]!]: { name: "ca" } };
+      const base = { backup: { ...nightly.backup, [section]: { ...storage, ca } } };
+      return [`backup.${section}.ca.${key}`, { value: "other", base }];
+    }),
+  );
 const inBucket = { backup: { schedule: "0 3 * * *", s3: { bucket: "etcd" } } };
 const balanced = { service: { type: "LoadBalancer" } };
 const subject = (prefix: string): Record<string, Sample> => ({
@@ -70,6 +80,7 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.tolerations": { value: [{ key: "db", operator: "Exists" }] },
   "pod.priorityClassName": { value: "high" },
   "pod.imagePullSecrets[].name": { value: "mirror" },
+  "pod.liveness": { value: "process" },
   "pod.serviceAccountName": { value: "etcd" },
   "pod.automountServiceAccountToken": { value: true },
   "pod.securityContext": { value: { runAsUser: 1000 } },
@@ -122,6 +133,12 @@ export const SAMPLES: Record<string, Sample> = {
   "backup.s3.region": { value: "eu-central-1", base: inBucket },
   "backup.s3.secretName": { value: "s3", base: inBucket },
   "backup.s3.serviceAccountName": { value: "backups", base: inBucket },
+  "backup.s3.provider": { value: "GCS", base: inBucket },
+  ...storageCas("s3", inBucket.backup.s3),
+  "backup.remote.path": { value: "azure:backups", base: inRemote },
+  "backup.remote.secretName": { value: "azure", base: inRemote },
+  "backup.remote.serviceAccountName": { value: "backups", base: inRemote },
+  ...storageCas("remote", inRemote.backup.remote),
   "backup.image": { value: "registry.example.org/busybox:1.37.0", base: nightly },
   clusterDomain: { value: "cluster.example.org" },
   "settings.quota": { value: "4Gi" },
@@ -259,6 +276,9 @@ export const STEERING: Record<string, Steering> = {
       "s3.region",
       "s3.secretName",
       "s3.serviceAccountName",
+      "s3.provider",
+      ...["path", "secretName", "serviceAccountName"].map((key) => `remote.${key}`),
+      ...CA_KEYS.flatMap((key) => [`s3.ca.${key}`, `remote.ca.${key}`]),
     ].map((key) => [
       `backup.restore.from.${key}`,
       ["the pod that reads the snapshot", "tests/manifests/restore.test.ts"],

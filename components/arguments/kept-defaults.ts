@@ -1,0 +1,64 @@
+import * as pulumi from "@pulumi/pulumi";
+import { DEFAULT_VERSION, type EtcdSpec, type Liveness, parseSpec } from "../../config";
+import { isDeferred } from "./inputs";
+import { readingArgsOf } from "./run-error";
+
+/** The package's default, if the arguments leave the version of etcd open. A provider replaces it with the stack's. */
+export function offeredVersion({
+  version,
+  image,
+}: {
+  version?: unknown;
+  image?: unknown;
+}): pulumi.Input<string | undefined> {
+  const set = [version, image].filter((value) => value != null);
+  if (set.length === 0) return DEFAULT_VERSION;
+  // An Output may be empty, such as one of a stack reference.
+  return set.every(isDeferred)
+    ? pulumi.output({ version, image }).apply((known) => offeredVersion(known) as string | undefined)
+    : undefined;
+}
+
+/** Defaults that a stack keeps, because another one would restart its members or change a volume. */
+export interface KeptDefaults {
+  defaultVersion: pulumi.Output<string | undefined>;
+  liveness: pulumi.Output<Liveness | undefined>;
+  backupSize: pulumi.Output<string | undefined>;
+}
+
+interface Known {
+  version?: unknown;
+  image?: unknown;
+  pod?: { liveness?: Liveness };
+  backup?: { volume?: { size?: string } };
+}
+
+/** The spec with the stack's defaults. The arguments are validated again, because flags depend on the version. */
+export function withKeptDefaults(
+  component: string,
+  args: object,
+  spec: pulumi.Input<EtcdSpec>,
+  kept: KeptDefaults,
+): pulumi.Output<EtcdSpec> {
+  return pulumi.all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, args]).apply(([offered, given]) => {
+    const known: Known = given;
+    const { pod, backup } = known;
+    const isSized = !(offered.backup?.volume && "size" in offered.backup.volume) || backup?.volume?.size != null;
+    // An output that the provider does not have is unknown in a preview, so only those are read that count.
+    const open = pulumi.output({
+      version: offeredVersion(known) ? kept.defaultVersion : undefined,
+      liveness: pod?.liveness == null ? kept.liveness : undefined,
+      size: isSized ? undefined : kept.backupSize,
+    });
+    return open.apply(({ version, liveness, size }) => {
+      const whole = {
+        ...known,
+        createNamespace: offered.createNamespace,
+        ...(version && { version }),
+        ...(liveness && { pod: { ...pod, liveness } }),
+        ...(size && { backup: { ...backup, volume: { ...backup?.volume, size } } }),
+      };
+      return readingArgsOf(component, () => parseSpec(whole).spec);
+    });
+  });
+}

@@ -1,0 +1,19 @@
+import { backupClaimName, type EtcdSpec, type Liveness } from "../../config";
+import { LIVE_PROCESS } from "../../manifests";
+import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
+import type { Claim } from "./claim";
+
+/** The size of the volume for snapshots, if it exists. It outlives the stack. */
+export async function deployedBackupSize({ kube }: KubePorts, place: WorkloadPlace): Promise<string | undefined> {
+  const claim = await kube.get("v1", "PersistentVolumeClaim", place.namespace, backupClaimName(place as EtcdSpec));
+  return (claim as Claim | undefined)?.spec?.resources?.requests?.storage;
+}
+
+interface Template {
+  spec?: { containers?: { livenessProbe?: { httpGet?: { path?: string } } }[] };
+}
+
+export function livenessOf({ object }: LiveWorkload): Liveness {
+  const { template } = (object.spec ?? {}) as { template?: Template };
+  return template?.spec?.containers?.[0]?.livenessProbe?.httpGet?.path === LIVE_PROCESS ? "process" : "read";
+}

@@ -69,12 +69,14 @@ export interface ReplacedVolume {
   formerClaim?: string | undefined;
   /** The new volume, if the update makes it. */
   storage?: EtcdSpec["storage"] | undefined;
+  /** Whether the new member has joined on it. An interrupted update may have been about to delete it. */
+  isInUse?: boolean;
 }
 
 export async function volumeState(cluster: KubeCluster, ordinal: number, volume: ReplacedVolume): Promise<VolumeState> {
   const claim = await readClaim(cluster, ordinal);
   if (!claim) return volume.storage ? "missing" : "new";
-  if (!isOld(claim, volume)) return "new";
+  if (!isOld(claim, volume) || (volume.isInUse && !claim.metadata.deletionTimestamp)) return "new";
   return volume.storage && isUnused(claim) ? "missing" : "old";
 }
 

@@ -25,8 +25,8 @@ const check = (member: string) => `replace: check that ${member} can get a new v
 const steps = (member: string, className = "fast") => [
   `replace: remove ${member} from the cluster`,
   `replace: delete the volume of ${member}`,
-  `replace: create a volume of StorageClass ${className} for ${member}`,
   `replace: add ${member} as a learner`,
+  `replace: create a volume of StorageClass ${className} for ${member}`,
   `replace: start ${member} on a new volume`,
   `replace: promote ${member} to a voter`,
 ];

@@ -1,5 +1,6 @@
 import { problem } from "../../../config";
 import { type KubeOperation, type Running, withNewVolumes } from "../../action";
+import { spreadNotes } from "../../checks";
 import { type KubeObservation, type Replacement, readReplacement } from "../../cluster";
 import type { KubePorts } from "../../ports";
 import { MemberReplacement } from "./replacement";
@@ -32,6 +33,12 @@ export const replace: KubeOperation<{ asked: string | undefined }> = {
     await forgetCalledOff((await running.look()).observation, asked);
     const find = (observation: KubeObservation) => dueReplacements(observation, running.request.spec, asked);
     await replaceEach(running, await running.whileAnswering(find));
+  },
+
+  async remarks(planning) {
+    const { cluster, pods } = (await planning.live()).observation;
+    const moves = planning.parts.some(({ steps }) => steps?.some(({ effect }) => effect === "delete-volume"));
+    return moves ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
   },
 
   *liveOnly({ rollout: before }, { rollout }) {

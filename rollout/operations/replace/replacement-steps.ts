@@ -30,6 +30,7 @@ export type ReplacementStep =
  * take their steps from here.
  *
  * The volume is deleted as long as nobody is registered: etcd does not start a new member on the data of another one.
+ * A volume that the update makes comes after the learner: the pod follows it at once, and would exit if it could not join.
  */
 export function nextReplacementStep(state: ReplacementState): ReplacementStep | undefined {
   const { member, entry, volume, storage, heir } = state;
@@ -38,8 +39,8 @@ export function nextReplacementStep(state: ReplacementState): ReplacementStep | 
   if (entry === "former")
     return heir === undefined ? { kind: "remove", member } : { kind: "move-leader", member, heir };
   if (volume === "old") return { kind: "delete-volume", member };
-  if (volume === "missing") return { kind: "create-volume", member, storage: storage! };
   if (entry === undefined) return { kind: "add", member };
+  if (volume === "missing") return { kind: "create-volume", member, storage: storage! };
   return { kind: entry === "added" ? "start" : "promote", member };
 }
 

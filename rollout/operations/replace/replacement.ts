@@ -12,7 +12,17 @@ import {
   type Replacement,
   type StepwiseChange,
 } from "../../cluster";
-import { claimName, closeBootstrap, deleteVolume, makeVolume, markVolumes, volumeState } from "../../data";
+import {
+  admitMember,
+  claimName,
+  closeBootstrap,
+  deleteVolume,
+  makeVolume,
+  markVolumes,
+  readClaim,
+  releaseClaim,
+  volumeState,
+} from "../../data";
 import type { ConditionType, MemberAddress } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
 import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutWithout } from "../resize";
@@ -49,7 +59,7 @@ export async function readState(
   const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
   // Once the new member has joined, it needs its volume, whatever that is.
   const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : replacement;
-  const volume = await volumeState(cluster, ordinal, { formerClaim, storage });
+  const volume = await volumeState(cluster, ordinal, { formerClaim, storage, isInUse: entry === "joined" });
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const heir = pods.find(({ name, ready, terminating }) => {
     return name !== member && ready && !terminating && voters.includes(name);
@@ -85,6 +95,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   /** Why the last claim could not be made, until the one in its place is deleted. */
   private refusal: string | undefined;
   private lostClaims = 0;
+  /** A member that is admitted together with its volume may join before the next look. The record has its start all the same. */
+  private isStarting = false;
 
   constructor(
     cluster: KubeCluster,
@@ -120,7 +132,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   next({ state }: Look): ReplacementStep | undefined {
-    return nextReplacementStep(state);
+    const step = nextReplacementStep(state);
+    return step?.kind === "promote" && this.isStarting ? { ...step, kind: "start" } : step;
   }
 
   textOf(step: ReplacementStep): string {
@@ -149,7 +162,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
       case "add":
         return entry !== undefined;
       case "start":
-        return entry === "joined" || entry === "voter";
+        this.isStarting = entry !== "joined" && entry !== "voter";
+        return !this.isStarting;
       case "promote":
         if (entry !== "voter") return false;
         return pods.some(({ name, ready }) => name === this.name && ready) || "its pod is not ready yet";
@@ -197,16 +211,23 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     await deleteVolume(this.cluster, this.ordinal, this.replacement);
     const pod = pods.find(({ ordinal }) => ordinal === this.ordinal);
     if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
-    return `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
+    const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
+    if (!pod?.terminating || !pod.node) return waiting;
+    return `${waiting}, because its pod has not ended. If the node is gone for good: kubectl delete node ${pod.node}`;
   }
 
-  private async createVolume({ workload }: Look): Promise<string> {
+  private async createVolume({ workload, members }: Look): Promise<string> {
     const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!).catch(
       (error: Error) => {
         this.refusal = error.message;
         throw error;
       },
     );
+    // Not earlier: the member must not join on a claim that the controller has made.
+    if ((await volumeState(this.cluster, this.ordinal, this.replacement)) === "new") {
+      this.isStarting = true;
+      await admitMember(this.cluster, this.ordinal, members);
+    }
     // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
     await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
     return "it was created a moment ago";
@@ -236,6 +257,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     // From now on, the new member needs its data like any other.
     if (!this.marked) {
       await closeBootstrap(this.cluster);
+      const claim = await readClaim(this.cluster, this.ordinal);
+      if (claim) await releaseClaim(this.cluster, claim);
       await markVolumes(this.cluster);
       this.marked = true;
     }

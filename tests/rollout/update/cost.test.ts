@@ -1,7 +1,7 @@
 import "../../world/quick";
 import type { EtcdSpec } from "../../../config";
 import type { Cost } from "../../../rollout";
-import { restore as restoring } from "../../../rollout/operations/restore";
+import { replace as replacing } from "../../../rollout/operations/replace";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../../world";
 import { authority } from "../../world/leaves";
 import { type PreviewResult, preview } from "../../world/program";
@@ -107,7 +107,7 @@ describe.each([
 
   test("a planner's warning is printed once although there is nothing to do", async () => {
     const scenario = await Scenario.settled(specOf());
-    jest.spyOn(restoring, "remarks").mockResolvedValue({ warnings: ["not done"] });
+    jest.spyOn(replacing, "remarks").mockResolvedValue({ warnings: ["not done"] });
     const { preview, warnings } = await scenario.once(specOf());
     expect(preview.changed).toEqual([]);
     for (const each of [preview.warnings, warnings]) expect(each.filter((line) => line === "not done")).toHaveLength(1);

@@ -16,6 +16,14 @@ config:
       memory: 4Gi
     limits:
       memory: 8Gi
+  etcd:pod:
+    # A volume keeps its member in the zone where it first ran. Remove this if your nodes have no zones.
+    topologySpreadConstraints:
+      - topologyKey: topology.kubernetes.io/zone
+        maxSkew: 1
+        whenUnsatisfiable: DoNotSchedule
+        # A zone that is down does not keep a replaced member from starting in another one.
+        nodeTaintsPolicy: Honor
   etcd:settings:
     quota: 4Gi
     autoCompaction:
@@ -36,6 +44,3 @@ config:
           organizations: [Example]
         # Additional names that clients use for the cluster.
         dnsNames: [etcd.example.org]
-  etcd:rollout:
-    # A member with gigabytes of data needs more time to start.
-    stepTimeout: 10m

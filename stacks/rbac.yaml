@@ -57,6 +57,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [create]
+  # Optional: previews check that all members together fit the namespace's quotas.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # Only for a repair: while members refuse each other's certificates, evictions are not possible. Preview checks this
   # right only if a repair is needed.
   - apiGroups: [""]
@@ -149,6 +153,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
+  # Optional: the preview then says if most members share a node or a zone.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list]
   # Optional, for static volumes: a member is then removed only if a spare one is available.
   - apiGroups: [""]
     resources: [persistentvolumes]

@@ -10,6 +10,7 @@ import {
 import { type KubeCluster, refuse } from "../cluster";
 import { claimName, may } from "../data";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
+import { type PodResources, quotaSumProblems } from "./resource-quota";
 
 /** The pods that are to come. */
 export interface ComingPods {
@@ -41,13 +42,15 @@ const NOT_YET = /error looking up service account|no PriorityClass with name/;
 
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
+  const template = coming.members === "none" ? undefined : memberTemplate(cluster);
   const [member, job] = await Promise.all([
-    coming.members === "none" ? ({} as Answer) : dryRun(cluster, memberTemplate(cluster)),
+    dryRun(cluster, template),
     dryRun(cluster, jobTemplate(cluster, coming.restores)),
   ]);
   // The dry run counts its pod beside the one that it replaces.
   const refusal = coming.members === "again" && member.refusal?.includes("exceeded quota") ? undefined : member.refusal;
   refuse(refusal && CERTAIN.test(refusal) ? [memberProblem(cluster, refusal)] : []);
+  if (template) refuse(await quotaSumProblems(cluster, (member.pod ?? template).spec as PodResources));
   return [
     ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal}`] : []),
     ...(job.refusal

@@ -1,7 +1,7 @@
 import { certificateName, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { hasUnusedSecrets } from "../certificates";
-import { demandRights, lastBackup, readTerms } from "../checks";
+import { demandRights, lastBackup, readTerms, spreadNotes } from "../checks";
 import { CALL_DEADLINE_MS, type KubeCluster, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
@@ -42,5 +42,6 @@ async function askMembers(asked: KubeCluster): Promise<void> {
     cluster.askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
     readStorage(cluster, pods),
     readVersions(cluster, pods),
+    spreadNotes(cluster, pods),
   ]);
 }

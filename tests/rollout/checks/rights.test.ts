@@ -22,6 +22,9 @@ const objects = parseAllDocuments(readFileSync(path, "utf8")).map((document) => 
  * explicit provider need them.
  */
 const OPTIONAL = [
+  "ClusterRole get nodes",
+  "ClusterRole list nodes",
+  "Role list resourcequotas",
   "Role create pods",
   "Role list events",
   "Role create events",

@@ -1,0 +1,58 @@
+import { parseSpec } from "../../../config";
+import { spreadNotes } from "../../../rollout/checks";
+
+const ZONE = "topology.kubernetes.io/zone";
+
+/** The letter in a node's name is its zone. */
+const node = (name: string, spec = {}, labels = {}) => ({
+  metadata: { name, labels: { [ZONE]: name[0], ...labels } },
+  spec,
+});
+
+async function notes(places: string, nodes: ReturnType<typeof node>[], { pod = {}, missing = [] as object[] } = {}) {
+  const pods = places.split(" ").map((place, ordinal) => ({ name: `db-${ordinal}`, node: place }));
+  const { spec } = parseSpec({ name: "db", replicas: pods.length, pod });
+  const kube = {
+    missingRights: async () => missing,
+    get: async (...args: string[]) => nodes.find(({ metadata }) => metadata.name === args[3]),
+    list: async () => nodes,
+  };
+  return (await spreadNotes({ spec, ports: { kube } } as never, pods as never)).join();
+}
+
+const all = (names: string) => names.split(" ").map((name) => node(name));
+
+test.each([
+  ["a1 a1 b1", "a1 b1 c1", /^db-0, db-1 share the node a1: if it fails, the quorum is lost. The node c1 could/],
+  ["a1 a1 a1", "a1 a2", /^db-0, db-1, db-2 share the node a1.* a2 could/],
+  ["a1 a2 b1", "a1 a2 b1 c1", /^db-0, db-1 share the zone a: .* The zone c could/],
+  ["a1 a2 a3 b1 c1", "a1 a2 a3 b1 c1", /^db-0, db-1, db-2 share the zone a: .* The zone b could/],
+  ["a1 b1 c1", "a1 a2 b1 c1", /^$/],
+  ["a1 a1 a1", "a1", /^$/],
+  ["a1 a2 b1", "a1 a2 b1 b2", /^$/],
+  ["a1 a1 b1 b1 c1", "a1 b1 c1 c2", /^$/],
+  ["a1", "a1 b1", /^$/],
+])("members on %s, among the nodes %s", async (places, nodes, note) => {
+  expect(await notes(places, all(nodes))).toMatch(note);
+});
+
+const taints = [{ key: "gpu", value: "yes", effect: "NoSchedule" }];
+const only = (operator: string, values?: string[]) => {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: "disk", operator, values }] }];
+  return { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
+};
+
+test.each([
+  [node("c1", { taints }), {}, false],
+  [node("c1", { taints }), { tolerations: [{ key: "gpu", value: "yes" }] }, true],
+  [node("c1", { taints }), { tolerations: [{ operator: "Exists", effect: "NoExecute" }] }, false],
+  [node("c1"), { nodeSelector: { disk: "ssd" } }, false],
+  [node("c1", {}, { disk: "ssd" }), only("In", ["ssd"]), true],
+  [node("c1", {}, { disk: "ssd" }), only("DoesNotExist"), false],
+])("only a node that takes members counts: %j, %j", async (other, pod, counts) => {
+  expect((await notes("a1 a1 b1", [...all("a1 b1"), other], { pod })).includes("node c1")).toBe(counts);
+});
+
+test("who may not read nodes gets no note", async () => {
+  expect(await notes("a1 a1 a1", all("a1 b1 c1"), { missing: [{}] })).toBe("");
+});

@@ -1,4 +1,12 @@
-import { type ConfigProblem, type EtcdSpec, isSupported, minorOf, OLDEST_VERSION } from "../../config";
+import {
+  type ConfigProblem,
+  type EtcdSpec,
+  isSupported,
+  minorOf,
+  OLDEST_VERSION,
+  problem,
+  upgradesToSupported,
+} from "../../config";
 import { Cluster, observe, refuse } from "../cluster";
 import type { HostsPorts, Member } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../walk";
@@ -11,7 +19,14 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
   refuse(await ports.hosts.occupied());
   const takeover = await ports.hosts.takeover(spec);
   if (!takeover) return [];
-  refuse(takeover.problems);
+  if (takeover.problems.length > 0) {
+    // The upgrade comes first: it may need other flags than those that the problems name.
+    const versions = await observe(new Cluster(ports, spec))
+      .then(({ cluster, pods }) => readVersions(cluster, pods))
+      .catch(() => undefined);
+    refuse(versions ? tooOldProblems(spec, versions) : []);
+    refuse(takeover.problems);
+  }
   const { cluster, pods, members } = await observe(new Cluster(ports, spec));
   refuse(versionProblems(spec, await readVersions(cluster, pods)));
   if (members) {
@@ -23,17 +38,21 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
 }
 
 /** An upgrade is an update of its own: until then, a person can go back to the former service file. */
-function versionProblems({ version }: EtcdSpec, { members }: LiveVersions): ConfigProblem[] {
-  const other = members.find(({ server }) => !isSupported(server) || minorOf(server) !== minorOf(version));
-  if (!other) return [];
-  const { name, server } = other;
-  const [rule, fix] = isSupported(server)
-    ? [
-        "members are taken over with the release that they run",
-        `Set version to ${server}, and change it in a later update`,
-      ]
-    : [`pulumi-etcd needs ${OLDEST_VERSION} or later`, "Upgrade etcd on the hosts first, one minor release at a time"];
-  return [{ path: "etcd:version", value: version, rule: `${name} runs etcd ${server}, and ${rule}`, fix }];
+function versionProblems(spec: EtcdSpec, versions: LiveVersions): ConfigProblem[] {
+  const tooOld = tooOldProblems(spec, versions);
+  const other = versions.members.find(({ server }) => minorOf(server) !== minorOf(spec.version));
+  if (tooOld.length > 0 || !other) return tooOld;
+  const rule = `${other.name} runs etcd ${other.server}, and members are taken over with the release that they run`;
+  return [problem("version", spec.version, rule, `Set version to ${other.server}, and change it in a later update`)];
+}
+
+function tooOldProblems({ version, hosts }: EtcdSpec, { members }: LiveVersions): ConfigProblem[] {
+  const old = members.find(({ server }) => !isSupported(server));
+  if (!old) return [];
+  const way = upgradesToSupported(old.server);
+  const rule = `${old.name} runs etcd ${old.server}, and pulumi-etcd needs ${OLDEST_VERSION} or later`;
+  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run systemctl restart ${hosts!.service}. Then set version to ${way.at(-1)}. See docs/hosts.md (An etcd that is too old)`;
+  return [problem("version", version, rule, fix)];
 }
 
 /** The cluster must consist of the members on the hosts. `running`: their IDs by name, as far as they answer. */

@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { findEtcd } from "../etcd/etcd-process";
 import { setUpByHand, write } from "./hand-made";
@@ -24,6 +24,10 @@ describeSideBySide("one host with an etcd that was set up by hand; a small super
     address: "127.0.0.42",
     run: packagedService,
   },
+  "Debian's etcd 3.4 is refused, and is taken over after the steps that the refusal names": {
+    address: "127.0.0.44",
+    run: tooOld,
+  },
   "a member of another cluster, or one that does not run, is refused": {
     address: "127.0.0.43",
     run: async ({ address, cluster, host }) => {
@@ -42,6 +46,33 @@ describeSideBySide("one host with an etcd that was set up by hand; a small super
     },
   },
 });
+
+async function tooOld(own: OwnHost): Promise<void> {
+  const { address, authority, cluster, host, server } = own;
+  const install = (file?: string) =>
+    host.inside(`umount -l /usr/local/bin/etcd; rm /usr/local/bin/etcd; cp ${file} /usr/local/bin/etcd`);
+  const request = (version: string) => cluster.request({ tls: {}, version }, [authority], { server });
+  install(process.env.ETCD_BINARY_3_4);
+  setUpByHand([host], { authority, leaf: server });
+  const before = await answering(address, authority, server);
+  const files = [`--cacert=${authority.caFile}`, `--cert=${server.certificateFile}`, `--key=${server.keyFile}`];
+  const etcdctl = (...args: string[]) =>
+    String(
+      execFileSync(join(dirname(findEtcd()!), "etcdctl"), [`--endpoints=https://${address}:2379`, ...files, ...args]),
+    );
+  etcdctl("put", "order", "paid");
+  const refusal = /runs etcd 3\.4\.\d+, .* by hand to (\S+): .* run systemctl restart etcd\. Then set version to \1/;
+  expect(() => request("3.4.15")).toThrow(/docs\/hosts.md \(An etcd that is too old\)/);
+  await expect(cluster.plan(cluster.request({}))).rejects.toThrow(refusal);
+  const [, version] = refusal.exec(await cluster.plan(request("3.7.3")).then(String, String))!;
+  host.inside(
+    `rm /usr/local/bin/etcd; cp ${process.env.ETCD_BINARY_3_5} /usr/local/bin/etcd; systemctl restart etcd.service`,
+  );
+  await answering(address, authority, server);
+  expect(await own.takeOver(request(version!), [overTls(authority, server)])).toBe(1);
+  expect(await answering(address, authority, server)).toEqual(before);
+  expect(etcdctl("get", "order")).toBe("order\npaid\n");
+}
 
 async function packagedService(own: OwnHost): Promise<void> {
   const { address, cluster, host } = own;

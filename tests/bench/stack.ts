@@ -1,6 +1,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
+import { recordsIn } from "../e2e/harness/evidence/record";
 import { type CommandResult, runCommand, yielding } from "../e2e/harness/program/command";
 import { PulumiError } from "../e2e/harness/program/pulumi";
 import type { Scenario } from "../e2e/harness/scenario";
@@ -43,6 +44,12 @@ export class Stack {
   /** Leaves the processor to the members and their clients, as if Pulumi ran on another machine. */
   upBesideClients(roundTripMs: number): Promise<Sample> {
     return this.#measure(UP, roundTripMs, yielding);
+  }
+
+  /** The steps of the last update that had any. */
+  async steps(): Promise<{ step: string; durationMs: number }[]> {
+    const { stdout } = await this.#run(["pulumi", "stack", "export", "--stack", this.name], "");
+    return recordsIn(stdout).Rollout.__timeline.steps;
   }
 
   async #measure(args: string[], roundTripMs: number, wrap = (command: string[]) => command): Promise<Sample> {

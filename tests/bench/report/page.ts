@@ -18,13 +18,14 @@ export function publish(folder: string, latest: Result): void {
 }
 
 export function cells(row: Row): string[] {
+  if ("stepMs" in row) return [row.what, seconds(row.stepMs)];
   if ("phasesMs" in row) return [row.what, ...row.phasesMs.map(seconds)];
   return "harm" in row ? writesCells(row) : timeCells(row);
 }
 
 function page(results: Result[]): string {
   const runs = [...new Set(results.map(({ run }) => run))].sort();
-  const table = (head: string[], key: "samplesMs" | "harm" | "phasesMs"): string => {
+  const table = (head: string[], key: "samplesMs" | "harm" | "phasesMs" | "stepMs"): string => {
     const rows = results.filter((row) => key in row).map((row) => [...cells(row), runs.indexOf(row.run) + 1]);
     if (rows.length === 0) return "Not measured.";
     const names = [...head, "run"];
@@ -44,6 +45,11 @@ ${table(TIMES, "samplesMs")}
 ${table(PHASES, "phasesMs")}
 
 ${readFileSync(join(__dirname, "profile.txt"), "utf8")}
+A rotation has these steps, which an update without changes lacks. They wait for cert-manager to make RSA keys and sign them, and
+for the kubelet to put the new files into the pods.
+
+${table(["what", "median"], "stepMs")}
+
 ## What clients notice
 
 ${table(WRITES, "harm")}

@@ -28,7 +28,13 @@ export interface ProfileRow {
   phasesMs: [before: number, restarting: number, between: number, after: number];
 }
 
-export type Row = TimeRow | WritesRow | ProfileRow;
+/** A step of an update, as the update has timed it. */
+export interface StepRow {
+  what: string;
+  stepMs: number;
+}
+
+export type Row = TimeRow | WritesRow | ProfileRow | StepRow;
 
 /** A row, and when and where it was measured. */
 export type Result = Row & { run: string };

@@ -10,7 +10,7 @@ ifeq ($(origin KUBECONFIG),command line)
 export PULUMI_ETCD_KUBECONFIG := $(abspath $(KUBECONFIG))
 endif
 
-.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets
+.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets test-zones test-large cluster-zones
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -76,6 +76,9 @@ cluster: ## Start the local Kubernetes cluster.
 cluster-petsets: ## Start the local cluster with stand-ins for the definition and the controller of PetSet, or add them to it.
 	@node tools/cli.ts cluster petsets
 
+cluster-zones: ## Start the local cluster with three nodes in three zones.
+	@node tools/cli.ts cluster zones
+
 cluster-down: ## Remove the local Kubernetes cluster.
 	@node tools/cli.ts cluster down
 
@@ -109,6 +112,12 @@ record-states: build ## Record stack states of this release as test fixtures; ST
 
 test-network: build ## Tests with NetworkPolicies, on a cluster that enforces them.
 	@node tools/test.ts network
+
+test-zones: build ## Faults on a cluster with three nodes in three zones; updates docs/reports/faults.md.
+	@PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts zones
+
+test-large: build ## Operations on 4 GB of data with the default timeouts; needs 40 GB of disk; writes docs/reports/large-data.md.
+	@PULUMI_ETCD_LARGE_REPORT=docs/reports/large-data.md node tools/test.ts large
 
 test-petsets: build ## End-to-end tests of members that a PetSet runs; the controller is a stand-in; one file with FILE=tests/e2e/NAME.test.ts.
 	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts petsets $(FILE)

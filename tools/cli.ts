@@ -8,6 +8,7 @@ const usage = `usage: cli.ts COMMAND
 
   cluster up      start the local cluster of this clone, unless it is running
   cluster petsets the same, and let it run PetSets
+  cluster zones   the same, with three nodes in three zones
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
   fetch FOLDER    fetch the sources of all tools, without building them`;
@@ -15,7 +16,10 @@ const usage = `usage: cli.ts COMMAND
 async function main(command: string, argument = ""): Promise<void> {
   if (command === "fetch" && argument) return fetchAll(argument);
   const run =
-    command === "cluster" && { up, petsets: () => up({ petSets: true }), down, env: printEnvironment }[argument];
+    command === "cluster" &&
+    { up, petsets: () => up({ petSets: true }), zones: () => up({ zones: true }), down, env: printEnvironment }[
+      argument
+    ];
   if (!run) throw new UserError(usage, 2);
   await run();
 }

@@ -66,6 +66,19 @@ const firewallPackages = [
 /** Prometheus and promtool. Only the web pages, which no test opens, need further packages. */
 const prometheusPackages = ["prometheus"];
 
+/** Programs as users have them: an etcd that is too old for us, and an rclone with every kind of remote. */
+const foreignPackages = ["etcd-server", "rclone"];
+
+export function foreignFolder(): string {
+  return cachedFolder("foreign-programs", debianKey(foreignPackages));
+}
+
+export async function fetchForeignPrograms(): Promise<void> {
+  await cached("foreign-programs", debianKey(foreignPackages), (folder) =>
+    unpack(folder, foreignPackages, "the suite"),
+  );
+}
+
 export function prometheusFolder(): string {
   return cachedFolder("prometheus", debianKey(prometheusPackages));
 }

@@ -44,7 +44,7 @@ rmSync(folder, { recursive: true });
  * it writes as YAML, and its walks over hosts. Its adapters have tests of their own.
  */
 async function runTests(): Promise<boolean> {
-  await ensureTools(["etcd", "test-programs"]);
+  await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
   // Members on hosts are processes, and times are looked at: nothing runs beside them.
   return (
     jest(

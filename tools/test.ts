@@ -143,7 +143,8 @@ async function unit(): Promise<Tally> {
 
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
 function simulation(behind?: Promise<unknown>): Promise<Tally> {
-  return jest("simulated world", [parallel, SIMULATION], process.env, { behind });
+  const limit = ["--env=./tests/processor-limit.js", "--testTimeout=1800000"];
+  return jest("simulated world", [parallel, ...limit, SIMULATION], process.env, { behind });
 }
 
 function emptyMachine(aside = false): Promise<Tally> {
@@ -157,7 +158,7 @@ async function fetchAndHosts(): Promise<Tally> {
 }
 
 async function hosts(): Promise<Tally> {
-  await ensureTools(["etcd", "test-programs"]);
+  await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
   const long = process.env.PULUMI_ETCD_E2E_FULL ? [] : ["--testPathIgnorePatterns=-full\\.test\\.ts$"];
   return jest("hosts", [filesAtOnce, HOSTS, ...long], testEnvironment());
 }
@@ -200,7 +201,7 @@ const OTHER_FAULTS = "tests/e2e/faults/(?!(api-server|certificates|issuers|start
 
 /** Whether these end-to-end tests need storage with the API of S3. */
 const usesBucket = (paths: string[]) =>
-  process.env.PULUMI_ETCD_E2E_FULL !== undefined || paths.some((path) => path.includes("restore-full"));
+  process.env.PULUMI_ETCD_E2E_FULL !== undefined || paths.some((path) => /(restore|storage)-full/.test(path));
 
 const endToEndArgs = (paths: string[]) => ["--config", "tests/e2e/jest.config.js", ...paths];
 
@@ -287,6 +288,8 @@ const onDemand: typeof parts = {
   faults: () => endToEnd([OTHER_FAULTS], [SHARED_FAULTS]),
   // A given cluster must enforce NetworkPolicies by itself.
   network: () => endToEnd(["tests/e2e/network/policies.test.ts"], [], { networkPolicies: true }),
+  zones: () => endToEnd(files.length > 0 ? files : ["tests/e2e/zones/faults.test.ts"], [], { zones: true }),
+  large: () => endToEnd(["tests/e2e/large/data.test.ts"], [], { volumesOnDisk: true }),
   petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
   bench: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"]),
   states: () => endToEnd(["tests/e2e/states/"]),

@@ -6,9 +6,11 @@ import {
   debianFolder,
   fetchDebianPackages,
   fetchFirewall,
+  fetchForeignPrograms,
   fetchPrometheus,
   fetchTestPrograms,
   firewallFolder,
+  foreignFolder,
   prometheusFolder,
   testProgramsFolder,
 } from "./debian.ts";
@@ -47,6 +49,14 @@ const testPrograms: Tool = {
   seconds: 6,
 };
 
+const foreignPrograms: Tool = {
+  name: "foreign-programs",
+  action: "fetching Debian's etcd and rclone",
+  folder: foreignFolder,
+  make: fetchForeignPrograms,
+  seconds: 6,
+};
+
 const firewall: Tool = {
   name: "firewall",
   action: "fetching iptables and ipset",
@@ -72,7 +82,7 @@ const machineImage: Tool = {
 };
 
 function allTools(): Tool[] {
-  return [debian, testPrograms, firewall, prometheus, machineImage, ...goTools.map(asTool)];
+  return [debian, testPrograms, foreignPrograms, firewall, prometheus, machineImage, ...goTools.map(asTool)];
 }
 
 function asTool(tool: GoTool): Tool {
@@ -96,7 +106,14 @@ export const pulumiTools = ["pulumi-language-nodejs", "pulumi", "pulumi-resource
 export const clusterTools = ["debian", "cluster", "etcd"];
 
 /** Further tools for the tests. */
-export const testTools = ["test-programs", "etcd-writer", "example-application", "etcd-3.6", "etcd-3.5"];
+export const testTools = [
+  "test-programs",
+  "foreign-programs",
+  "etcd-writer",
+  "example-application",
+  "etcd-3.6",
+  "etcd-3.5",
+];
 
 /** Tools for a local cluster that enforces NetworkPolicies. */
 export const networkPolicyTools = ["firewall", "kube-router"];

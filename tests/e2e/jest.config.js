@@ -4,8 +4,8 @@ const isNamed = process.argv.some((word) => word.endsWith(".test.ts"));
 const skipped = [
   ...(isNamed || process.env.PULUMI_ETCD_E2E_FULL ? [] : ["tests/e2e/[^/]*-full\\.test\\.ts$"]),
   ...(isNamed || process.env.PULUMI_ETCD_E2E_FAULTS ? [] : ["tests/e2e/faults/[^/]*-full\\.test\\.ts$"]),
-  // Most clusters do not enforce NetworkPolicies.
-  ...(isNamed ? [] : ["tests/e2e/network/"]),
+  // These need a cluster of their own: one that enforces NetworkPolicies, has three zones, or has its volumes on disk.
+  ...(isNamed ? [] : ["tests/e2e/(network|zones|large)/"]),
 ];
 
 // Writes fixtures into the repository, so it runs only on demand.
@@ -14,7 +14,9 @@ const recording = process.env.PULUMI_ETCD_E2E_STATES ? ["<rootDir>/tests/e2e/sta
 /** @type {import("jest").Config} */
 module.exports = {
   rootDir: "../..",
-  testMatch: ["", "faults/", "network/"].map((folder) => `<rootDir>/tests/e2e/${folder}*.test.ts`).concat(recording),
+  testMatch: ["", "faults/", "network/", "zones/", "large/"]
+    .map((folder) => `<rootDir>/tests/e2e/${folder}*.test.ts`)
+    .concat(recording),
   testPathIgnorePatterns: ["/node_modules/", ...skipped],
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
   transform: {

@@ -1,7 +1,8 @@
+import { join } from "node:path";
 import { debianEnvironment, firewallFolder } from "../debian.ts";
 import { binary } from "../go-tools.ts";
 import { asSeenInside, inside } from "./inside.ts";
-import { fixed, type Settings } from "./settings.ts";
+import { fixed, type Node, type Settings } from "./settings.ts";
 
 /** A process of the cluster. */
 export interface Component {
@@ -69,19 +70,23 @@ export function containerd(debian: string): Component {
   };
 }
 
-export function node(settings: Settings): Component[] {
+export function node({ name, zone, address }: Node): Component[] {
   return [
     go("kubelet", {
       config: inside.config("kubelet.json"),
       kubeconfig: inside.pki("kubelet.kubeconfig"),
-      "hostname-override": fixed.nodeName,
-      "node-ip": settings.nodeAddress,
+      "hostname-override": name,
+      "node-ip": address,
+      "node-labels": `topology.kubernetes.io/zone=${zone}`,
       "root-dir": inside.data("kubelet"),
       "cert-dir": inside.data("kubelet-certificates"),
     }),
     go("kube-proxy", { config: inside.config("kube-proxy.json") }),
-    go("coredns", { conf: inside.config("Corefile") }),
   ];
+}
+
+export function dns(): Component {
+  return go("coredns", { conf: inside.config("Corefile") });
 }
 
 /** Storage and certificates, which Kubernetes itself does not include. */
@@ -118,7 +123,10 @@ export function petSets(): Component {
   return go("petset-controller", { kubeconfig: inside.pki("admin.kubeconfig") });
 }
 
+/** PULUMI_ETCD_KUBERNETES: a folder with the programs of another release of Kubernetes. */
 function go(name: string, flags: Record<string, string>): Component {
   const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  return { name, command: asSeenInside(binary(name)), args };
+  const other =
+    /^kube(let|-apiserver|-controller-manager|-scheduler|-proxy)$/.test(name) && process.env.PULUMI_ETCD_KUBERNETES;
+  return { name, command: other ? join(other, name) : asSeenInside(binary(name)), args };
 }

@@ -3,20 +3,19 @@ import { join } from "node:path";
 import { debianFolder } from "../debian.ts";
 import { paths } from "./clone.ts";
 import { asSeenInside, inside } from "./inside.ts";
-import { fixed, type Settings } from "./settings.ts";
+import { fixed, type Node, type Settings } from "./settings.ts";
 
 /** Writes the components' configuration files. Kubernetes reads YAML, of which JSON is a subset. */
-export function writeConfiguration(settings: Settings): void {
-  const folder = join(paths.cluster, "config");
+export function writeConfiguration(settings: Settings, node: Node, folder = join(paths.cluster, "config")): void {
   mkdirSync(join(folder, "cni"), { recursive: true });
   const write = (name: string, content: string | object) => {
     const text = typeof content === "string" ? content : `${JSON.stringify(content, undefined, 2)}\n`;
     writeFileSync(join(folder, name), text);
   };
   write("containerd.toml", containerd());
-  write("cni/10-pods.conflist", cni());
+  write("cni/10-pods.conflist", cni(node));
   write("kubelet.json", kubelet(settings));
-  write("kube-proxy.json", kubeProxy());
+  write("kube-proxy.json", kubeProxy(node));
   write("Corefile", corefile(settings));
   write("resolv.conf", resolvConf(settings));
   // Nameservers for pods with dnsPolicy Default.
@@ -58,10 +57,10 @@ state = "/run/containerd/state"
 }
 
 /** Pods are connected point to point, not by a bridge: Services then work without the kernel module br_netfilter. */
-function cni(): object {
+function cni(node: Node): object {
   const ipam = {
     type: "host-local",
-    subnet: fixed.podSubnet,
+    subnet: node.podSubnet,
     dataDir: inside.data("cni"),
     routes: [{ dst: "0.0.0.0/0" }],
   };
@@ -102,14 +101,14 @@ function kubelet(settings: Settings): object {
   };
 }
 
-function kubeProxy(): object {
+function kubeProxy(node: Node): object {
   return {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",
     mode: "nftables",
-    clusterCIDR: fixed.podSubnet,
+    clusterCIDR: fixed.podRange,
     clientConnection: { kubeconfig: inside.pki("kube-proxy.kubeconfig") },
-    hostnameOverride: fixed.nodeName,
+    hostnameOverride: node.name,
     // 0: do not change these limits, which apply to the whole machine.
     conntrack: { maxPerCore: 0, min: 0, tcpEstablishedTimeout: "0s", tcpCloseWaitTimeout: "0s" },
   };

@@ -7,21 +7,21 @@ import { paths } from "./clone.ts";
 import { asSeenInside, inside } from "./inside.ts";
 import { runInside } from "./keeper.ts";
 import { eventually } from "./ready.ts";
-import { type Settings, writeSettings } from "./settings.ts";
+import { type Node, type Settings, writeSettings } from "./settings.ts";
 
 /** Imports new and changed images into containerd. */
-export async function importImages(settings: Settings, keeper: ProcessIdentity): Promise<void> {
+export async function importImages(settings: Settings, keeper: ProcessIdentity, node: Node): Promise<void> {
   const ctr = `${asSeenInside(debianFolder())}/usr/bin/ctr`;
   const call = (...args: string[]) =>
     runInside(keeper, ctr, ["--address", inside.containerdSocket, "--namespace", "k8s.io", ...args]);
   for (const image of images()) {
-    if (settings.images[image.name] === image.key) continue;
-    const file = join(paths.cluster, "image.tar");
+    if (node.images[image.name] === image.key) continue;
+    const file = join(paths.cluster, `${node.name}-image.tar`);
     await writeArchive(image, file);
     await eventually("containerd is not ready", settings, () => call("version"));
     await call("images", "import", asSeenInside(file));
     rmSync(file);
-    settings.images[image.name] = image.key;
+    node.images[image.name] = image.key;
     writeSettings(settings);
   }
 }

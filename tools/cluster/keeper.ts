@@ -12,23 +12,29 @@ import { asSeenInside } from "./inside.ts";
 import { childOf, startDetached } from "./process.ts";
 import { fixed } from "./settings.ts";
 
+/** Options of `unshare` for a keeper. */
+export const NAMESPACES =
+  "--pid --fork --kill-child --mount --mount-proc --net --uts --ipc --propagation private".split(" ");
+
 /**
  * Starts the keeper: the process that holds the cluster's namespaces (pid, mount, network, host name, IPC).
  *
  * It is the first process of the pid namespace. When it is killed, the kernel kills all others, and removes their
  * mounts and network interfaces. So `cluster down` is complete, whatever happened to the cluster before.
  */
-export async function startKeeper(): Promise<ProcessIdentity> {
-  const namespaces = ["--pid", "--fork", "--kill-child", "--mount", "--mount-proc", "--net", "--uts", "--ipc"];
+export async function startKeeper(volumesOnDisk: boolean): Promise<ProcessIdentity> {
   const script = join(import.meta.dirname, "keeper.sh");
-  const setup = ["sh", script, paths.cluster, cacheRoot, asSeenInside(binary("pause")), fixed.nodeName];
+  const setup = [
+    "sh",
+    script,
+    paths.cluster,
+    cacheRoot,
+    asSeenInside(binary("pause")),
+    fixed.nodeName,
+    volumesOnDisk ? "disk" : "memory",
+  ];
   const env = { PATH: debianEnvironment(debianFolder()).PATH };
-  const parent = startDetached(
-    "unshare",
-    [...namespaces, "--propagation", "private", ...setup],
-    join(paths.logs, "keeper.log"),
-    env,
-  );
+  const parent = startDetached("unshare", [...NAMESPACES, ...setup], join(paths.logs, "keeper.log"), env);
   const keeper = identify(await childOf(parent));
   if (!keeper) throw new UserError(`the cluster's first process ended immediately: see ${paths.logs}/keeper.log`);
   return keeper;

@@ -76,6 +76,6 @@ export async function removeLink(): Promise<void> {
   await ip(["link", "delete", fixed.hostInterface]).catch(() => ""); // usually removed already, with its other end
 }
 
-function ip(args: string[]): Promise<string> {
+export function ip(args: string[]): Promise<string> {
   return output("ip", args, { env: debianEnvironment(debianFolder()) });
 }

@@ -4,7 +4,7 @@ import { UserError } from "../errors.ts";
 import { paths } from "./clone.ts";
 import { apply, kubectl } from "./kubectl.ts";
 import { trial, trialNamespace } from "./objects.ts";
-import { fixed, type Settings } from "./settings.ts";
+import { fixed, type Node, type Settings } from "./settings.ts";
 import { checkRunning } from "./supervisor.ts";
 
 /** Repeats `ask` until it succeeds. `what` begins the error message after `within` milliseconds. */
@@ -27,9 +27,9 @@ export function apiServerReady(settings: Settings): Promise<void> {
   return eventually("the API server is not ready", settings, () => kubectl("get", "--raw", "/readyz"));
 }
 
-export function nodeReady(settings: Settings): Promise<void> {
-  return eventually("the node is not Ready", settings, () =>
-    kubectl("wait", "--for=condition=Ready", `node/${fixed.nodeName}`, "--timeout=5s"),
+export function nodeReady(settings: Settings, { name }: Node): Promise<void> {
+  return eventually(`${name} is not Ready`, settings, () =>
+    kubectl("wait", "--for=condition=Ready", `node/${name}`, "--timeout=5s"),
   );
 }
 

@@ -6,7 +6,8 @@ import { cloneId, paths } from "./clone.ts";
 export const fixed = {
   nodeName: "node-1",
   clusterDomain: "cluster.local",
-  podSubnet: "10.244.0.0/24",
+  /** The pods of all nodes. Each node has a /24 of it. */
+  podRange: "10.244.0.0/16",
 
   serviceSubnet: "10.96.0.0/16",
 
@@ -14,6 +15,28 @@ export const fixed = {
   /** At most 15 characters. */
   hostInterface: `petcd-${cloneId}`,
 };
+
+/** A node, and what it has of the cluster's addresses. */
+export interface Node {
+  name: string;
+  zone: string;
+  address: string;
+  podSubnet: string;
+  /** Keys of the imported images by name. */
+  images: Record<string, string>;
+}
+
+/** A further node. It has namespaces of its own within those of the cluster, and reaches all others through the first. */
+export interface Worker extends Node {
+  /** The first node's end of their link. */
+  gateway: string;
+  keeper: ProcessIdentity;
+}
+
+/** The node with the control plane. */
+export function firstNode({ nodeAddress: address, images }: Settings): Node {
+  return { name: fixed.nodeName, zone: "zone-1", address, podSubnet: "10.244.0.0/24", images };
+}
 
 /** State of a running cluster. */
 export interface Settings {
@@ -26,6 +49,8 @@ export interface Settings {
   processes: Record<string, ProcessIdentity>;
   /** Keys of the imported images by name. */
   images: Record<string, string>;
+  workers?: Worker[];
+  volumesOnDisk?: boolean;
   /** Whether the cluster has passed its trial. */
   ready?: boolean;
 }

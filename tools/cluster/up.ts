@@ -21,18 +21,24 @@ import { chooseAddresses, connect, writeInNetwork } from "./network.ts";
 import { certManagerNamespace, storageClass } from "./objects.ts";
 import { APPS_OPENAPI, derivedDefinition, kubeDbDefinition } from "./petset-definition.ts";
 import { apiServerReady, dnsAnswers, everythingWorks, nodeReady } from "./ready.ts";
-import { fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
+import { firstNode, fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
 import { start } from "./supervisor.ts";
+import { makeWorker, startWorker } from "./workers.ts";
 
 export interface ClusterOptions {
   /** Enforces NetworkPolicies, until the cluster is removed. Default: false, and they have no effect. */
   networkPolicies?: boolean;
   /** Runs PetSets, until the cluster is removed. Default: false, and it does not know them. */
   petSets?: boolean;
+  /** Three nodes in three zones. Only for a new cluster. Default: one node. */
+  zones?: boolean;
+  /** For more data than fits into memory. Only for a new cluster. */
+  volumesOnDisk?: boolean;
 }
 
 /** Starts the cluster of this clone, whatever state it is in. */
-export async function up({ networkPolicies = false, petSets = false }: ClusterOptions = {}): Promise<void> {
+export async function up(options: ClusterOptions = {}): Promise<void> {
+  const { networkPolicies = false, petSets = false, zones = false } = options;
   // A wrong folder is refused before anything is built.
   if (petSets) kubeDbDefinition();
   const lacks = isRunning(readSettings()?.keeper) ? [] : missingAbilities();
@@ -44,9 +50,13 @@ export async function up({ networkPolicies = false, petSets = false }: ClusterOp
       ...clusterTools,
       ...(networkPolicies ? networkPolicyTools : []),
       ...(petSets ? petSetTools : []),
+      ...(zones ? ["test-programs"] : []),
     ]);
-    const settings = await runningOrFresh();
+    const settings = await runningOrFresh(options);
     await startEverything(settings, petSets);
+    const workers = (settings.workers ?? []).filter((worker) => isRunning(worker.keeper));
+    if (workers.length > 0)
+      await step("starting the other nodes", () => Promise.all(workers.map((worker) => startWorker(settings, worker))));
     const keeper = settings.keeper as ProcessIdentity;
     if (networkPolicies) await start(settings, keeper, [components.networkPolicies()]);
     if (petSets) await start(settings, keeper, [components.petSets()]);
@@ -64,21 +74,28 @@ export function describeLacks(lacks: { ability: string; remedy: string }[]): str
   ].join("\n");
 }
 
-async function runningOrFresh(): Promise<Settings> {
+async function runningOrFresh(options: ClusterOptions): Promise<Settings> {
   const settings = readSettings();
-  if (settings?.keeper && isRunning(settings.keeper)) return settings;
+  if (settings?.keeper && isRunning(settings.keeper)) {
+    const nodes = 1 + (settings.workers ?? []).filter(({ keeper }) => isRunning(keeper)).length;
+    if ((options.zones && nodes < 3) || (options.volumesOnDisk && !settings.volumesOnDisk))
+      throw new UserError(
+        "the running cluster has other nodes or volumes than are needed: run make cluster-down first",
+      );
+    return settings;
+  }
   if (existsSync(paths.cluster)) {
     report(
       "the cluster of this clone has ended without make cluster-down, perhaps by a restart of the machine. Starting a new one",
     );
     await removeEverything();
   }
-  return step("creating namespaces, network and keys", makeFoundation);
+  return step("creating namespaces, network and keys", () => makeFoundation(options));
 }
 
-async function makeFoundation(): Promise<Settings> {
+async function makeFoundation({ zones, volumesOnDisk = false }: ClusterOptions): Promise<Settings> {
   mkdirSync(paths.logs, { recursive: true, mode: 0o700 });
-  const settings: Settings = { ...(await chooseAddresses()), processes: {}, images: {} };
+  const settings: Settings = { ...(await chooseAddresses()), processes: {}, images: {}, volumesOnDisk };
   writeSettings(settings);
   await output(binary("cluster-pki"), [
     `--directory=${join(paths.cluster, "pki")}`,
@@ -88,13 +105,15 @@ async function makeFoundation(): Promise<Settings> {
     // 10.96.0.1 is the Service "kubernetes": the first address of the range.
     `--addresses=${settings.nodeAddress},127.0.0.1,10.96.0.1`,
   ]);
-  writeConfiguration(settings);
+  writeConfiguration(settings, firstNode(settings));
   mkdirSync(join(paths.cluster, "data", "volumes"), { recursive: true });
-  settings.keeper = await startKeeper();
+  settings.keeper = await startKeeper(volumesOnDisk);
   writeSettings(settings);
   await waitForMounts(settings.keeper);
   await connect(settings.keeper, settings);
   writeInNetwork(settings.keeper);
+  if (zones)
+    settings.workers = [await makeWorker(settings, settings.keeper, 2), await makeWorker(settings, settings.keeper, 3)];
   return settings;
 }
 
@@ -102,10 +121,11 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   const keeper = settings.keeper as ProcessIdentity;
   const run = (...list: components.Component[]) => start(settings, keeper, list);
   const foundation = [components.etcd(), components.kubeApiserver(settings), components.containerd(debianFolder())];
-  const kubernetes = [...components.controlPlane(), ...components.node(settings)];
+  const node = firstNode(settings);
+  const kubernetes = [...components.controlPlane(), ...components.node(node), components.dns()];
   if (settings.ready) {
     await run(...foundation, ...kubernetes, ...components.services());
-    await Promise.all([apiServerReady(settings), importImages(settings, keeper)]);
+    await Promise.all([apiServerReady(settings), importImages(settings, keeper, node)]);
     if (petSets) await definePetSets();
     return;
   }
@@ -113,14 +133,14 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   await run(...foundation);
   await Promise.all([
     step("waiting for the API server", () => apiServerReady(settings)),
-    step("importing images", () => importImages(settings, keeper)),
+    step("importing images", () => importImages(settings, keeper, node)),
   ]);
   // kube-controller-manager looks only now and then for new kinds, and PodDisruptionBudgets do not know their pods before.
   if (petSets) await definePetSets();
   await run(...kubernetes);
   await step("applying the StorageClass and the CRDs of cert-manager", applyObjects);
   await run(...components.services());
-  await step("waiting for the node and for DNS", () => Promise.all([nodeReady(settings), dnsAnswers(settings)]));
+  await step("waiting for the node and for DNS", () => Promise.all([nodeReady(settings, node), dnsAnswers(settings)]));
   await step("trying a volume, a pod and a certificate", () => everythingWorks(settings));
   settings.ready = true;
   writeSettings(settings);

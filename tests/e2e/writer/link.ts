@@ -25,6 +25,8 @@ const channelOptions: IOptions["grpcOptions"] = {
 /** One etcd client and its calls in flight. */
 export class Link {
   readonly #client: Etcd3;
+  /** One for each member. They connect at their first call. */
+  readonly #single: Etcd3[];
   readonly #calls = new Set<Promise<unknown>>();
 
   /** @throws if the credential files do not exist yet. */
@@ -32,18 +34,25 @@ export class Link {
     config: Pick<WriterConfig, "members" | "credentials" | "user">,
     readonly scheme: Scheme,
   ) {
-    this.#client = new Etcd3({
-      hosts: config.members.map(({ address }) => `${scheme}://${address}`),
+    const hosts = config.members.map(({ address }) => `${scheme}://${address}`);
+    const options = {
       ...(scheme === "https" && { credentials: readCredentials(config.credentials) }),
       ...(config.user && { auth: userOf(config.user) }),
       grpcOptions: channelOptions,
       faultHandling: { global: once, host: () => once },
-    });
+    };
+    this.#client = new Etcd3({ ...options, hosts });
+    this.#single = hosts.map((host) => new Etcd3({ ...options, hosts: host }));
   }
 
-  put(key: string, value: string, deadlineMs: number): Promise<unknown> {
+  /**
+   * All writes share etcd3's round robin, so one of them can meet a silent member at every attempt. From the third attempt on,
+   * it asks the members in turn.
+   */
+  put(key: string, value: string, deadlineMs: number, attempt = 0): Promise<unknown> {
     const deadline = Date.now() + deadlineMs;
-    const call = this.#client.put(key).value(value).options({ deadline }).exec();
+    const client = attempt < 2 ? this.#client : this.#single[attempt % this.#single.length]!;
+    const call = client.put(key).value(value).options({ deadline }).exec();
     const settled: Promise<unknown> = call.catch(() => undefined).finally(() => this.#calls.delete(settled));
     this.#calls.add(settled);
     return call;
@@ -56,7 +65,7 @@ export class Link {
   /** Waits for the calls in flight, and closes the client. */
   async close(): Promise<void> {
     await Promise.all(this.#calls);
-    this.#client.close();
+    for (const client of [this.#client, ...this.#single]) client.close();
   }
 }
 

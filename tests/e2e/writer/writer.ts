@@ -60,10 +60,12 @@ export class Writer {
     const { ok, attempts, error } = await retrying(this.config.retry, clock, (number, deadlineMs) => {
       const link = this.#linkFor(number);
       scheme = link.scheme;
-      return link.put(key, key, deadlineMs).catch((failure: Error) => {
-        this.#ledger.attemptFailed(failure.message);
-        throw failure;
-      });
+      return link
+        .put(key, key, deadlineMs, this.config.retry.eitherScheme ? number >> 1 : number)
+        .catch((failure: Error) => {
+          this.#ledger.attemptFailed(failure.message);
+          throw failure;
+        });
     });
     const ms = Math.round((performance.now() - started) * 10) / 10;
     this.#ledger.record({ key, at, ms, scheme, ok, attempts, ...(error !== undefined && { error }) });

@@ -63,7 +63,7 @@ const INTRODUCTION = `# Faults
 Outcome of updates of three members during which something goes wrong. Made by \`make test-faults\` on the local Kubernetes.
 Two clients write 40 times a second each.
 
-[Stand-ins](../reference/support.md#stand-ins): one node, cert-manager without its webhook, an external issuer that the test
+[Stand-ins](../reference/support.md#stand-ins): one machine, cert-manager without its webhook, an external issuer that the test
 plays, folders as volumes, and local builds of Pulumi and the images.
 
 - **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.

@@ -1,0 +1,149 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  describeCreation,
+  describeFault,
+  describeOnCluster,
+  eventually,
+  OVER_TLS,
+  onScenario,
+  type Scenario,
+} from "../harness";
+import { makeIssuer } from "../harness/certificates/issuers";
+import { cutOff, kubectl, loseNode, memberOn, placesOf, withoutZones } from "../harness/faults/nodes";
+import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
+import { etcdctl, leaderOf, moveLeader } from "../harness/load/etcdctl";
+import { backUpOnRequest, newSnapshot } from "../harness/operations/snapshots";
+
+const GROUP = "Three nodes in three zones";
+const NODES = ["node-1", "node-2", "node-3"];
+
+describeOnCluster("faults: three nodes in three zones", describeZones, withoutZones);
+
+function describeZones() {
+  const { step, current } = onScenario({ name: "zones", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
+    await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
+    await scenario.addTls();
+    await backUpOnRequest(scenario);
+    // As in the production stack.
+    const spread = {
+      topologyKey: "topology.kubernetes.io/zone",
+      maxSkew: 1,
+      whenUnsatisfiable: "DoNotSchedule",
+      nodeTaintsPolicy: "Honor",
+    };
+    await scenario.stack.set({
+      "etcd:pod.topologySpreadConstraints": JSON.stringify([spread]),
+      "etcd:rollout.stepTimeout": "5m",
+    });
+  });
+  const expectSpread = (when: string) =>
+    step(`has a member in each zone ${when}`, async () => {
+      expect(Object.values(await placesOf(current())).sort()).toEqual(NODES);
+    });
+
+  describeCreation("created with TLS", step, current, "https");
+  expectSpread("at first");
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "changing the issuer",
+    fault: "a node is drained after the first restart, and is back 20 s later",
+    edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
+    happens: async (run) => {
+      const { scenario } = run;
+      const update = run.start();
+      await update.said(/^widen: restart etcd-\d: /);
+      await kubectl(scenario, "drain", "node-3", "--timeout=200s");
+      await sleep(20_000);
+      await kubectl(scenario, "uncordon", "node-3");
+      await update.succeed();
+    },
+    // The drain may stand for a restart of the first pass.
+    restarts: [6, 7],
+  });
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "a restart of all members",
+    fault: "the leader's node is cut off for 70 s after the first restart",
+    edit: async (scenario) => {
+      await lead(scenario, await memberOn(scenario, "node-3"));
+      await scenario.stack.set({ "etcd:rollout.restart": "1" });
+    },
+    happens: async (run) => {
+      const update = run.start();
+      await update.said(/restart etcd-\d: serving again/);
+      const connect = await cutOff("node-3");
+      await sleep(70_000).finally(connect);
+      await update.succeed();
+    },
+    restarts: 3,
+    takesTwoDown: "the next restart may have begun when the node is cut off",
+  });
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "the restore of a snapshot",
+    fault: "the snapshots are in another zone than the first member",
+    edit: async (scenario) => {
+      const node = (await placesOf(scenario))["etcd-0"] === "node-2" ? "zone-3" : "zone-2";
+      await scenario.stack.set({ "etcd:jobs.nodeSelector": JSON.stringify({ "topology.kubernetes.io/zone": node }) });
+      await scenario.stack.up({ skipPreview: true });
+      await etcdctl(scenario, "https", "put", "order", "paid");
+      await scenario.stack.set({ "etcd:backup.restore.snapshot": await newSnapshot(scenario) });
+      await etcdctl(scenario, "https", "put", "order", "deleted by mistake");
+    },
+    happens: async (run) => {
+      await run.start().succeed();
+      expect(await etcdctl(run.scenario, "https", "get", "order", "--print-value-only")).toBe("paid\n");
+    },
+    restarts: 3,
+    stopsWrites: "all members are stopped",
+    losesWrites: "the data of the snapshot replaces them",
+  });
+  expectSpread("after the restore");
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "an update with `rollout.recover`",
+    fault: "the volumes in two zones are lost, among them that of the first member",
+    edit: async (scenario) => {
+      await lead(scenario, "etcd-2");
+      await scenario.stack.unset("etcd:backup.restore");
+      await scenario.stack.set({ "etcd:rollout.recover": "etcd-2" });
+    },
+    happens: async ({ scenario }) => {
+      for (const member of ["etcd-0", "etcd-1"]) await loseVolume(scenario, member);
+      await endedWithoutData(scenario, ["etcd-0", "etcd-1"]);
+    },
+    // The two fail without data. Then all three are made again.
+    restarts: 5,
+    failedStarts: 2,
+    stopsWrites: "the cluster has no quorum",
+  });
+  expectSpread("after the recovery");
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "the replacement of a member",
+    fault: "its node is lost for good, and is deleted while the update waits",
+    happens: async (run) => {
+      const { scenario } = run;
+      await scenario.stack.set({ "etcd:rollout.replace": await memberOn(scenario, "node-3") });
+      await loseNode("node-3");
+      await eventually("the node to be not Ready", 120_000, async () =>
+        (await kubectl(scenario, "get", "node", "node-3")).includes("NotReady"),
+      );
+      const update = run.start();
+      await update.said(/^replace: remove /);
+      await kubectl(scenario, "delete", "node", "node-3");
+      await update.succeed();
+    },
+    restarts: [1, 2],
+    failedStarts: [0, 1],
+  });
+}
+
+async function lead(scenario: Scenario, member: string) {
+  if ((await leaderOf(scenario, "https")) !== member) await moveLeader(scenario, "https", member);
+}

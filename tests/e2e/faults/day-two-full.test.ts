@@ -69,7 +69,7 @@ describeOnCluster("faults: other operations than TLS", () => {
       await stack.set({ "etcd:storage.class": "other" });
     },
     happens: killed("provider", /^replace: delete the volume of /),
-    // A pod that comes before its member is admitted ends, and starts again.
+    // If the controller makes a volume first, its pod ends, and another one follows.
     restarts: [3, 6],
     failedStarts: [0, 3],
   });

@@ -1,5 +1,5 @@
 import type { batch, core } from "@pulumi/kubernetes/types/input";
-import type { BackupSpec } from "../config";
+import { type BackupSpec, quantityValue } from "../config";
 import { labels } from "./labels";
 import { SNAPSHOTS_PATH } from "./place";
 import { podName } from "./pod";
@@ -63,7 +63,7 @@ export function backupContainer(
     imagePullPolicy,
     terminationMessagePolicy: "FallbackToLogsOnError",
     resources: {
-      requests: { cpu: "50m", memory: "64Mi", ...jobs?.resources?.requests },
+      requests: { ...usualRequests(jobs?.resources?.limits), ...jobs?.resources?.requests },
       limits: jobs?.resources?.limits,
     },
     securityContext: CONTAINER_SECURITY,
@@ -71,6 +71,13 @@ export function backupContainer(
     ...fields,
     env: [podName(), ...(env as core.v1.EnvVar[])],
   };
+}
+
+/** Kubernetes refuses a request above its limit. */
+function usualRequests(limits: Record<string, string> = {}): Record<string, string> {
+  const atMost = (usual: string, limit = usual): string =>
+    quantityValue(limit)! < quantityValue(usual)! ? limit : usual;
+  return { cpu: atMost("50m", limits.cpu), memory: atMost("64Mi", limits.memory) };
 }
 
 /** A container that runs a script in the folder with the snapshots. */

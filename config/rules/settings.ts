@@ -101,7 +101,7 @@ function* quotaProblems({ settings, storage: { size } }: EtcdSpec): Iterable<Con
   if (quota === undefined || !(quantityValue(quota)! > quantityValue(size)!)) return;
   const rule = `must not be more than etcd:storage.size, which is ${size}: the volume would be full first, and members would stop`;
   const fix =
-    "Lower it. If you have enlarged the volumes since, set `quota-backend-bytes` in etcd:extraArgs instead, in bytes";
+    "Raise etcd:storage.size, or lower the quota. If you have enlarged the volumes since, set `quota-backend-bytes` in etcd:extraArgs instead, in bytes";
   yield problem("settings.quota", quota, rule, fix);
 }
 

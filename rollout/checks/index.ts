@@ -14,6 +14,7 @@ export {
   isOurs,
   refuseForeign,
 } from "./ownership";
+export { placementWarnings } from "./placement";
 export { tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";

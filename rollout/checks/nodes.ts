@@ -1,5 +1,7 @@
 import type { PodSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { may } from "../data";
 
 interface Taint {
   key?: string;
@@ -19,6 +21,10 @@ interface Affinity {
       nodeSelectorTerms?: { matchExpressions?: Requirement[]; matchFields?: Requirement[] }[];
     };
   };
+}
+
+export function mayReadNodes(cluster: KubeCluster): Promise<boolean> {
+  return may(cluster, ...["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb })));
 }
 
 /** Whether the scheduler may put a member on this node, whatever runs there. A node that is down or cordoned has a taint. */

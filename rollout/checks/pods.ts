@@ -18,6 +18,8 @@ export interface ComingPods {
   members: "none" | "again" | "more";
   /** Whether a restore runs its Jobs. Those of `backup` always come. */
   restores: boolean;
+  /** Whether the volume for snapshots is new. */
+  backupVolume: boolean;
 }
 
 interface Template {
@@ -49,18 +51,22 @@ export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise
   ]);
   // The dry run counts its pod beside the one that it replaces.
   const refusal = coming.members === "again" && member.refusal?.includes("exceeded quota") ? undefined : member.refusal;
+  const pod = (member.pod ?? template)?.spec as PodResources | undefined;
+  if (pod || coming.backupVolume) refuse(await quotaSumProblems(cluster, pod));
   refuse(refusal && CERTAIN.test(refusal) ? [memberProblem(cluster, refusal)] : []);
-  if (template) refuse(await quotaSumProblems(cluster, (member.pod ?? template).spec as PodResources));
   return [
     ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal}`] : []),
     ...(job.refusal
-      ? [
-          `Kubernetes refuses the pods that take and restore snapshots: ${job.refusal}. Set etcd:jobs, such as etcd:jobs.resources.limits`,
-        ]
+      ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal}. ${jobAdvice(job.refusal)}`]
       : []),
     ...(await memberMeshWarnings(cluster, member.pod)),
     ...jobMeshWarnings(job.pod),
   ];
+}
+
+function jobAdvice(refusal: string): string {
+  if (!refusal.includes("exceeded quota")) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
+  return `Have the quota raised${/requested: \S*(cpu|memory)/.test(refusal) ? ", or lower what it names in etcd:jobs.resources" : ""}`;
 }
 
 function memberProblem({ spec }: KubeCluster, refusal: string): ConfigProblem {

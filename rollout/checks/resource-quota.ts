@@ -25,9 +25,9 @@ const ROUNDING = 1e-6;
 
 /**
  * The problems that all members and their volumes together exceed a ResourceQuota, which a dry run of one pod does not show.
- * `pod`: that of a member from now on. Quotas with scopes are left out.
+ * `pod`: that of a member from now on; absent if none gets a new one. Quotas with scopes are left out.
  */
-export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources): Promise<ConfigProblem[]> {
+export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources | undefined): Promise<ConfigProblem[]> {
   const { ports, spec } = cluster;
   const { namespace } = spec;
   if (!(await may(cluster, { group: "", resource: "resourcequotas", verb: "list", namespace }))) return [];
@@ -37,21 +37,22 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources):
   const [present, sizes] = await Promise.all([presentPods(cluster), missingClaims(cluster)]);
   // Members that are to leave are restarted first.
   const members = Math.max(spec.replicas, present.length);
-  const more = (key: string): number =>
-    members * usage(pod, key) -
-    sum(present.map((each) => usage(each, key))) +
-    sum(sizes.map((size) => claimUsage(size, key)));
+  const forPods = (key: string): number =>
+    pod ? members * usage(pod, key) - sum(present.map((each) => usage(each, key))) : 0;
+  const more = (key: string): number => forPods(key) + sum(sizes.map((size) => claimUsage(size, key)));
   return quotas.flatMap(({ metadata, status: { hard = {}, used = {} } = {} }) =>
     Object.entries(hard).flatMap(([key, limit]) => {
       const [needed, left] = [more(key), amount(limit) - amount(used[key])];
       if (needed <= ROUNDING || needed <= left + ROUNDING) return [];
-      const rule = `${members} members and their volumes need ${shown(key, needed)} more of ${key}, and ResourceQuota ${metadata.name} has ${shown(key, Math.max(left, 0))} left`;
-      const keys = /storage$/.test(key)
-        ? "etcd:storage.size or etcd:backup.volume.size"
-        : "etcd:resources or etcd:replicas";
-      return [problem("namespace", namespace, rule, `Lower ${keys}, or have the quota raised`)];
+      const rule = `${members} members and the volumes need ${shown(key, needed)} more of ${key}, and ResourceQuota ${metadata.name} has ${shown(key, Math.max(left, 0))} left`;
+      return [problem("namespace", namespace, rule, `Lower ${keysFor(key)}, or have the quota raised`)];
     }),
   );
+}
+
+function keysFor(key: string): string {
+  if (key === "requests.storage") return "etcd:storage.size or etcd:backup.volume.size";
+  return /(pods|claims)$/.test(key) ? "etcd:replicas" : "etcd:resources or etcd:replicas";
 }
 
 async function presentPods(cluster: KubeCluster): Promise<PodResources[]> {

@@ -58,6 +58,10 @@ async function bucketProblems(
   return objectProblems(cluster, "Secret", { key: `${key}.secretName`, name, fix }, (secret) => {
     if (provider === undefined && fileOf(secret, "RCLONE_S3_PROVIDER"))
       cluster.ports.report.warn?.(`RCLONE_S3_PROVIDER in Secret ${name} has no effect: set etcd:${key}.provider`);
+    if (!Object.keys((secret.data as object | undefined) ?? {}).some((variable) => /^(AWS|RCLONE)_/.test(variable)))
+      cluster.ports.report.warn?.(
+        `etcd:${key}.secretName: Secret ${name} lacks AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`,
+      );
     return [];
   });
 }
@@ -73,7 +77,8 @@ function remoteProblems(
   return objectProblems(cluster, "Secret", named, (secret) => {
     const text = fileOf(secret, RCLONE_CONF)?.toString();
     const wrong = (rule: string, fix: string): ConfigProblem[] => [problem(named.key, name, rule, fix)];
-    if (text === undefined) return wrong(`this Secret has no key ${RCLONE_CONF}`, `Make it anew: ${create}`);
+    if (text === undefined)
+      return wrong(`this Secret has no key ${RCLONE_CONF}`, `Delete it, and make it anew: ${create}`);
     if (text.includes("\0"))
       return wrong(`its ${RCLONE_CONF} is not in UTF-8`, "Save the file as UTF-8, and make the Secret anew");
     if (/^RCLONE_ENCRYPT_V/m.test(text))

@@ -1,8 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { may } from "../data";
 import type { LivePod } from "../ports";
-import { takesMembers } from "./nodes";
+import { mayReadNodes, takesMembers } from "./nodes";
 
 const ZONE = "topology.kubernetes.io/zone";
 
@@ -19,7 +18,7 @@ export async function spreadNotes(cluster: KubeCluster, pods: LivePod[]): Promis
   const { ports, spec } = cluster;
   const placed = pods.filter(({ node }) => node !== undefined);
   if (spec.replicas < 3 || placed.length < spec.replicas) return [];
-  if (!(await may(cluster, ...["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb }))))) return [];
+  if (!(await mayReadNodes(cluster))) return [];
   const names = [...new Set(placed.map(({ node }) => node!))];
   const used =
     names.length > 1 ? await Promise.all(names.map((name) => ports.kube.get("v1", "Node", undefined, name))) : [];

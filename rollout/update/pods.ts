@@ -1,5 +1,5 @@
 import type { KubeAction } from "../action";
-import { tryPods } from "../checks";
+import { placementWarnings, tryPods } from "../checks";
 import { costOf } from "./cost";
 
 /** Asks whether Kubernetes admits the pods of the plan so far, and those of the schedule. */
@@ -9,11 +9,19 @@ export const checkPods: KubeAction = {
   run: async () => {},
 
   async plan(planning) {
-    const { workload } = (await planning.live()).observation;
+    const { cluster, previous } = planning;
+    const { workload, pods } = (await planning.live()).observation;
     const steps = planning.shown.flatMap((part) => part.steps ?? []);
-    const grows = planning.cluster.spec.replicas > (workload?.replicas ?? 0);
+    const grows = cluster.spec.replicas > (workload?.replicas ?? 0);
     const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
     const restores = steps.some(({ effect }) => effect === "replace-data");
-    return { warnings: await tryPods(planning.cluster, { members, restores }) };
+    const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
+    const warnings = await tryPods(cluster, { members, restores, backupVolume });
+    if (members === "none") return { warnings };
+    // Members on new volumes go wherever the scheduler puts them.
+    const staying = restores
+      ? []
+      : pods.filter(({ name }) => !steps.some((step) => step.effect === "delete-volume" && step.member === name));
+    return { warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
   },
 };

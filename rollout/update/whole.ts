@@ -137,6 +137,18 @@ async function demandHealth(planning: Planning): Promise<void> {
   const leaving = restart ? undefined : earlier.flatMap((health) => health.leaving ?? []);
   const tolerated = earlier.flatMap((health) => health.disarms ?? []);
   await refuseUnhealthy(cluster, leaving, tolerated);
+  if (restart) planning.add({ warnings: waitsInVain(observation, planning.parts) });
+}
+
+/** One member that is down passes the check above, because its restart may mend it. */
+function waitsInVain({ pods }: Observation, parts: readonly Part[]): string[] {
+  const steps = parts.flatMap((part) => part.steps ?? []);
+  return pods
+    .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
+    .map(
+      ({ name, trouble }) =>
+        `${name} is down (${trouble}), and no other member restarts until it is back. See docs/recovery.md`,
+    );
 }
 
 /**

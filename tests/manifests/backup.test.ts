@@ -32,6 +32,11 @@ test("nothing is rendered without `backup`, and no volume if there is one", () =
   expect(podOf(given).volumes).toEqual([{ name: "snapshots", persistentVolumeClaim: { claimName: "snapshots" } }]);
 });
 
+test("a small limit lowers the default request", () => {
+  const { requests } = saving({ jobs: { resources: { limits: { cpu: "10m", memory: "1Gi" } } } }).resources;
+  expect(requests).toEqual({ cpu: "10m", memory: "64Mi" });
+});
+
 test("without TLS, nothing but the snapshots is mounted", () => {
   expect(saving({}).args[0]).toBe("--endpoints=http://db.orders.svc.cluster.local:2379");
   expect(podOf({}).volumes).toHaveLength(1);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describeOnCluster, eventually, onScenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { etcdctl } from "../harness/load/etcdctl";
-import { backUpOnRequest, newSnapshot } from "../harness/operations/snapshots";
+import { backUpOnRequest, snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { runCommand } from "../harness/program/command";
 import { publish, type Row } from "./report";
 import { slowDown } from "./slow-disk";
@@ -24,7 +24,6 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
   });
   const rows: Row[] = [];
   let size = "";
-  let snapshot = "";
 
   async function timed(operation: string, run: () => Promise<string>) {
     const start = Date.now();
@@ -119,9 +118,10 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
     async () => {
       const scenario = current();
       await timed("take a snapshot", async () => {
-        snapshot = await newSnapshot(scenario);
+        await takeSnapshot(scenario, "first", LONG_MS);
         return "";
       });
+      const [snapshot = ""] = await snapshotsOf(scenario);
       await etcdctl(scenario, "https", "del", "large/1");
       await update("restore it into three members", { "etcd:backup.restore.snapshot": snapshot });
       publish(rows, size);

@@ -21,6 +21,7 @@ A database of ${size} in values of 64 KiB, with the default timeouts. Made by \`
 A time is that of the whole \`pulumi up --skip-preview\`; for the snapshot, that of its Job.
 
 [Stand-ins](../reference/support.md#stand-ins): all members share one node with two cores and one disk, and no client writes.
+Other work on the machine counts in the times.
 The slow disk is a cgroup limit on the writes of one member.
 
 Code: ${measuredCommit(repository)}.

@@ -1,4 +1,4 @@
-import { renderBackup, renderWriteJob } from "../../../manifests";
+import { PLAIN, renderBackup, renderWorkload, renderWriteJob, TEMPLATE_HASH } from "../../../manifests";
 import { withMissingPods } from "../../../rollout/checks/missing-pods";
 import { Cluster, DeadlineError } from "../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
@@ -139,4 +139,21 @@ test.each([
     Promise.reject(new DeadlineError("waited")),
   );
   await expect(failing.catch(({ message }) => message)).resolves.toBe(expected);
+});
+
+test("a preview names a member that is down and that the rest of a pass would wait for", async () => {
+  const { faults, state } = await Scenario.settled(plainSpec());
+  const spec = plainSpec(3, restart);
+  const hash = renderWorkload(spec, { stage: PLAIN }).spec.template.metadata.annotations[TEMPLATE_HASH];
+  const stuck = (pod) => ({
+    ...pod,
+    ready: false,
+    trouble: "Unschedulable",
+    annotations: { ...pod.annotations, [TEMPLATE_HASH]: hash },
+  });
+  const { warnings } = await faults.run((ports) => {
+    const pods = async (of) => (await ports.kube.pods(of)).map((pod) => (pod.ordinal === 1 ? stuck(pod) : pod));
+    return preview({ ...ports, kube: override(ports.kube, { pods }) }, spec, state);
+  });
+  expect(warnings).toEqual([expect.stringMatching(/^db-1 is down \(Unschedulable\), and no other member restarts/)]);
 });

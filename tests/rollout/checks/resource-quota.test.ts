@@ -27,7 +27,7 @@ const init = (restartPolicy?: string) => ({
 test.each([
   [
     { hard: { "requests.cpu": "200m" } },
-    "3 members and their volumes need 0.3 more of requests.cpu, and ResourceQuota team has 0.2 left",
+    "3 members and the volumes need 0.3 more of requests.cpu, and ResourceQuota team has 0.2 left",
   ],
   [{ hard: { memory: "2Gi" } }, "need 3.0 GiB more of memory"],
   [
@@ -52,4 +52,11 @@ test.each([
   { hard: { pods: "0" }, scopes: ["BestEffort"] },
 ])("fits: %j", async (state) => {
   expect(await said(state)).toBe("");
+});
+
+test("a new volume for snapshots counts although no member gets a new pod", async () => {
+  const state = { ...three, hard: { "requests.storage": "8Gi", cpu: "0" }, config: { backup: { schedule: "@daily" } } };
+  expect(await said({ ...state, pod: null })).toMatch(
+    /^[^\n]*need 16 GiB more of requests.storage.*backup.volume.size[^\n]*$/,
+  );
 });

@@ -72,3 +72,9 @@ test.each([
 ])("the config %j is refused", async (backup, problem) => {
   await expect(said(backup)).rejects.toThrow(problem);
 });
+
+test("a Secret for a bucket with nothing that rclone reads gets a warning", async () => {
+  expect(await said({ s3: { bucket: "backups", secretName: "storage" } }, { accessKey: "a" })).toContain(
+    "lacks AWS_ACCESS_KEY_ID",
+  );
+});

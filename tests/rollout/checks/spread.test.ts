@@ -1,5 +1,5 @@
 import { parseSpec } from "../../../config";
-import { spreadNotes } from "../../../rollout/checks";
+import { placementWarnings, spreadNotes } from "../../../rollout/checks";
 
 const ZONE = "topology.kubernetes.io/zone";
 
@@ -55,4 +55,27 @@ test.each([
 
 test("who may not read nodes gets no note", async () => {
   expect(await notes("a1 a1 a1", all("a1 b1 c1"), { missing: [{}] })).toBe("");
+});
+
+describe("before members restart", () => {
+  async function warnings(places: string, pod: object) {
+    const { spec } = parseSpec({ pod });
+    const kube = { missingRights: async () => [], list: async () => all("a1 a2 b1 c1") };
+    const pods = places.split(" ").map((place) => ({ node: place }));
+    return (await placementWarnings({ spec, ports: { kube } } as never, pods as never)).join();
+  }
+
+  const spread = (more = {}) => ({
+    topologySpreadConstraints: [{ topologyKey: ZONE, maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", ...more }],
+  });
+
+  test.each([
+    ["a1 b1 c1", spread(), /^$/],
+    ["a1 a2 b1", spread(), /not yet spread .* Use ScheduleAnyway/],
+    ["a1 a2 b1", spread({ whenUnsatisfiable: "ScheduleAnyway" }), /^$/],
+    ["a1 b1 c1", spread({ topologyKey: `${ZONE}s` }), /no node has the label topology.kubernetes.io\/zones/],
+    ["a1 b1 c1", { nodeSelector: { disk: "sdd" } }, /no node takes members/],
+  ])("on %s with %j", async (places, pod, warning) => {
+    expect(await warnings(places, pod)).toMatch(warning);
+  });
 });

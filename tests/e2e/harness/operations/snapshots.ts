@@ -19,7 +19,7 @@ export async function cronJobOf({ kube, namespace }: Scenario): Promise<LiveObje
 }
 
 /** As `kubectl create job --from=cronjob/etcd NAME`, and waits until the snapshot is there. */
-export async function takeSnapshot(scenario: Scenario, name: string): Promise<void> {
+export async function takeSnapshot(scenario: Scenario, name: string, withinMs = SNAPSHOT_MS): Promise<void> {
   const { kube, namespace } = scenario;
   const { metadata, spec } = (await cronJobOf(scenario)) as LiveObject & { spec: { jobTemplate: { spec: object } } };
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name: CLUSTER, uid: metadata.uid, controller: true };
@@ -31,7 +31,7 @@ export async function takeSnapshot(scenario: Scenario, name: string): Promise<vo
     spec: spec.jobTemplate.spec,
   };
   await kube.apply(job);
-  await eventually(`the snapshot ${name}`, SNAPSHOT_MS, async () => {
+  await eventually(`the snapshot ${name}`, withinMs, async () => {
     const { status } = (await kube.get("batch/v1", "Job", name, namespace)) as { status?: { succeeded?: number } };
     if (status?.succeeded) return true;
     throw new Error(await troubleOf(scenario, name));

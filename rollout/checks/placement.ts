@@ -1,0 +1,45 @@
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import type { LivePod } from "../ports";
+import { mayReadNodes, takesMembers } from "./nodes";
+
+interface Constraint {
+  topologyKey?: string;
+  maxSkew?: number | string;
+  whenUnsatisfiable?: string;
+}
+
+/** Says if the scheduler would leave a member's next pod Pending. Only warnings, because nodes may still be added. */
+export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
+  const { pod = {} } = cluster.spec;
+  const all = (pod.topologySpreadConstraints ?? []) as Constraint[];
+  const hard = all.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
+  if ((hard.length === 0 && !pod.nodeSelector && !pod.affinity?.nodeAffinity) || !(await mayReadNodes(cluster)))
+    return [];
+  const nodes = await cluster.ports.kube.list("v1", "Node", undefined);
+  const usable = nodes.filter((node) => takesMembers(node, pod));
+  if (usable.length === 0)
+    return [
+      "no node takes members now, so the next pod would stay Pending. Check etcd:pod.nodeSelector, .affinity and .tolerations",
+    ];
+  const used = pods.flatMap(({ node }) => nodes.find(({ metadata }) => metadata.name === node) ?? []);
+  return hard.flatMap((constraint) => skewWarnings(constraint, usable, used));
+}
+
+/** `used`: the node of each member. */
+function skewWarnings(
+  { topologyKey = "", maxSkew = 1 }: Constraint,
+  usable: KubeObject[],
+  used: KubeObject[],
+): string[] {
+  const placesOf = (nodes: KubeObject[]): string[] =>
+    nodes.flatMap(({ metadata }) => metadata.labels?.[topologyKey] ?? []);
+  const key = "etcd:pod.topologySpreadConstraints";
+  const counts = placesOf(usable).map((place) => placesOf(used).filter((each) => each === place).length);
+  if (counts.length === 0)
+    return [`${key}: no node has the label ${topologyKey}, so the next pod would stay Pending. Correct topologyKey`];
+  if (Math.max(...counts) - Math.min(...counts) <= Number(maxSkew)) return [];
+  return [
+    `${key}: the members are not yet spread over ${topologyKey}, so one whose volume cannot move stays Pending when it restarts. Use ScheduleAnyway until they are: see docs/zones.md (Move a member)`,
+  ];
+}

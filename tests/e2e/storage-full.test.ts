@@ -49,7 +49,7 @@ const CONF = `[storage]
 type = s3
 provider = Rclone
 endpoint = https://s3:9000
-access_key_id = me
+access_key_id = backup-writer
 secret_access_key = correct-horse
 `;
 
@@ -57,13 +57,13 @@ async function startStorage({ kube, namespace, issuerName, environment: { rclone
   const labels = { app: "s3" };
   const apply = (kind: string, name: string, fields: object, apiVersion = "v1") =>
     kube.apply({ apiVersion, kind, metadata: { name, namespace, labels }, ...fields });
-  await apply("Secret", "s3", { stringData: { AWS_ACCESS_KEY_ID: "me", AWS_SECRET_ACCESS_KEY: "correct-horse" } });
+  await apply("Secret", "s3", { stringData: { AWS_ACCESS_KEY_ID: "backup-writer", AWS_SECRET_ACCESS_KEY: "correct-horse" } });
   await apply("Secret", "rclone", { stringData: { "rclone.conf": CONF } });
   const certificate = { secretName: "s3-tls", dnsNames: ["s3"], issuerRef: { name: issuerName } };
   await apply("Certificate", "s3", { spec: certificate }, "cert-manager.io/v1");
   await apply("Service", "s3", { spec: { selector: labels, ports: [{ port: 9000 }] } });
   const serve =
-    "rclone serve s3 --config /dev/null --addr :9000 --auth-key me,correct-horse --cert /tls/tls.crt --key /tls/tls.key";
+    "rclone serve s3 --config /dev/null --addr :9000 --auth-key backup-writer,correct-horse --cert /tls/tls.crt --key /tls/tls.key";
   const container = {
     name: "s3",
     image: rcloneImage,

@@ -38,7 +38,7 @@ describeOnCluster("the deployer's rights", () => {
     for (const [kind, namespace] of [
       ["Secret", "kube-system"],
       ["ServiceAccount", scenario.namespace],
-      ["Node", undefined],
+      ["Namespace", undefined],
     ] as const) {
       const refusal = await deployer.list("v1", kind, namespace).catch((error: Error) => error);
       expect(refusal).toBeInstanceOf(ApiError);

@@ -57,7 +57,9 @@ async function startStorage({ kube, namespace, issuerName, environment: { rclone
   const labels = { app: "s3" };
   const apply = (kind: string, name: string, fields: object, apiVersion = "v1") =>
     kube.apply({ apiVersion, kind, metadata: { name, namespace, labels }, ...fields });
-  await apply("Secret", "s3", { stringData: { AWS_ACCESS_KEY_ID: "backup-writer", AWS_SECRET_ACCESS_KEY: "correct-horse" } });
+  await apply("Secret", "s3", {
+    stringData: { AWS_ACCESS_KEY_ID: "backup-writer", AWS_SECRET_ACCESS_KEY: "correct-horse" },
+  });
   await apply("Secret", "rclone", { stringData: { "rclone.conf": CONF } });
   const certificate = { secretName: "s3-tls", dnsNames: ["s3"], issuerRef: { name: issuerName } };
   await apply("Certificate", "s3", { spec: certificate }, "cert-manager.io/v1");

@@ -1,13 +1,11 @@
 import { quantityValue } from "./formats";
+import { DEFAULT_BACKUP } from "./input";
 import { chosenFlags } from "./setting-flags";
 import type { EtcdSpec } from "./types";
 
 const GI = 1024 ** 3;
 const DEFAULT_QUOTA = 2 * GI;
 const LEAST_BACKUP_GI = 16;
-
-/** Stands for the number of snapshots if their age decides. */
-const USUAL_COUNT = 7;
 
 /** The size of the database at which members of this spec accept no more writes, in bytes. */
 export function quotaOf(spec: EtcdSpec): number {
@@ -28,6 +26,7 @@ export function mostData(spec: EtcdSpec): number {
 export function newBackupSize(spec: EtcdSpec): string | undefined {
   const { volume, retention } = spec.backup ?? {};
   if (!volume || "claim" in volume) return undefined;
-  const count = retention && "count" in retention ? retention.count : USUAL_COUNT;
+  // If their age decides, the default number stands for them.
+  const count = retention && "count" in retention ? retention.count : DEFAULT_BACKUP.count;
   return `${Math.max(LEAST_BACKUP_GI, Math.ceil(((count + 2) * mostData(spec) * 11) / (10 * GI)))}Gi`;
 }

@@ -1,5 +1,5 @@
-import { type ConfigProblem, type EtcdSpec, problem, quantityValue } from "../../config";
-import { bytes, type Cluster, FULL, type Observation, quotaOf } from "../cluster";
+import { type ConfigProblem, type EtcdSpec, problem, quantityValue, quotaOf } from "../../config";
+import { bytes, type Cluster, FULL, type Observation } from "../cluster";
 import type { LivePod } from "../ports";
 
 /**

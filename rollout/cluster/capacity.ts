@@ -1,5 +1,3 @@
-export { quotaOf } from "../../config";
-
 /** Above this part of the quota or volume, the next writes could fill it. */
 export const FULL = 0.9;
 

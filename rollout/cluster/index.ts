@@ -1,4 +1,4 @@
-export { bytes, FULL, quotaOf } from "./capacity";
+export { bytes, FULL } from "./capacity";
 export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster, isOnKubernetes, type KubeCluster } from "./cluster";
 export { contains } from "./contains";

@@ -1,5 +1,5 @@
-import { chosenFlags, type EtcdSpec } from "../../../config";
-import { bytes, type KubeCluster, quotaOf } from "../../cluster";
+import { chosenFlags, type EtcdSpec, quotaOf } from "../../../config";
+import { bytes, type KubeCluster } from "../../cluster";
 import type { LiveWorkload } from "../../ports";
 import { oldFlag, secretAt } from "./old-flags";
 

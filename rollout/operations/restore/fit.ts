@@ -1,14 +1,5 @@
-import { describeProblem, problem, quantityValue } from "../../../config";
-import {
-  bytes,
-  CALL_DEADLINE_MS,
-  FatalError,
-  FULL,
-  type KubeCluster,
-  quotaOf,
-  timeFor,
-  untilAnswered,
-} from "../../cluster";
+import { describeProblem, problem, quantityValue, quotaOf } from "../../../config";
+import { bytes, CALL_DEADLINE_MS, FatalError, FULL, type KubeCluster, timeFor, untilAnswered } from "../../cluster";
 import type { MemberStorage } from "../../ports";
 import type { Trial } from "./trial";
 

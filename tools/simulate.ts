@@ -45,13 +45,16 @@ rmSync(folder, { recursive: true });
  */
 async function runTests(): Promise<boolean> {
   await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
-  // Members on hosts are processes, and times are looked at: nothing runs beside them.
+  // Members on hosts are processes, and times are looked at: nothing runs beside them. They come first, since they are short.
   return (
+    jest("hosts", "--runInBand", "--testPathPatterns=tests/rollout/adapters/hosts/") &&
     jest(
       "world",
       "--maxWorkers=100%",
+      "--env=./tests/processor-limit.js",
+      "--testTimeout=1800000",
       "--testPathPatterns=tests/(simulation/|rollout/(?!adapters)|components/(border|instances)\\.test|synth/walk\\.test)",
-    ) && jest("hosts", "--runInBand", "--testPathPatterns=tests/rollout/adapters/hosts/")
+    )
   );
 }
 

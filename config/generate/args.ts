@@ -1,9 +1,9 @@
-import { clusterConfig, hostsSchema, isDeciding, isDecidingForIssuer, issuerConfig, schemaOf } from "../input";
+import { hostsSchema, isDeciding, isDecidingForIssuer, schemaOf, schemas } from "../input";
 import { argsTypes } from "./args-types";
 
 /** Content of `components/arguments/args.ts`. */
 export function clusterArgsTypes(): string {
-  return argsTypes(schemaOf(clusterConfig), {
+  return argsTypes(schemaOf(schemas().clusterConfig), {
     name: "EtcdClusterArgs",
     description: "The arguments of `EtcdCluster`: the keys of the stack config. All of them are optional.",
     isPlain: isDeciding,
@@ -22,7 +22,7 @@ export function hostArgsTypes(): string {
 
 /** Content of `components/arguments/issuer-args.ts`. */
 export function issuerArgsTypes(): string {
-  return argsTypes(schemaOf(issuerConfig), {
+  return argsTypes(schemaOf(schemas().issuerConfig), {
     name: "EtcdIssuerArgs",
     description: "The arguments of `EtcdIssuer`.",
     prefix: "EtcdIssuer",

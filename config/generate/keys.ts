@@ -1,4 +1,4 @@
-import { clusterConfig, hostsSchema, type SchemaNode, schemaOf } from "../input";
+import { hostsSchema, type SchemaNode, schemaOf, schemas } from "../input";
 import { describe } from "./args-types";
 
 const HEADER = `# All config keys
@@ -23,12 +23,12 @@ Made by \`make schema\`. [Hosts](../hosts.md) explains how they fit together, an
 
 /** Content of `docs/reference/keys.md`. */
 export function keysTable(): string {
-  return HEADER + table(rowsOf(schemaOf(clusterConfig), ""));
+  return HEADER + table(rowsOf(schemaOf(schemas().clusterConfig), ""));
 }
 
 /** Content of `docs/reference/hosts-keys.md`. A section that is described elsewhere gets one row, which says where. */
 export function hostsKeysTable(): string {
-  const cluster = rowsOf(schemaOf(clusterConfig), "");
+  const cluster = rowsOf(schemaOf(schemas().clusterConfig), "");
   const hosts = rowsOf(hostsSchema(), "");
   const common = hosts
     .filter(([key]) => key.startsWith("ssh."))

@@ -3,16 +3,9 @@ import { type Check, flag, section, text, wholeNumber } from "../fields";
 import { durationSeconds, isDnsSubdomain } from "../formats";
 import { bucket, remote } from "./bucket";
 import { GO_DURATION, OBJECT_NAME } from "./certificate";
+import { DEFAULT_BACKUP } from "./constants";
 import { IMAGE } from "./image";
 import { POSITIVE, QUANTITY } from "./quantity";
-
-/** Defaults that depend on other keys of the section. */
-export const DEFAULT_BACKUP = {
-  count: 7,
-  size: "16Gi",
-  image: "docker.io/library/busybox:1.37.0",
-  s3Image: "docker.io/rclone/rclone:1.76.0",
-} as const;
 
 const SCHEDULE: Check<string> = {
   test: (v) => longestPause(v) !== undefined,

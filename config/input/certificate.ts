@@ -9,8 +9,7 @@ import {
   isEmail,
   isUri,
 } from "../formats";
-
-export const CERT_MANAGER_GROUP = "cert-manager.io";
+import { CERT_MANAGER_GROUP } from "./constants";
 
 /** All values of cert-manager's KeyUsage. */
 const USAGES = [

@@ -5,6 +5,7 @@ import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
 import { backup } from "./backup";
 import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
+import { DEFAULT_VERSION } from "./constants";
 import { IMAGE } from "./image";
 import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
@@ -16,8 +17,6 @@ import { NOT_RESERVED } from "./reserved-flags";
 import { service } from "./service";
 import { settings } from "./settings";
 import { tls } from "./tls";
-
-export const DEFAULT_VERSION = "3.7.3";
 
 const CLUSTER_NAME: Check<string>[] = [
   {

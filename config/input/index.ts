@@ -1,13 +1,21 @@
-export { DEFAULT_BACKUP } from "./backup";
-export { CERT_MANAGER_GROUP, type CertificateInput, type IssuerRefInput } from "./certificate";
+import type * as all from "./schemas";
+
+export type { CertificateInput, IssuerRefInput } from "./certificate";
 export { HTTP2_SUITES } from "./cipher-suites";
-export { type ClusterConfig, clusterConfig, DEFAULT_VERSION } from "./cluster";
+export type { ClusterConfig } from "./cluster";
+export * from "./constants";
 export { isDeciding, isDecidingForIssuer } from "./deciding-keys";
-export { type HostsConfig, hostsConfig } from "./hosts";
-export { type IssuerInput, issuerConfig } from "./issuer";
-export { hostsSchema, jsonSchema, type SchemaNode, schemaOf } from "./json-schema";
+export type { HostsConfig } from "./hosts";
+export type { IssuerInput } from "./issuer";
+export type { SchemaNode } from "./json-schema";
 export { type ListedLeaf, listedLeaves } from "./listed";
-export { KUBERNETES_TYPE } from "./pod";
-export { readConfig } from "./read";
-export { DEFAULT_SERVICE_TYPE } from "./service";
-export { type CaInput, DEFAULT_CLIENT, DEFAULT_RESTART, type TlsInput } from "./tls";
+export type { CaInput, TlsInput } from "./tls";
+
+/** Loaded on first use: building them takes a third of a second, and the providers get specs that are parsed already. */
+export function schemas(): typeof all {
+  return require("./schemas") as typeof all;
+}
+
+export const hostsSchema: typeof all.hostsSchema = () => schemas().hostsSchema();
+export const jsonSchema: typeof all.jsonSchema = () => schemas().jsonSchema();
+export const schemaOf: typeof all.schemaOf = (...args) => schemas().schemaOf(...args);

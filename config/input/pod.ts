@@ -1,10 +1,8 @@
 import * as z from "zod";
 import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text } from "../fields";
 import { OBJECT_NAME } from "./certificate";
+import { KUBERNETES_TYPE } from "./constants";
 import { QUANTITY } from "./quantity";
-
-/** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
-export const KUBERNETES_TYPE = "x-kubernetes-type";
 
 /** An object of the Kubernetes API. It is passed on as it is, and the API server validates it. */
 export const kubernetesObject = (type: string) =>

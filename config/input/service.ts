@@ -2,9 +2,8 @@ import * as z from "zod";
 import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { isCidr } from "../formats";
 import { NOT_EMPTY } from "./certificate";
+import { DEFAULT_SERVICE_TYPE } from "./constants";
 import { annotations, labels } from "./pod";
-
-export const DEFAULT_SERVICE_TYPE = "ClusterIP";
 
 const PORT: Check<number> = {
   test: (v) => v >= 1 && v <= 65535,

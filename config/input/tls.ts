@@ -2,7 +2,6 @@ import * as z from "zod";
 import { type Check, flag, list, scalar, section, text } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
 import { containsCertificate, containsPrivateKey, orFault, PemError, readCas } from "../pem";
-import type { ClientTlsSpec, TlsSpec } from "../types";
 import { caReference } from "./ca-reference";
 import {
   application,
@@ -17,10 +16,8 @@ import {
   subject,
 } from "./certificate";
 import { CIPHER_SUITE, CIPHER_SUITES } from "./cipher-suites";
+import { DEFAULT_CLIENT, DEFAULT_RESTART } from "./constants";
 import { ownIssuer } from "./issuer";
-
-export const DEFAULT_CLIENT: ClientTlsSpec = { auth: "required", alsoPlaintext: false };
-export const DEFAULT_RESTART: TlsSpec["restartPolicy"] = "IfRequired";
 
 const ca = section({
   commonName: text(COMMON_NAME)

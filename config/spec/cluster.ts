@@ -1,5 +1,5 @@
 import { durationSeconds } from "../formats";
-import { type ClusterConfig, clusterConfig, DEFAULT_SERVICE_TYPE, DEFAULT_VERSION, readConfig } from "../input";
+import { type ClusterConfig, DEFAULT_SERVICE_TYPE, DEFAULT_VERSION, schemas } from "../input";
 import { refuse } from "../problems";
 import {
   clusterProblems,
@@ -41,6 +41,7 @@ export interface ParsedConfig {
  * @throws ConfigError with the problems of all single keys; if there are none, with the problems between keys
  */
 export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
+  const { clusterConfig, readConfig } = schemas();
   const config = readConfig(clusterConfig, raw);
   if (config.tls) refuse(sourceProblems(config.tls));
   const spec = clusterSpec(config);

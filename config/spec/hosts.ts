@@ -1,5 +1,5 @@
 import { canonicalIp } from "../formats";
-import { DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, hostsConfig, readConfig } from "../input";
+import { DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
 import { refuse } from "../problems";
 import { hostsProblems, warnings } from "../rules";
 import { ownCertificates, roleOf } from "../source";
@@ -53,6 +53,7 @@ const KUBERNETES_ONLY = {
  * @throws ConfigError
  */
 export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCertificates = []): ParsedHosts {
+  const { hostsConfig, readConfig } = schemas();
   const config = readConfig(hostsConfig, raw);
   const own = ownTls(config);
   const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided);

@@ -1,5 +1,5 @@
 import { isDnsLabel } from "../formats";
-import { CERT_MANAGER_GROUP, type IssuerInput, issuerConfig, readConfig } from "../input";
+import { CERT_MANAGER_GROUP, type IssuerInput, schemas } from "../input";
 import { issuerName } from "../names";
 import { problem, refuse } from "../problems";
 import { issuerSettingsProblems } from "../rules";
@@ -21,6 +21,7 @@ export interface ParsedIssuer {
  * @throws ConfigError
  */
 export function parseIssuer(component: string, raw: Record<string, unknown>): ParsedIssuer {
+  const { issuerConfig, readConfig } = schemas();
   const { name = component, kind, ...config } = readConfig(issuerConfig, raw);
   const { namespace = kind === "ClusterIssuer" ? CLUSTER_RESOURCE_NAMESPACE : undefined, ...input } = config;
   const problems = [...issuerSettingsProblems(input, "")];

@@ -40,3 +40,11 @@ test.each([
 test("an absent package is named", () => {
   expect(() => check(".")).toThrow(/Cannot find module 'pulumi-etcd\/providers'/);
 });
+
+test("the providers load no library that a preview may do without", () => {
+  const script = 'require("pulumi-etcd/providers"); console.log(Object.keys(require.cache).join("\\n"))';
+  const loaded = execFileSync(process.execPath, ["-e", script], { cwd: join(__dirname, "../.."), encoding: "utf8" });
+  const libraries = new Set(loaded.match(/(?<=node_modules\/)(@[^/]+\/)?[^/]+/g));
+  expect(libraries).toContain("cdk8s");
+  expect(["zod", "ssh2", "@peculiar/x509", "fflate"].filter((name) => libraries.has(name))).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts } from "../../../components";
 import { isDeciding, parseHosts } from "../../../config";
-import { clusterConfig, hostsConfig, schemaOf } from "../../../config/input";
+import { schemaOf, schemas } from "../../../config/input";
 import { valueKeys } from "../../docs/effects/table";
 import { CA_A } from "../../manifests/pem";
 import { CLUSTERS, HOSTS } from "./samples";
@@ -64,13 +64,13 @@ describe.each([
   [
     "EtcdCluster",
     EtcdCluster,
-    valueKeys(schemaOf(clusterConfig)),
+    valueKeys(schemaOf(schemas().clusterConfig)),
     CLUSTERS.map((args) => ({ createNamespace: false, ...args })),
   ],
   [
     "EtcdHosts",
     EtcdHosts,
-    valueKeys(schemaOf(hostsConfig)).filter((key) => !NOT_ON_HOSTS.test(key)),
+    valueKeys(schemaOf(schemas().hostsConfig)).filter((key) => !NOT_ON_HOSTS.test(key)),
     HOSTS.filter(isForHosts),
   ],
 ])("%s declares the same resources with an Output", (_, Component, keys, samples) => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { jsonSchema } from "../../../config";
 import { clusterArgsTypes, hostArgsTypes } from "../../../config/generate/args";
 import { keysTable } from "../../../config/generate/keys";
-import { clusterConfig, type SchemaNode, schemaOf } from "../../../config/input";
+import { type SchemaNode, schemaOf, schemas } from "../../../config/input";
 
 test.each([
   ["components/arguments/args.ts", clusterArgsTypes],
@@ -19,7 +19,7 @@ test("config/schema.json matches the schema (`make schema` writes it)", () => {
 });
 
 test("every key has a description", () => {
-  expect(undescribed(schemaOf(clusterConfig), "etcd")).toEqual([]);
+  expect(undescribed(schemaOf(schemas().clusterConfig), "etcd")).toEqual([]);
 });
 
 function undescribed(node: SchemaNode, path: string): string[] {

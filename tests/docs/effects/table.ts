@@ -1,4 +1,4 @@
-import { clusterConfig, type SchemaNode, schemaOf } from "../../../config/input";
+import { type SchemaNode, schemaOf, schemas } from "../../../config/input";
 import { differences } from "./difference";
 import { objectsFor } from "./objects";
 import { configsFor, SAMPLES, STEERING } from "./samples";
@@ -20,7 +20,7 @@ const STEERING_HEADER = `
 `;
 
 /** Every key that has a value of its own, which sections have not. */
-export function valueKeys({ properties = {} } = schemaOf(clusterConfig), prefix = ""): string[] {
+export function valueKeys({ properties = {} } = schemaOf(schemas().clusterConfig), prefix = ""): string[] {
   return Object.entries(properties).flatMap(([key, node]: [string, SchemaNode]) => {
     if (node.items?.properties) return valueKeys(node.items, `${prefix}${key}[].`);
     return node.properties ? valueKeys(node, `${prefix}${key}.`) : [`${prefix}${key}`];

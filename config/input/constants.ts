@@ -1,0 +1,21 @@
+import type { ClientTlsSpec, TlsSpec } from "../types";
+
+export const DEFAULT_VERSION = "3.7.3";
+
+export const DEFAULT_SERVICE_TYPE = "ClusterIP";
+
+export const DEFAULT_CLIENT: ClientTlsSpec = { auth: "required", alsoPlaintext: false };
+export const DEFAULT_RESTART: TlsSpec["restartPolicy"] = "IfRequired";
+
+/** Defaults that depend on other keys of the section `backup`. */
+export const DEFAULT_BACKUP = {
+  count: 7,
+  size: "16Gi",
+  image: "docker.io/library/busybox:1.37.0",
+  s3Image: "docker.io/rclone/rclone:1.76.0",
+} as const;
+
+export const CERT_MANAGER_GROUP = "cert-manager.io";
+
+/** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
+export const KUBERNETES_TYPE = "x-kubernetes-type";

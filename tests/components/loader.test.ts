@@ -46,5 +46,7 @@ test("the providers load no library that a preview may do without", () => {
   const loaded = execFileSync(process.execPath, ["-e", script], { cwd: join(__dirname, "../.."), encoding: "utf8" });
   const libraries = new Set(loaded.match(/(?<=node_modules\/)(@[^/]+\/)?[^/]+/g));
   expect(libraries).toContain("cdk8s");
-  expect(["zod", "ssh2", "@peculiar/x509", "fflate"].filter((name) => libraries.has(name))).toEqual([]);
+  expect(
+    ["zod", "ssh2", "etcd3", "@peculiar/x509", "@peculiar/asn1-x509", "fflate"].filter((name) => libraries.has(name)),
+  ).toEqual([]);
 });

@@ -12,6 +12,8 @@ const OPERATIONS = {
   restore: ["snapshot"],
   replace: ["snapshot", "restore", "resize"],
   move: ["replace"],
+  join: ["replace", "resize"],
+  leave: ["resize"],
   migrate: ["resize"],
   create: ["restore", "resize", "migrate"],
 };

@@ -55,6 +55,18 @@ export function longestPause(schedule: string): number | undefined {
   return overnight.length === 0 ? undefined : [...overnight, ...pauses(times)].reduce((a, b) => Math.max(a, b));
 }
 
+/** The same moments as calendar events of systemd, in UTC. There are two if either of the fields for days is enough. */
+export function calendarOf(schedule: string): string[] {
+  const fields = fieldsOf(schedule)!;
+  const sorted = ({ values }: Field): number[] => [...values].sort((a, b) => a - b);
+  const [minute, hour, date, month] = fields.map((field) => (field.any ? "*" : sorted(field).join(",")));
+  const weekday = fields[4]!;
+  const days = sorted(weekday).map((day) => WEEKDAYS[day]!.replace(/^./, (first) => first.toUpperCase()));
+  const on = (dates: string): string => `*-${month}-${dates} ${hour}:${minute}:00 UTC`;
+  if (weekday.any) return [on(date!)];
+  return [...(date === "*" ? [] : [on(date!)]), `${days.join(",")} ${on("*")}`];
+}
+
 function pauses(moments: number[]): number[] {
   return moments.slice(1).map((moment, index) => moment - moments[index]!);
 }

@@ -1,6 +1,15 @@
 export { mostData, newBackupSize, quotaOf } from "./capacity";
-export { accessAfter, changedCaProblems, changeLines, classify, diffSpecs, fixedProblems, isRestore } from "./change";
-export { longestPause } from "./cron";
+export {
+  accessAfter,
+  changedCaProblems,
+  changeLines,
+  classify,
+  diffSpecs,
+  fixedProblems,
+  hostChanges,
+  isRestore,
+} from "./change";
+export { calendarOf, longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
 export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema } from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";

@@ -1,6 +1,6 @@
 /** Where and how the members run on hosts. Part of the spec, because each member's service file depends on it. */
 export interface HostsSpec {
-  /** One host per member, in the order of the members' ordinals. Cannot be changed once the cluster runs. */
+  /** One host per member, in the order of the members' ordinals. */
   members: HostSpec[];
   /** Path of the etcd binary on the hosts. */
   binary: string;
@@ -26,6 +26,8 @@ export interface HostSpec {
 /** How to reach the hosts. Not part of the spec: nothing on the hosts depends on it. Has paths of keys, never the keys. */
 export interface HostsAccess {
   hosts: HostAccess[];
+  /** The machines of the last update that are not among `hosts` any more. */
+  former?: (HostAccess & { place: HostSpec })[];
   /** An etcd binary on this machine that is copied to the hosts. Absent: the hosts have a binary already. */
   upload?: { file: string; sha256: string };
   /** Whether to take over members that somebody else has set up, or the owner from which to take them. */

@@ -242,6 +242,8 @@ export interface BackupSpec {
   volume?: BackupVolume | undefined;
   s3?: BucketSpec | undefined;
   remote?: RemoteSpec | undefined;
+  /** Only on hosts: the folder with the snapshots on each of them. */
+  directory?: string | undefined;
   /** Whether an update that changes TLS or etcd's version takes a snapshot first. */
   before?: true | undefined;
   /** Absent: no snapshot is restored. */

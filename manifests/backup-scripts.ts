@@ -9,9 +9,8 @@ export function cleanScript({ name }: MemberSpec, deadlineSeconds: number): stri
   return `find . -maxdepth 1 -name '${name}-*.unverified*' -mmin +${minutes} -exec rm -f {} +`;
 }
 
-/** A snapshot ends with the SHA-256 of the rest, which etcd compares only in a restore. */
-const CHECKSUM = [
-  'file="$POD_NAME.unverified"',
+/** Checks `$file`. A snapshot ends with the SHA-256 of the rest, which etcd compares only in a restore. */
+export const CHECKSUM = [
   'size=$(wc -c < "$file")',
   'sum=$(head -c $((size - 32)) "$file" | sha256sum | cut -c1-64)',
   `[ "$sum" = "$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \\n')" ] ||`,
@@ -28,10 +27,18 @@ export function keepScript(spec: MemberSpec, backup: BackupSpec, name?: string):
   const place = rclone ? inStorage(rclone) : IN_VOLUME;
   const naming = name === undefined ? namingLines(spec, backup) : [`new=${name}`];
   const deletion = retention && name === undefined ? retentionLines(retention, place) : [];
-  return [...CHECKSUM, ...naming, ...(rclone?.setup ?? []), place.store, 'echo "saved $new"', ...deletion].join("\n");
+  return [
+    'file="$POD_NAME.unverified"',
+    ...CHECKSUM,
+    ...naming,
+    ...(rclone?.setup ?? []),
+    place.store,
+    'echo "saved $new"',
+    ...deletion,
+  ].join("\n");
 }
 
-const IN_VOLUME: SnapshotStore = {
+export const IN_VOLUME: SnapshotStore = {
   store: 'mv "$file" "$new"',
   list: "ls $own",
   listOlder: (minutes) => `find $own -mmin +${minutes}`,

@@ -57,19 +57,28 @@ export interface WriteTask {
   bump: string;
 }
 
-export function writePod(spec: MemberSpec, { id, from, into, scheme, bump }: WriteTask): PodParts {
-  const flags = [
-    ...onlyMember(memberName(spec, 0), peerUrl(spec, 0, scheme)),
+export function writePod(spec: MemberSpec, { from, into, ...task }: WriteTask): PodParts {
+  const flags = writeFlags(spec, 0, task);
+  return {
+    containers: [restoration(spec, undefined, flags)],
+    volumes: [claimVolume(SOURCE_MOUNT.name, from), claimVolume(DATA_VOLUME, into)],
+  };
+}
+
+/** With these flags, `etcdutl snapshot restore` writes the data of the first member. */
+export function writeFlags(
+  spec: MemberSpec,
+  ordinal: number,
+  { id, scheme, bump }: Omit<WriteTask, "from" | "into">,
+): string[] {
+  return [
+    ...onlyMember(memberName(spec, ordinal), peerUrl(spec, ordinal, scheme)),
     // etcd derives its IDs from URLs and token. Members of the replaced cluster must be strangers to this one.
     `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,
     // Watches and caches start again, such as those of a kube-apiserver.
     `--bump-revision=${bump}`,
     "--mark-compacted",
   ];
-  return {
-    containers: [restoration(spec, undefined, flags)],
-    volumes: [claimVolume(SOURCE_MOUNT.name, from), claimVolume(DATA_VOLUME, into)],
-  };
 }
 
 export function claimVolume(name: string, claimName: string): core.v1.Volume {

@@ -31,11 +31,12 @@ export function retentionEnv(spec: MemberSpec): core.v1.EnvVar[] {
 
 /** Sets `$new`, the name of this snapshot, and `$own`, the pattern of all that this cluster may delete. */
 export function namingLines(spec: MemberSpec, backup: BackupSpec): string[] {
-  return [
-    ...suffixLines(spec, backup),
-    `new="${spec.name}-$(date -u +%Y%m%dT%H%M%SZ)$suffix.db"`,
-    `own="${spec.name}-????????T??????Z$suffix.db"`,
-  ];
+  return [...suffixLines(spec, backup), ...namesWithSuffix(spec)];
+}
+
+/** The same, once `$suffix` is set. */
+export function namesWithSuffix(spec: Pick<MemberSpec, "name">): string[] {
+  return [`new="${spec.name}-$(date -u +%Y%m%dT%H%M%SZ)$suffix.db"`, `own="${spec.name}-????????T??????Z$suffix.db"`];
 }
 
 /**

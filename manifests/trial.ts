@@ -11,12 +11,26 @@ import { DATA_VOLUME } from "./volumes";
 /** The name in the certificate that the etcd of a trial makes for itself. */
 export const TRIAL_HOST = "localhost";
 
-const PEER_URL = `https://${TRIAL_HOST}:${PEER_PORT}`;
-const MEMBER = onlyMember("trial", PEER_URL);
+/** Where the etcd of a trial has its files and ports. */
+export interface TrialPlace {
+  dataDir: string;
+  caFile: string;
+  address: string;
+  /** Is added to each usual port. */
+  portOffset: number;
+}
 
 /** Annotation of the pod, which it mounts as a file. */
 const CLIENT_CA = "pulumi-etcd/client-ca";
 const CA_MOUNT = { name: "client-ca", mountPath: "/client-ca", readOnly: true };
+
+const IN_POD: TrialPlace = {
+  dataDir: DATA_PATH,
+  caFile: `${CA_MOUNT.mountPath}/ca.crt`,
+  address: "127.0.0.1",
+  portOffset: 0,
+};
+const MEMBER = trialMember(IN_POD);
 
 /** A snapshot, or a volume with a data directory. `node`: where that volume is in use. */
 export type TrialSource = { snapshot: string; place: SnapshotPlace } | { claim: string; node?: string | undefined };
@@ -39,7 +53,9 @@ export function trialPod(spec: MemberSpec, { from, into, clientCa }: TrialTask):
     ...placement,
     annotations: { [CLIENT_CA]: clientCa },
     initContainers: [...readers, etcdContainer(spec, "check", "etcdutl", check)],
-    containers: [etcdContainer(spec, "etcd", "etcd", { args: FLAGS, volumeMounts: [DATA_MOUNT, CA_MOUNT] })],
+    containers: [
+      etcdContainer(spec, "etcd", "etcd", { args: trialFlags(IN_POD), volumeMounts: [DATA_MOUNT, CA_MOUNT] }),
+    ],
     volumes: [
       ...volumes,
       into === undefined ? { name: DATA_VOLUME, emptyDir: {} } : claimVolume(DATA_VOLUME, into),
@@ -79,19 +95,30 @@ function fromVolume(spec: MemberSpec, { claim, node }: { claim: string; node?: s
  * A client certificate makes the update root, whatever passwords the data has. `--auto-tls` would drop the check of such
  * certificates, so the client port borrows the key that etcd makes for its peer port.
  */
-const FLAGS = [
-  ...MEMBER,
-  `--data-dir=${DATA_PATH}`,
-  `--listen-peer-urls=${PEER_URL}`,
-  `--listen-client-urls=https://127.0.0.1:${CLIENT_PORT}`,
-  `--advertise-client-urls=https://${TRIAL_HOST}:${CLIENT_PORT}`,
-  `--listen-metrics-urls=http://127.0.0.1:${METRICS_PORT}`,
-  "--peer-auto-tls",
-  `--cert-file=${DATA_PATH}/fixtures/peer/cert.pem`,
-  `--key-file=${DATA_PATH}/fixtures/peer/key.pem`,
-  `--trusted-ca-file=${CA_MOUNT.mountPath}/ca.crt`,
-  "--client-cert-auth",
-  "--enable-grpc-gateway=false",
-  // The update compares the size with the members' quota itself.
-  "--quota-backend-bytes=-1",
-];
+export function trialFlags(place: TrialPlace): string[] {
+  const { dataDir, caFile, address, portOffset } = place;
+  return [
+    ...trialMember(place),
+    `--data-dir=${dataDir}`,
+    `--listen-peer-urls=${peerUrlOf(place)}`,
+    `--listen-client-urls=https://${address}:${CLIENT_PORT + portOffset}`,
+    `--advertise-client-urls=https://${TRIAL_HOST}:${CLIENT_PORT + portOffset}`,
+    `--listen-metrics-urls=http://${address}:${METRICS_PORT + portOffset}`,
+    "--peer-auto-tls",
+    `--cert-file=${dataDir}/fixtures/peer/cert.pem`,
+    `--key-file=${dataDir}/fixtures/peer/key.pem`,
+    `--trusted-ca-file=${caFile}`,
+    "--client-cert-auth",
+    "--enable-grpc-gateway=false",
+    // The update compares the size with the members' quota itself.
+    "--quota-backend-bytes=-1",
+  ];
+}
+
+export function trialMember(place: TrialPlace): string[] {
+  return onlyMember("trial", peerUrlOf(place));
+}
+
+function peerUrlOf({ portOffset }: TrialPlace): string {
+  return `https://${TRIAL_HOST}:${PEER_PORT + portOffset}`;
+}

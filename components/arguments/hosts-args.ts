@@ -17,7 +17,9 @@ export interface EtcdHostsKeys {
   maintenance?: HostMaintenanceArgs | undefined;
   /** How updates are carried out. */
   rollout?: HostRolloutArgs | undefined;
-  /** The hosts, one for each member. Cannot be changed once the cluster runs. */
+  /** Installs a systemd timer on every host that takes snapshots and verifies them. Needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts nothing. */
+  backup?: HostBackupArgs | undefined;
+  /** The hosts, one for each member. An update can add hosts or remove some, and restarts no other member for that. A new `address` needs `rollout.replace`. Their order cannot be changed. */
   hosts: HostHostArgs[];
   /** How to reach the hosts. */
   ssh?: HostSshArgs | undefined;
@@ -259,6 +261,33 @@ export interface HostJumpHostArgs {
   hostKey?: pulumi.Input<string> | undefined;
 }
 
+export interface HostBackupArgs {
+  /** When snapshots are taken: a cron expression in UTC, such as `0 3 * * *`. */
+  schedule: pulumi.Input<string>;
+  /** Folder in which each host keeps the snapshots of its member. `pulumi destroy` keeps them. Default: `"/var/backups/etcd"`. */
+  directory?: pulumi.Input<string> | undefined;
+  /** Which snapshots are kept. Older ones are deleted only after a new one was verified. */
+  retention?: HostRetentionArgs | undefined;
+  /** Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false. */
+  before?: pulumi.Input<boolean> | undefined;
+  /** Restores a snapshot that is in `directory` on one of the hosts. */
+  restore?: HostRestoreArgs | undefined;
+}
+
+export interface HostRestoreArgs {
+  /** Name of the snapshot, such as `etcd-20260101T030000Z.db`. A new cluster starts with its data. In a running cluster, the data of all members is replaced, and clients fail meanwhile; the present data is saved as another snapshot first. Each value restores once at most: to restore the same snapshot again, add a token of your choice, such as `etcd-20260101T030000Z.db/again`. */
+  snapshot: pulumi.Input<string>;
+  /** Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false. */
+  discard?: pulumi.Input<boolean> | undefined;
+}
+
+export interface HostRetentionArgs {
+  /** How many snapshots are kept. Default: 7; with `s3` or `remote`, all. */
+  count?: pulumi.Input<number> | undefined;
+  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
+  age?: pulumi.Input<string> | undefined;
+}
+
 export interface HostRolloutArgs {
   /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
@@ -268,6 +297,10 @@ export interface HostRolloutArgs {
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
+  /** Replaces one member whose data is lost or damaged, or whose host gets another `address`: its name, such as `etcd-1`. It is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
+  replace?: pulumi.Input<string> | undefined;
+  /** Starts a cluster again that has lost its quorum for good: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. Needs `etcdutl` next to etcd. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. */
+  recover?: pulumi.Input<string> | undefined;
 }
 
 export interface HostMaintenanceArgs {

@@ -46,8 +46,9 @@ type Ports = HostsPorts & { report: EngineReport };
 export const hosts = provider<HostsInputs, Ports>(portsOf, {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
-  async check(ports, olds, given) {
+  async check(own, olds, given) {
     demandSamePlace(given.spec, earlierOf(olds));
+    const ports = withFormer(own, olds, given);
     const version = await keepVersion(ports, olds, given);
     const news = { ...given, ...version };
     if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
@@ -64,7 +65,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       earlierOf(olds),
       unknown,
     );
-    const cost = unknown && !discards ? unforeseenCost(mayRun(olds, news)) : costOf(found.steps);
+    const cost = { ...costOf(found.steps), ...(unknown && !discards && { mayBeMore: mayRun(olds, news) }) };
     const page = withAccess({ ...found, cost }, olds.spec, news.spec);
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
@@ -87,7 +88,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
 
-  async apply(ports, olds, news) {
+  async apply(own, olds, news) {
+    const ports = withFormer(own, olds, news);
     // New settings must reach the state even if members are down: a destroy has no others.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
       return { ...olds, ...news };
@@ -145,6 +147,17 @@ function requestOf(olds: Partial<HostsInputs>, { spec, access, owner, ca, leaves
 
 function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined {
   return spec && { spec, ca };
+}
+
+/** Machines that the config has dropped are reached with the settings of the last update. */
+function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Ports {
+  const { members } = news.spec.hosts!;
+  const former = (olds.spec?.hosts?.members ?? []).flatMap((place) => {
+    const isListed = members.some(({ name, address }) => name === place.name && address === place.address);
+    const ssh = olds.access?.hosts.find(({ name, gone }) => name === place.name && !gone);
+    return isListed || !ssh ? [] : [{ ...ssh, place }];
+  });
+  return former.length === 0 ? ports : portsOf({ ...news, access: { ...news.access, former } });
 }
 
 const opened = new Map<string, { ports: Omit<HostsPorts, "report">; memory: Memory | undefined }>();

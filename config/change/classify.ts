@@ -4,6 +4,7 @@ import { chosenFlags } from "../setting-flags";
 import { leafPath } from "../source";
 import type { EtcdSpec, FieldChange, LeafAlias, Operation, OperationKind } from "../types";
 import { configKey, diffSpecs } from "./diff";
+import { followsHosts, hostChanges } from "./hosts";
 import {
   isAdmissionChange,
   isCertificateChange,
@@ -31,7 +32,8 @@ export function classify(old: EtcdSpec | undefined, next: EtcdSpec): Operation {
     const unchanged = { changes: [], issuerChanged: false, caMayChange: false, templateChanged: false };
     return { kind: "create", aliases: aliasesOf(next), ...unchanged };
   }
-  const changes = diffSpecs(old, next);
+  const hosts = hostChanges(old, next);
+  const changes = diffSpecs(old, next).filter((change) => !followsHosts(hosts, change));
   refuse(refusals(old, next, changes));
   const templateChanged = changesTemplate(old, next, changes);
   const kind = kindOf(old, next, changes, templateChanged);

@@ -1,6 +1,7 @@
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
 import type { EtcdSpec, FieldChange, LeafAlias, TlsSpec } from "../types";
 import { configKey, diffSpecs } from "./diff";
+import { followsHosts, hostChanges, hostLines } from "./hosts";
 
 /** Limits for a readable preview: characters of a value, and number of lines. */
 const MAX_LENGTH = 60;
@@ -11,7 +12,12 @@ const MAX_LINES = 12;
  * removed, or if certificates get another source, one line stands for all fields that follow from it.
  */
 export function changeLines(old: EtcdSpec, next: EtcdSpec): string[] {
-  const fields = diffSpecs(old, next);
+  const hosts = hostChanges(old, next);
+  const fields = diffSpecs(old, next).filter((field) => !followsHosts(hosts, field));
+  return [...hostLines(old, hosts), ...fieldLines(old, next, fields)];
+}
+
+function fieldLines(old: EtcdSpec, next: EtcdSpec, fields: FieldChange[]): string[] {
   const linesWithout = (path: RegExp) => lines(fields.filter((field) => !path.test(field.path)));
   if (!old.tls !== !next.tls) {
     return [`tls: ${summary(old.tls)} => ${summary(next.tls)}`, ...linesWithout(/^tls(\.|$)/)];

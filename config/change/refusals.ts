@@ -4,6 +4,7 @@ import { certificateOf, certificateSource, leafPath, ownCertificates } from "../
 import type { ConfigProblem, EtcdSpec, FieldChange } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
+import { hostListProblems } from "./hosts";
 import { isCertificateChange, isProtocolChange, isRotation } from "./kinds";
 import { migrationProblems } from "./migration";
 import { changesWithoutSize, sizeProblems } from "./size";
@@ -13,7 +14,7 @@ import { backupVolumeProblems, memberVolumeProblems } from "./volumes";
 const FIXED: [field: RegExp, why: string][] = [
   [/^(name|namespace|workload\.kind)$/, "changing it would replace the workload and stop every member"],
   [/^clusterDomain$/, "it is part of the members' registered addresses"],
-  [/^hosts\.members(\[.*\](\.(name|address))?)?$/, "members are registered with their names and addresses"],
+  [/^hosts\.members$/, "the first host keeps other updates out, so their order counts"],
   [/^hosts\.dataDir$/, "the members' data is there"],
   [/^hosts\.configDir$/, "the state of earlier updates is there"],
   [/^hosts\.service$/, "another unit would start a second member on each host"],
@@ -23,7 +24,7 @@ const FIXED: [field: RegExp, why: string][] = [
 /** Changes that are impossible on a running cluster, or impossible in one update. */
 export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): Iterable<ConfigProblem> {
   const others = changesWithoutSize(old, next, changes);
-  yield* fixedProblems(next.hosts ? changes : others);
+  yield* fixedProblems(old, next, others);
   yield* sizeProblems(old, next, others);
   if (old.createNamespace && !next.createNamespace && old.namespace === next.namespace) {
     const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
@@ -57,9 +58,9 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield* keptSecrets(old, next);
 }
 
-/** The changes of keys that are fixed once the cluster runs. */
-export function fixedProblems(changes: FieldChange[]): ConfigProblem[] {
-  return changes.flatMap((change) => [...fixedField(change)]);
+/** The changes of keys that are fixed once the cluster runs, and those of hosts that no update can make. */
+export function fixedProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): ConfigProblem[] {
+  return [...changes.flatMap((change) => [...fixedField(change)]), ...hostListProblems(old, next)];
 }
 
 function* fixedField({ path, old, new: next }: FieldChange): Iterable<ConfigProblem> {

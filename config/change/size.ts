@@ -5,9 +5,9 @@ import { promotionFloor, promotionRisk } from "../versions";
 import { configKey, diffSpecs } from "./diff";
 import { isRotation } from "./kinds";
 
-/** Whether members are added or removed. On hosts this is refused. */
+/** Whether members are added or removed. */
 export function isSizeChange(old: EtcdSpec, next: EtcdSpec): boolean {
-  return old.replicas !== next.replicas && !next.hosts;
+  return old.replicas !== next.replicas;
 }
 
 /**
@@ -15,7 +15,7 @@ export function isSizeChange(old: EtcdSpec, next: EtcdSpec): boolean {
  * another number of members reissues them.
  */
 export function changesWithoutSize(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): FieldChange[] {
-  if (old.replicas === next.replicas) return changes;
+  if (old.replicas === next.replicas || next.hosts) return changes;
   const [least, most] = [old.replicas, next.replicas].sort((a, b) => a - b) as [number, number];
   const added = Array.from({ length: most - least }, (_, index) => memberDnsNames(next, least + index)).flat();
   const [before, after] = [old, next].map((spec) => withoutNames(spec, added)) as [EtcdSpec, EtcdSpec];
@@ -33,7 +33,7 @@ function withoutNames(spec: EtcdSpec, names: string[]): EtcdSpec {
 
 /** Problems of a change of `replicas`. `others`: the changes that do not follow from it. */
 export function* sizeProblems(old: EtcdSpec, next: EtcdSpec, others: FieldChange[]): Iterable<ConfigProblem> {
-  if (!isSizeChange(old, next)) return;
+  if (!isSizeChange(old, next) || next.hosts) return;
   const other = !old.tls !== !next.tls ? "tls" : isRotation(old, next) ? "tls.rotate" : operationIn(others);
   if (other !== undefined) {
     const rule = "must be changed in a separate update, because it adds or removes members";

@@ -69,7 +69,7 @@ const TIMEOUT: Check<string>[] = [
   { test: (v) => durationSeconds(v)! >= 1, rule: "must be at least 1s", fix: "Write a duration such as `5m`" },
 ];
 
-const REPLACED: Check<string> = {
+export const REPLACED: Check<string> = {
   test: (v) => /^[^\s/]+(\/\S+)?$/.test(v),
   rule: "must be the name of a member, or its name, `/` and a token",
   fix: "Write it as `etcd-1` or `etcd-1/2026-01-01`",

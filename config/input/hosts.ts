@@ -1,7 +1,8 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
-import { clusterConfig, rolloutFields } from "./cluster";
+import { backup as clusterBackup } from "./backup";
+import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
 const MEMBER_NAME: Check<string> = {
@@ -144,6 +145,35 @@ const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certif
     "Additional CAs that members accept, such as the previous one of `tls.ca` until every client has the new one.",
   );
 
+const rollout = section({
+  ...rolloutFields,
+  replace: text(REPLACED)
+    .optional()
+    .describe(
+      "Replaces one member whose data is lost or damaged, or whose host gets another `address`: its name, such as `etcd-1`. It is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
+    ),
+  recover: text(REPLACED)
+    .optional()
+    .describe(
+      "Starts a cluster again that has lost its quorum for good: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. Needs `etcdutl` next to etcd. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`.",
+    ),
+});
+
+const { schedule, retention, before, restore } = clusterBackup.out.shape;
+const { snapshot, discard } = restore.unwrap().out.shape;
+
+const backup = section({
+  schedule,
+  directory: text(FOLDER)
+    .prefault("/var/backups/etcd")
+    .describe("Folder in which each host keeps the snapshots of its member. `pulumi destroy` keeps them."),
+  retention,
+  before,
+  restore: section({ snapshot, discard })
+    .optional()
+    .describe("Restores a snapshot that is in `directory` on one of the hosts."),
+});
+
 /** The keys of `EtcdHosts`, apart from the certificates that the program provides. */
 export const hostsConfig = z.strictObject({
   name,
@@ -152,8 +182,15 @@ export const hostsConfig = z.strictObject({
   extraArgs,
   extraEnv,
   maintenance,
-  rollout: section(rolloutFields).prefault({}).describe("How updates are carried out."),
-  hosts: list(host, HOSTS).describe("The hosts, one for each member. Cannot be changed once the cluster runs."),
+  rollout: rollout.prefault({}).describe("How updates are carried out."),
+  backup: backup
+    .optional()
+    .describe(
+      "Installs a systemd timer on every host that takes snapshots and verifies them. Needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts nothing.",
+    ),
+  hosts: list(host, HOSTS).describe(
+    "The hosts, one for each member. An update can add hosts or remove some, and restarts no other member for that. A new `address` needs `rollout.replace`. Their order cannot be changed.",
+  ),
   ssh: section(sshFields).prefault({}).describe("How to reach the hosts."),
   binary: section({
     path: text(FOLDER)

@@ -19,10 +19,7 @@ export function* backupProblems(
   }
   if (s3 && remote)
     yield problem("backup.remote", remote, "cannot be combined with etcd:backup.s3", "Leave one of the two out");
-  if (retention.count !== undefined && retention.age !== undefined) {
-    const rule = "cannot be combined with etcd:backup.retention.count";
-    yield problem("backup.retention.age", retention.age, rule, "Leave one of the two out");
-  }
+  yield* retentionProblems(retention);
   if (s3 || remote) {
     const key = (["claim", "size", "class"] as const).find((each) => volume[each] !== undefined);
     if (!key) return;
@@ -39,4 +36,13 @@ export function* backupProblems(
   if (!claim.startsWith(`data-${name}-`)) return;
   const rule = "is the volume of a member, which would be lost together with its snapshots";
   yield problem("backup.volume.claim", claim, rule, "Name another PersistentVolumeClaim, or leave the key out");
+}
+
+export function* retentionProblems({
+  count,
+  age,
+}: NonNullable<ClusterConfig["backup"]>["retention"]): Iterable<ConfigProblem> {
+  if (count === undefined || age === undefined) return;
+  const rule = "cannot be combined with etcd:backup.retention.count";
+  yield problem("backup.retention.age", age, rule, "Leave one of the two out");
 }

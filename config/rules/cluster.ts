@@ -13,7 +13,7 @@ import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
 import { podProblems } from "./pod";
 import { repeated } from "./repeated";
-import { memberProblems, restoreProblems } from "./restore";
+import { requestProblems } from "./restore";
 import { riskyFlagProblems, riskyFlagWarnings } from "./risky-flags";
 import { settingsProblems, settingsWarnings } from "./settings";
 import { tlsProblems } from "./tls";
@@ -40,13 +40,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
     yield problem("workload.podPlacementPolicy", podPlacementPolicy, "cannot be combined with a StatefulSet", fix);
   }
   yield* limitProblems(spec);
-  yield* memberProblems(
-    spec,
-    "rollout.replace",
-    spec.rollout.replace,
-    "Write the name of the member whose data is lost",
-  );
-  yield* restoreProblems(spec);
+  yield* requestProblems(spec);
   yield* migrationProblems(spec);
   if (spec.pod) yield* podProblems(spec.pod, spec);
   if (spec.service) yield* serviceProblems(spec.service);

@@ -2,8 +2,10 @@ import { DEFAULT_RESTART, type HostsConfig } from "../input";
 import { problem } from "../problems";
 import type { Alias, ConfigProblem, EtcdSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
+import { retentionProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
 import { repeated } from "./repeated";
+import { requestProblems } from "./restore";
 import { riskyFlagProblems } from "./risky-flags";
 import { settingsProblems } from "./settings";
 import { cipherProblems, tlsProblems } from "./tls";
@@ -15,7 +17,7 @@ import { cipherProblems, tlsProblems } from "./tls";
  * @param provided the certificates that the program provides
  */
 export function* hostsProblems(
-  { hosts, binary, settings, tls }: HostsConfig,
+  { hosts, binary, settings, tls, backup, dataDir, configDir }: HostsConfig,
   spec: EtcdSpec,
   own: TlsSpec | undefined,
   provided: readonly Alias[],
@@ -23,6 +25,9 @@ export function* hostsProblems(
   yield* repeated("hosts", "name", hosts, "Give each host its own name");
   yield* repeated("hosts", "address", hosts, "Give each host its own address");
   yield* binaryProblems(binary);
+  yield* requestProblems(spec);
+  if (backup) yield* retentionProblems(backup.retention);
+  if (backup) yield* directoryProblems(backup.directory, { dataDir, configDir });
   yield* flagProblems(spec);
   yield* settingsProblems(settings, spec);
   yield* riskyFlagProblems(spec);
@@ -43,6 +48,14 @@ export function* hostsProblems(
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
   if (tls.trustedCAs.length > 0) yield problem("tls.trustedCAs", undefined, rule, "Add these CAs to `ca`");
+}
+
+function* directoryProblems(directory: string, others: Record<string, string>): Iterable<ConfigProblem> {
+  for (const [key, folder] of Object.entries(others)) {
+    if (!`${directory}/`.startsWith(`${folder}/`)) continue;
+    const rule = `must not be in etcd:${key} (${folder}), where updates delete files`;
+    yield problem("backup.directory", directory, rule, "Choose another folder, best on another disk");
+  }
 }
 
 function* binaryProblems({ path, file, sha256 }: HostsConfig["binary"]): Iterable<ConfigProblem> {

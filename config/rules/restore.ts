@@ -3,8 +3,15 @@ import { problem } from "../problems";
 import type { ConfigProblem, EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 
+/** The rules for `rollout.replace`, `rollout.recover` and `backup.restore`. */
+export function* requestProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const meant = "Write the name of the member whose data is lost";
+  yield* memberProblems(spec, "rollout.replace", spec.rollout.replace, meant);
+  yield* restoreProblems(spec);
+}
+
 /** What does not fit a cluster that gets its data from a snapshot, or from one member that is left. */
-export function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { backup, rollout, replicas, version } = spec;
   const snapshot = backup?.restore?.snapshot;
   const { recover } = rollout;
@@ -23,7 +30,7 @@ export function* restoreProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
 }
 
 /** The value must name a member. `meant`: which one. */
-export function* memberProblems(
+function* memberProblems(
   spec: EtcdSpec,
   key: string,
   value: string | undefined,

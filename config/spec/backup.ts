@@ -1,4 +1,4 @@
-import { type ClusterConfig, DEFAULT_BACKUP } from "../input";
+import { type ClusterConfig, DEFAULT_BACKUP, type HostsConfig } from "../input";
 import type { Identity } from "../names";
 import type { BackupSpec, BucketSpec, RetentionSpec, SnapshotPlace } from "../types";
 
@@ -32,6 +32,18 @@ export function backupSpec(config: BackupConfig, identity: Identity): BackupSpec
     retention: retentionSpec(retention) ?? { count: DEFAULT_BACKUP.count },
     volume: claim === undefined ? { size, class: className } : { claim },
     image: image ?? DEFAULT_BACKUP.image,
+  };
+}
+
+export function backupOnHosts(config: NonNullable<HostsConfig["backup"]>): BackupSpec {
+  const { schedule, directory, retention, before, restore } = config;
+  return {
+    schedule,
+    directory,
+    retention: retentionSpec(retention) ?? { count: DEFAULT_BACKUP.count },
+    before: before || undefined,
+    restore: restore && { snapshot: restore.snapshot, discard: restore.discard || undefined },
+    image: "",
   };
 }
 

@@ -14,6 +14,7 @@ import type {
   SshAccess,
   TlsSpec,
 } from "../types";
+import { backupOnHosts } from "./backup";
 import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";
 import { finishSpec, plainJson } from "./finish";
@@ -92,6 +93,7 @@ function clusterSpec(config: HostsConfig, separate: readonly Alias[]): EtcdSpec 
     extraArgs: config.extraArgs,
     extraEnv: config.extraEnv,
     tls: config.tls && tlsOnHosts(config.tls, hosts, separate),
+    backup: config.backup && backupOnHosts(config.backup),
     maintenance: maintenanceSpec(config.maintenance),
     rollout: rolloutSpec(config.rollout),
     hosts,

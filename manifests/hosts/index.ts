@@ -1,8 +1,10 @@
+export { backupFiles, backupUnits, SNAPSHOT_SECONDS, snapshotScript } from "./backup";
 export { cloudInit, smallCloudInit } from "./cloud-init";
 export { foundingService } from "./founding";
 export { type HostSet, renderHostSet } from "./host-set";
 export { filesOf, type HostMaterial, installScript, renderInstalled } from "./install";
 export * from "./layout";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
-export { annotationsIn, environmentOf, hostFlags, OPEN_FILES } from "./unit";
+export { TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
+export { annotationsIn, environmentOf, hostFlags, isSameUnit, OPEN_FILES } from "./unit";
 export { placeIn, type UnitPlace } from "./unit-place";

@@ -25,6 +25,12 @@ export interface HostLayout {
   log: string;
   /** The mark of data that `pulumi destroy` has kept. */
   kept: string;
+  /** The ledger, and the replacement that is under way. */
+  notes: string;
+  /** The name of the snapshot that retention must keep. */
+  inUse: string;
+  /** Folder for data on its way to the first member of a restore. */
+  staging: string;
 }
 
 export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout {
@@ -41,7 +47,18 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
     replaced: `/etc/systemd/system/${service}.service.replaced`,
     log: `${dataDir}/member/wal`,
     kept: `${dataDir}/pulumi-etcd.json`,
+    notes: `${state}/ledger.json`,
+    inUse: `${state}/snapshot-in-use`,
+    staging: `${dataDir}/member.restore`,
   };
+}
+
+export type Tool = "etcdctl" | "etcdutl";
+
+/** A program that comes with etcd. A copied one has the digest of its etcd in its name, too. */
+export function toolPath({ binary }: HostsSpec, tool: Tool): string {
+  const [, digest = ""] = /\/pulumi-etcd\/etcd(-[0-9a-f]+)$/.exec(binary) ?? [];
+  return binary.replace(/[^/]+$/, tool + digest);
 }
 
 export interface HostFolder {
@@ -100,8 +117,11 @@ export function trustFiles(hosts: HostsSpec, data: Record<string, string>): Host
 
 /** The bootstrap variables. systemd reads the file at every start of the service. */
 export function bootstrapFile(hosts: HostsSpec, data: Bootstrap): HostFile {
-  const lines = BOOTSTRAP_KEYS.map((key) => `${key}="${data[key]}"\n`);
-  return { path: layoutOf(hosts).bootstrap, mode: "0644", owner: "root:root", content: lines.join("") };
+  return { path: layoutOf(hosts).bootstrap, mode: "0644", owner: "root:root", content: bootstrapText(data) };
+}
+
+export function bootstrapText(data: Bootstrap): string {
+  return BOOTSTRAP_KEYS.map((key) => `${key}="${data[key]}"\n`).join("");
 }
 
 /** The bootstrap variables in the file's content; undefined if one is missing. */

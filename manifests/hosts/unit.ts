@@ -105,6 +105,12 @@ export function environmentOf(unit: string): string[] {
   return lines.map((line) => line.slice('Environment="'.length, -1).replace(/\\(.)/g, "$1").replaceAll("%%", "%"));
 }
 
+/** Whether two service files differ at most in their hash, which also covers the files of the other hosts. */
+export function isSameUnit(a: string, b: string): boolean {
+  const hash = /^Environment="PULUMI_ETCD_TEMPLATE_HASH=.*$/m;
+  return a.replace(hash, "") === b.replace(hash, "");
+}
+
 /** Escapes an argument for ExecStart, in which systemd expands `%` and `$`. */
 function quoted(arg: string): string {
   const escaped = arg.replaceAll("%", "%%").replaceAll("$", "$$$$");

@@ -1,7 +1,7 @@
 import type { ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { type Cluster, isOnKubernetes, type Journal, type Observation, type PlanStep } from "../cluster";
-import type { KubePorts, Ports } from "../ports";
+import type { HostsPorts, KubePorts, Ports } from "../ports";
 import type { RequestKind, RequestRule, Review } from "../requests";
 import type { State, UpdateRequest } from "./state";
 
@@ -9,6 +9,8 @@ import type { State, UpdateRequest } from "./state";
 export interface Action<In = void, Out = void, P extends Ports = Ports> {
   /** Whether it needs what only Kubernetes has. Elsewhere it is left out, and its result is undefined. */
   needsKubernetes?: true;
+  /** The same for what only hosts have. */
+  needsHosts?: true;
   /** What speaks against it. */
   problems?(planning: Planning<P>, input: In): Promise<ConfigProblem[]>;
   /** Its steps, and the state after them. Changes nothing. */
@@ -47,9 +49,10 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
 /** Their types demand the flag, so that they never meet other ports. */
 export type KubeAction<In = void, Out = void> = Action<In, Out, KubePorts> & { needsKubernetes: true };
 export type KubeOperation<Work> = Operation<Work, KubePorts> & { needsKubernetes: true };
+export type HostsOperation<Work> = Operation<Work, HostsPorts> & { needsHosts: true };
 
-export function appliesTo(cluster: Cluster, { needsKubernetes }: Pick<Action, "needsKubernetes">): boolean {
-  return !needsKubernetes || isOnKubernetes(cluster);
+export function appliesTo(cluster: Cluster, action: Pick<Action, "needsKubernetes" | "needsHosts">): boolean {
+  return isOnKubernetes(cluster) ? !action.needsHosts : !action.needsKubernetes;
 }
 
 /** What an action adds to a preview. */

@@ -3,6 +3,7 @@ export {
   type AnyAction,
   appliesTo,
   type ChangingObjects,
+  type HostsOperation,
   type KubeAction,
   type KubeOperation,
   type Operation,

@@ -1,13 +1,14 @@
+import { hasKubernetes } from "../cluster";
 import { defaultClassNotes } from "../data";
-import type { KubePorts } from "../ports";
 import type { Part, Planning } from "./action";
 
 /** The part, if it makes the volumes of these ordinals anew. The first such part has the note on their StorageClass. */
-export async function withNewVolumes(planning: Planning<KubePorts>, part: Part, ordinals: number[]): Promise<Part> {
+export async function withNewVolumes(planning: Planning, part: Part, ordinals: number[]): Promise<Part> {
   if (ordinals.length === 0) return part;
   const { newVolumes } = await planning.look();
   const { observation } = await planning.live();
-  const notes = newVolumes ? [] : await defaultClassNotes(observation, planning.request.spec);
+  const notes =
+    newVolumes || !hasKubernetes(observation) ? [] : await defaultClassNotes(observation, planning.request.spec);
   const after = { ...part.after, newVolumes: [...(newVolumes ?? []), ...ordinals] };
   return { ...part, notes: [...(part.notes ?? []), ...notes], after };
 }

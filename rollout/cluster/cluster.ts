@@ -3,6 +3,7 @@ import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../mani
 import type {
   ClientCredentials,
   EtcdUser,
+  HostsPorts,
   KubePorts,
   LivePod,
   LiveWorkload,
@@ -228,6 +229,12 @@ export type KubeCluster = Cluster<KubePorts>;
 
 export function isOnKubernetes(cluster: Cluster): cluster is KubeCluster {
   return "kube" in cluster.ports;
+}
+
+export type HostsCluster = Cluster<HostsPorts>;
+
+export function isOnHosts(cluster: Cluster): cluster is HostsCluster {
+  return "hosts" in cluster.ports;
 }
 
 /**

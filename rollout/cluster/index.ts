@@ -1,6 +1,6 @@
 export { bytes, FULL } from "./capacity";
 export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
-export { CALL_DEADLINE_MS, Cluster, isOnKubernetes, type KubeCluster } from "./cluster";
+export { CALL_DEADLINE_MS, Cluster, type HostsCluster, isOnHosts, isOnKubernetes, type KubeCluster } from "./cluster";
 export { contains } from "./contains";
 export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";
 export { isBeingDeleted } from "./deletion";
@@ -17,7 +17,7 @@ export { leaseName, platformOf } from "./platform";
 export { Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
-export { MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
+export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { type Effect, needsEveryVoter, type PlanStep, textsOf, votersOf } from "./step";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export {
@@ -34,4 +34,5 @@ export {
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
 export { DeadlineError, early, FatalError, lastingProblem, type Work, waitFor } from "./wait";
+export { wordsFor } from "./words";
 export { dataSize, followingMembers, timeFor } from "./work";

@@ -1,8 +1,8 @@
-import type { Cluster } from "./cluster";
+import { type Cluster, isOnHosts } from "./cluster";
 import { FatalError } from "./wait";
 
-/** Waits for a call to etcd that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
-export async function untilAnswered(cluster: Cluster, call: Promise<void>, doing?: string): Promise<void> {
+/** Waits for a call that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
+export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing?: string): Promise<T> {
   const { clock, report } = cluster.ports;
   const start = clock.monotonic();
   let shown = 0;
@@ -13,7 +13,8 @@ export async function untilAnswered(cluster: Cluster, call: Promise<void>, doing
   // Its failure is thrown below.
   ended.catch(() => {});
   while (isOpen) {
-    await cluster.pods().catch((error: Error) => {
+    // On hosts the Lease is the cheaper question.
+    await (isOnHosts(cluster) ? cluster.platform.lock.read(cluster.spec) : cluster.pods()).catch((error: Error) => {
       if (error instanceof FatalError) throw error;
     });
     await clock.sleep(250);

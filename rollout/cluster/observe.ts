@@ -74,7 +74,7 @@ function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corr
   const { members, leader, blamed, damaged } = corruption;
   const isAsked = damaged === withoutToken(spec.rollout.replace ?? "");
   const isBegun = blamed.every((id) => id === readReplacement(workload).replacing?.formerId);
-  return { silence: corruptionText(spec, corruption), blamed, ...((isAsked || isBegun) && { members, leader }) };
+  return { silence: corruptionText(corruption), blamed, ...((isAsked || isBegun) && { members, leader }) };
 }
 
 /** The good members can be asked, and their pods are ready as soon as the replacement has ended the alarm. */

@@ -1,6 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import type { KubeObject } from "../../manifests";
-import type { KubePort, LiveWorkload } from "../ports";
+import type { LiveWorkload, Ports } from "../ports";
 
 /** Annotation of the workload: the replacement of a member that an update has begun, as JSON. */
 const REPLACING = "pulumi-etcd/replacing";
@@ -10,9 +9,10 @@ const REPLACEMENT_MANAGER = "pulumi-etcd-replacement";
 
 /** The replacement of one member. What belonged to the former member shows how far it has got. */
 export interface Replacement {
-  /** The value of `rollout.replace`, or the member's name if its volume has another StorageClass than the spec. */
+  /** The value of `rollout.replace`, or the member's name if there is another reason. */
   token: string;
-  reason?: "class" | undefined;
+  /** `class`: its volume has another StorageClass than the spec. `new`: its host has no member yet. */
+  reason?: "class" | "new" | undefined;
   /** ID of the former member; absent if it had been removed before. */
   formerId?: string | undefined;
   /** uid of its PersistentVolumeClaim; absent if it had none. */
@@ -40,11 +40,15 @@ export function readReplacement({ annotations }: Pick<LiveWorkload, "annotations
 
 /** Writes the record. A part that is absent is removed. */
 export async function writeReplacement(
-  kube: KubePort,
-  { apiVersion, kind, metadata: { name, namespace } }: KubeObject,
+  ports: Ports,
+  { object }: LiveWorkload,
   { replacing }: ReplacementRecord,
 ): Promise<void> {
   const annotations = { ...(replacing && { [REPLACING]: JSON.stringify(replacing) }) };
-  const metadata = { name, namespace: namespace!, annotations };
-  await kube.apply({ apiVersion, kind, metadata }, { fieldManager: REPLACEMENT_MANAGER });
+  if ("hosts" in ports) return ports.hosts.annotate(annotations);
+  const metadata = { name: object.metadata.name, namespace: object.metadata.namespace!, annotations };
+  await ports.kube.apply(
+    { apiVersion: object.apiVersion, kind: object.kind, metadata },
+    { fieldManager: REPLACEMENT_MANAGER },
+  );
 }

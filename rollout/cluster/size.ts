@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName, peerUrl, withoutToken } from "../../config";
+import { type EtcdSpec, type HostSpec, inUrl, memberName, PEER_PORT, peerUrl, withoutToken } from "../../config";
 import { type Bootstrap, settlesMember } from "../../manifests";
 import type { LiveWorkload, Member, Ports } from "../ports";
 import { platformOf } from "./platform";
@@ -20,7 +20,7 @@ export interface Joining {
   started: boolean;
 }
 
-/** Reads the size from the workload, and from the member list if a member answered. On hosts the size is fixed. */
+/** Reads the size from the workload, and from the member list if a member answered. On hosts it is that of the spec. */
 export async function readSize(
   ports: Ports,
   spec: EtcdSpec,
@@ -74,7 +74,11 @@ export function ordinalOf(spec: EtcdSpec, { name, peerUrls }: Pick<Member, "name
   const isMember = (ordinal: number) =>
     memberName(spec, ordinal) === name ||
     (["http", "https"] as const).some((scheme) => peerUrls.includes(peerUrl(spec, ordinal, scheme)));
-  return Array.from({ length: MOST_MEMBERS }, (_, ordinal) => ordinal).find(isMember);
+  return Array.from({ length: spec.hosts?.members.length ?? MOST_MEMBERS }, (_, ordinal) => ordinal).find(isMember);
+}
+
+export function isRegisteredAt({ peerUrls }: Member, { address }: Pick<HostSpec, "address">): boolean {
+  return peerUrls.some((url) => url.endsWith(`//${inUrl(address)}:${PEER_PORT}`));
 }
 
 /** The ordinal of the member that the value of `rollout.replace` or `rollout.recover` names. */

@@ -1,17 +1,14 @@
 import { type EtcdSpec, peerUrl } from "../../config";
-import type { Cluster } from "../cluster";
+import { type Cluster, wordsFor } from "../cluster";
 import type { LivePod } from "../ports";
 
 /** Errors with which etcd exits if its data is gone, but the other members know it as a member that had data. */
 const LOST =
   /has already been bootstrapped|tocommit\(\d+\) is out of range|cannot fetch cluster info from peer urls|couldn't find local name/;
 
-/** How to replace a member whose data is gone. Updates do not do it on hosts. */
-export function replaceAdvice({ hosts }: EtcdSpec): string {
-  const how = hosts
-    ? "follow docs/hosts-recovery.md (A member has lost its data)"
-    : "name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (docs/recovery.md)";
-  return `its data is gone, and it can join only as a new member: ${how}`;
+/** How to replace a member whose data is gone. */
+export function replaceAdvice(spec: EtcdSpec): string {
+  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${wordsFor(spec).recovery})`;
 }
 
 /** Errors with which etcd exits if it cannot use the data of another release, and what to do. */

@@ -33,12 +33,14 @@ export interface HostsWork {
   standing: Standing;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
   isEarly?: boolean;
+  /** Only in a preview: whether new members have got their certificates by now. */
+  isGathered?: boolean;
 }
 
 /** Note for a cluster with members that are not installed. These come first. */
-const UNFINISHED = "other changes are planned when these members serve";
+export const UNFINISHED = "other changes are planned when these members serve";
 
-const EARLY_STEP: PlanStep = {
+export const EARLY_STEP: PlanStep = {
   kind: "install-certificate",
   effect: "none",
   mayRestart: true,
@@ -98,8 +100,11 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 
 /** Writes the certificates that have changed. The result: whether there are any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
-  async plan(_, { cluster, request }) {
-    const leaves = await leavesToInstall(cluster, request, await cluster.ports.hosts.lostFolders());
+  async plan(_, { cluster, request, isGathered }) {
+    const lost = await cluster.ports.hosts.lostFolders();
+    const isRestored = (folder: string): boolean =>
+      lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
+    const leaves = await leavesToInstall(cluster, request, (folder) => isGathered || isRestored(folder));
     return { steps: leaves.map(leafStep), result: leaves.length > 0 };
   },
 
@@ -118,7 +123,7 @@ export const close: Action<HostsWork> = {
     await removeUnused(cluster);
     const survey = () => cluster.retry("the hosts to answer", () => hosts.survey());
     let facts = await survey();
-    demandData(spec, { facts, isKnown: standing.isKnown });
+    demandData(spec, { ...standing, facts });
     if (facts.some(({ hasData }) => !hasData)) {
       await awaitMembers(new Cluster(cluster.ports, spec));
       facts = await survey();

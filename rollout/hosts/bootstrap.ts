@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { bootstrapFile, bootstrapIn, closedBootstrap } from "../../manifests";
+import { bootstrapIn, bootstrapText, closedBootstrap, closedMembers } from "../../manifests";
 import type { PlanStep } from "../cluster";
 import type { HostFacts, HostsPort } from "../ports";
 
@@ -9,27 +9,32 @@ export const CLOSE_STEP: PlanStep = {
   text: "bootstrap: members without data can no longer join",
 };
 
-/** Whether an update has closed it. An install script adds a comment, and a person may have added a variable. */
-export function isClosed(spec: EtcdSpec, { bootstrap }: HostFacts): boolean {
-  return bootstrap === bootstrapFile(spec.hosts!, closedBootstrap(spec)).content;
+/**
+ * Whether an update has closed it, perhaps for another list of hosts. An install script adds a comment, and a person may have
+ * added a variable.
+ */
+export function isClosed({ bootstrap }: HostFacts): boolean {
+  const data = bootstrapIn(bootstrap);
+  return closedMembers(data) !== undefined && bootstrap === bootstrapText(data!);
 }
 
 /** Whether somebody has written the settings of a new member, which has not started yet. */
-export function isJoining(spec: EtcdSpec, { bootstrap, hasData }: HostFacts): boolean {
-  const { ETCD_INITIAL_CLUSTER: list, ETCD_INITIAL_CLUSTER_STATE: state } = bootstrapIn(bootstrap) ?? {};
-  return !hasData && state === "existing" && list !== closedBootstrap(spec).ETCD_INITIAL_CLUSTER;
+export function isJoining({ bootstrap, hasData }: HostFacts): boolean {
+  const data = bootstrapIn(bootstrap);
+  return !hasData && data?.ETCD_INITIAL_CLUSTER_STATE === "existing" && closedMembers(data) === undefined;
 }
 
 /** Whether members may be without data because they have never started. `isKnown`: the stack's state has the cluster. */
-export function isForming(spec: EtcdSpec, facts: HostFacts[], isKnown: boolean): boolean {
-  const hasRun = (host: HostFacts): boolean => isClosed(spec, host) || isJoining(spec, host) || host.kept !== undefined;
+export function isForming(facts: HostFacts[], isKnown: boolean): boolean {
+  const hasRun = (host: HostFacts): boolean => isClosed(host) || isJoining(host) || host.kept !== undefined;
   return !isKnown && !facts.some(hasRun) && facts.some(({ hasData, isForeign }) => !hasData && !isForeign);
 }
 
 /** Each host is judged by its own files, so that the answer never depends on whether members run. */
 export function hostsToClose(spec: EtcdSpec, facts: HostFacts[], isKnown: boolean): string[] {
-  if (isForming(spec, facts, isKnown)) return [];
-  return facts.filter((host) => !isClosed(spec, host) && !isJoining(spec, host)).map(({ name }) => name);
+  if (isForming(facts, isKnown)) return [];
+  const closed = bootstrapText(closedBootstrap(spec));
+  return facts.filter((host) => host.bootstrap !== closed && !isJoining(host)).map(({ name }) => name);
 }
 
 export function closeHosts(hosts: HostsPort, spec: EtcdSpec, names: string[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
 import { type Cluster, FatalError, lastingProblem } from "../cluster";
-import { replaceAdvice } from "../data";
 import type { HostFacts } from "../ports";
+import { type Request, unused } from "../requests";
 import { isForming, isJoining } from "./bootstrap";
 
 export const GUIDE = "docs/hosts-recovery.md";
@@ -9,27 +9,36 @@ export const GUIDE = "docs/hosts-recovery.md";
 interface Seen {
   facts: HostFacts[];
   isKnown: boolean;
+  /** The requests whose values do not count again. */
+  used: Request[];
 }
 
 export function namesOf(hosts: { name: string }[]): string {
   return hosts.map(({ name }) => name).join(", ");
 }
 
-function lostHosts(spec: EtcdSpec, { facts, isKnown }: Seen): HostFacts[] {
-  if (isForming(spec, facts, isKnown)) return [];
-  return facts.filter((host) => !host.hasData && !host.isForeign && !isJoining(spec, host));
+function lostHosts({ facts, isKnown }: Seen): HostFacts[] {
+  if (isForming(facts, isKnown)) return [];
+  return facts.filter((host) => !host.hasData && !host.isForeign && !isJoining(host));
 }
 
 export function hasLostMajority(spec: EtcdSpec, seen: Seen): boolean {
-  return 2 * lostHosts(spec, seen).length >= spec.replicas;
+  return 2 * lostHosts(seen).length >= spec.replicas;
 }
 
 function lossLines(spec: EtcdSpec, seen: Seen): string[] {
-  const lost = lostHosts(spec, seen);
-  if (!hasLostMajority(spec, seen)) return lost.map(({ name }) => `${name}: ${replaceAdvice(spec)}`);
-  const left = namesOf(seen.facts.filter(({ hasData }) => hasData));
+  const lost = lostHosts(seen);
+  const newValue = (kind: Request["kind"], { name }: HostFacts): string =>
+    unused({ kind, value: name }, seen.used).value;
+  if (!hasLostMajority(spec, seen))
+    return lost.map(
+      (host) =>
+        `${host.name}: its data is gone, and it can join only as a new member: set etcd:rollout.replace to ${newValue("replace", host)} (${GUIDE})`,
+    );
+  const left = seen.facts.filter(({ hasData }) => hasData);
+  const values = left.map((host) => newValue("recover", host)).join(" or ");
   return [
-    `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${left}: keep it, and follow ${GUIDE} (Most members have lost their data)`,
+    `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${namesOf(left)}: if no disk comes back, set etcd:rollout.recover to ${values} (${GUIDE})`,
   ];
 }
 
@@ -44,7 +53,7 @@ export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<stri
   const { spec, ports } = cluster;
   // The members that are left are not to blame.
   if (hasLostMajority(spec, seen)) return lossLines(spec, seen);
-  const lost = lostHosts(spec, seen).map(({ name }) => name);
+  const lost = lostHosts(seen).map(({ name }) => name);
   const down = await lastingProblem(ports.clock, async () => {
     const pods = (await cluster.pods()).filter(({ name, ready }) => !ready && !lost.includes(name));
     return pods.length > 0 ? pods : undefined;

@@ -1,6 +1,18 @@
-export { claim, close, type HostsRequest, type HostsWork, handOverLeaves, install } from "./actions";
+export {
+  claim,
+  close,
+  type HostsRequest,
+  type HostsWork,
+  handOverLeaves,
+  install,
+} from "./actions";
+export { isForming } from "./bootstrap";
 export { destroyHosts } from "./destroy";
+export { equip } from "./equip";
+export { afterGathering, endAfterGathering } from "./gathered";
 export { memberTroubles } from "./health";
+export { release, settleHosts } from "./release";
+export { schedule, toolProblems } from "./schedule";
 export { readStanding, type Standing } from "./standing";
 export { checkHosts } from "./takeover";
 export { type HandedLeaf, handedProblems, withCas } from "./tls";

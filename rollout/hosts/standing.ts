@@ -3,6 +3,7 @@ import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
 import type { Claim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
+import { DESTRUCTIVE, entryFor, isPastReturn, type Request, readLedger, requestOf, withConfigs } from "../requests";
 import { isClosed, isForming } from "./bootstrap";
 import { GUIDE, namesOf, splitProblems } from "./health";
 import { keptProblems } from "./kept";
@@ -20,8 +21,13 @@ export interface HostsClaim extends Claim {
 /** Whether the cluster exists, and how its members get to run. */
 export interface Standing {
   facts: HostFacts[];
-  /** `found`: all begin without data. `revive`: all start on data that was kept. `continue`: the cluster is installed. */
-  start: "found" | "revive" | "continue";
+  /**
+   * `found`: all begin without data. `restore`: they have none, and get that of a snapshot. `revive`: all start on data that was
+   * kept. `continue`: the cluster is installed.
+   */
+  start: "found" | "restore" | "revive" | "continue";
+  /** The requests whose values do not count again. */
+  used: Request[];
   /** Whether the stack's state has this cluster, and the config does not give it up. */
   isKnown: boolean;
   discards: boolean;
@@ -29,28 +35,42 @@ export interface Standing {
 
 /**
  * The one place that decides whether a cluster is founded. Throws if a host does not answer, and `Refusal` if the hosts are
- * not what state and config say. `hasState`: whether an update of this stack has seen the cluster run.
+ * not what state and config say. `last`: the spec of the last update, if one of this stack has seen the cluster run.
  */
-export async function readStanding(ports: HostsPorts, claim: HostsClaim, hasState: boolean): Promise<Standing> {
+export async function readStanding(
+  ports: HostsPorts,
+  claim: HostsClaim,
+  last: EtcdSpec | undefined,
+): Promise<Standing> {
   const { spec } = claim;
+  const hasState = last !== undefined;
   const cluster = new Cluster(ports, spec);
   const facts = await ports.hosts.survey();
   refuse(ownerProblems(claim, facts));
+  const ledger = withConfigs(await readLedger(cluster, undefined), DESTRUCTIVE, spec, last);
+  const used = ledger.entries;
   // A takeover has checks of its own.
-  if (facts.some(({ isForeign }) => isForeign)) return { facts, start: "continue", isKnown: hasState, discards: false };
+  if (facts.some(({ isForeign }) => isForeign))
+    return { facts, used, start: "continue", isKnown: hasState, discards: false };
   const discards = hasState && claim.discardData === discardValue(claim);
   const isKnown = hasState && !discards;
-  const found = { facts, isKnown, discards };
+  const found = { facts, used, isKnown, discards };
   if (!hasState) refuse(placeProblems(spec, facts));
-  if (isKnown) refuse(lossProblems(claim, facts));
-  if (!facts.some(({ hasData }) => hasData)) return { ...found, start: "found" };
+  const request = requestOf(spec, "restore");
+  const isAsked = request !== undefined && !entryFor(ledger, request);
+  const hasData = facts.some((host) => host.hasData);
+  if (!hasData && (isAsked || isPastReturn(ledger.restoring))) return { ...found, discards: false, start: "restore" };
+  if (isKnown && !isAsked) refuse(lossProblems(claim, facts));
+  if (!hasData) return { ...found, start: "found" };
+  // The first member has a new cluster ID, while the others still have their data.
+  if (isPastReturn(ledger.restoring)) return { ...found, start: "continue" };
   if (discards) refuse(discardProblems(claim, facts));
   refuse(await splitProblems(cluster, facts));
   if (await mustRevive(cluster, facts, hasState)) {
     refuse(keptProblems(spec, facts));
     return { ...found, start: "revive" };
   }
-  if (isForming(spec, facts, isKnown)) refuse(unscriptedProblems(facts));
+  if (isForming(facts, isKnown)) refuse(unscriptedProblems(facts));
   return { ...found, start: "continue" };
 }
 
@@ -70,20 +90,20 @@ function discardValue({ owner, discarded = "" }: HostsClaim): string {
 function lossProblems(claim: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
   const { spec, discardData } = claim;
   const { dataDir } = spec.hosts!;
-  const isUnseen = (host: HostFacts): boolean => host.bootstrap !== "" && !isClosed(spec, host) && !host.hasLease;
+  const isUnseen = (host: HostFacts): boolean => host.bootstrap !== "" && !isClosed(host) && !host.hasLease;
   const isEmpty = !facts.some(({ hasData }) => hasData);
   if (!isEmpty && !facts.every(isUnseen)) return [];
   const rule = isEmpty
     ? `the stack's state has a running cluster, but no host has data in ${dataDir}`
     : "the stack's state has a running cluster, but install scripts have set up all hosts anew: unless their data disks were kept, this is another cluster";
   const going = isEmpty ? "start an empty cluster" : "go on with the data that the hosts have now";
-  const fix = `Check that these are the right machines, with their disks mounted (${GUIDE}). To ${going}, set discardData to "${discardValue(claim)}"`;
+  const fix = `Check that these are the right machines, with their disks mounted (${GUIDE}). To restore a snapshot, set backup.restore.snapshot to a new value. To ${going}, set discardData to "${discardValue(claim)}"`;
   return [problem("discardData", discardData, rule, fix)];
 }
 
 /** Data of members that no update has seen yet is that of the new cluster. */
-function discardProblems({ spec, discardData }: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
-  const former = facts.filter((host) => host.hasData && (isClosed(spec, host) || host.kept));
+function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
+  const former = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
   if (former.length === 0) return [];
   const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(former)}`;
   return [problem("discardData", discardData, rule, "Leave it out")];

@@ -1,5 +1,5 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
-import { trustRevision } from "../../manifests";
+import { type MemberTls, trustRevision } from "../../manifests";
 import { awaitServing, checkMaterial, purposesIn } from "../certificates";
 import { type Cluster, type Journal, observe, type PlanStep, writeBundle } from "../cluster";
 import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
@@ -62,18 +62,17 @@ export async function installLeaves(
 }
 
 /**
- * Folders whose certificate on some host differs from the one that the program passes. `lost`: folders that are restored
- * before.
+ * Folders whose certificate on some host differs from the one that the program passes. `isCopied`: whether hosts that
+ * lack a folder get it before.
  */
 export async function leavesToInstall(
   cluster: Cluster<HostsPorts>,
   { leaves }: HandedTls,
-  lost: LostFolder[] = [],
+  isCopied: (folder: string) => boolean = () => false,
 ): Promise<string[]> {
   const changed: string[] = [];
   for (const folder of foldersOf(cluster.spec)) {
-    const isRestored = lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
-    const live = await (isRestored ? cluster.secret(folder) : cluster.ports.certificates.leafOnAll(folder));
+    const live = await (isCopied(folder) ? cluster.secret(folder) : cluster.ports.certificates.leafOnAll(folder));
     const { certificate, key } = leaves[folder]!;
     if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
   }
@@ -136,7 +135,7 @@ export function withCas({ spec, ca }: Omit<HandedTls, "leaves">): { spec: EtcdSp
   return { spec: { ...spec, tls: { ...spec.tls, trustedCAs: [{ pem: union(ca) }] } } };
 }
 
-function foldersOf({ tls }: EtcdSpec): string[] {
+export function foldersOf({ tls }: { tls?: MemberTls | undefined }): string[] {
   return [...new Set(tls?.certificates.map(({ secretName }) => secretName))];
 }
 

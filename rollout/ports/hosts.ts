@@ -1,6 +1,6 @@
-import type { ConfigProblem, EtcdSpec, Scheme } from "../../config";
-import type { Bootstrap, UnitPlace } from "../../manifests";
-import type { CertificateStore, LockPort, SecretMaterial } from "./platform";
+import type { ConfigProblem, EtcdSpec, HostSpec, Scheme } from "../../config";
+import type { Bootstrap, HostFile, Tool, UnitPlace } from "../../manifests";
+import type { CertificateStore, LeafSecret, LivePod, LockPort, SecretMaterial } from "./platform";
 
 /** What `pulumi destroy` leaves next to a member's data, so that an update can start from it. */
 export interface KeptData {
@@ -12,6 +12,15 @@ export interface KeptData {
   version: string;
   /** What the member has served to its peers. */
   scheme: Scheme;
+}
+
+/** The timer that takes snapshots on one host. */
+export interface Schedule {
+  /** The content of its files, one after the other; empty if there are none. */
+  files: string;
+  isActive: boolean;
+  /** The last words of its last run, if that has failed. */
+  failure?: string | undefined;
 }
 
 /** What one host has, read from its files: no member needs to run. */
@@ -26,6 +35,11 @@ export interface HostFacts {
   hasData: boolean;
   /** In hexadecimal; absent if there is no log, or it cannot be read. */
   clusterId?: string | undefined;
+  /** Of the member that has written the log, in the same form. */
+  memberId?: string | undefined;
+  /** The names of the copies that trials have left here. */
+  copies: string[];
+  schedule: Schedule;
   /** Whether an update has taken the Lease on this host. */
   hasLease: boolean;
   owner?: string | undefined;
@@ -59,6 +73,14 @@ export interface HostsPort {
   start(names: string[]): Promise<void>;
   /** Removes the services of these members, so that they can be started anew. */
   retire(names: string[]): Promise<void>;
+  /** As `retire`, and deletes their data. `keeps`: it is moved to another folder instead. */
+  wipe(names: string[], keeps?: boolean): Promise<void>;
+  /** Sets annotations of the workload that no template has. Those of the last call are removed. */
+  annotate(annotations: Record<string, string>): Promise<void>;
+  /** The member on a machine that the config has dropped; undefined if that does not answer. */
+  formerPod(host: Pick<HostSpec, "name">): Promise<LivePod | undefined>;
+  /** Uninstalls the member there, and moves its data to another folder. Throws if the machine does not answer. */
+  release(host: Pick<HostSpec, "name">, owner: string): Promise<void>;
   writeBootstrap(names: string[], data: Bootstrap): Promise<void>;
   writeOwner(names: string[], owner: string): Promise<void>;
   /** Leaves each mark next to the data of its member. */
@@ -80,10 +102,49 @@ export interface HostsPort {
 export interface HostsCertificates extends CertificateStore {
   /** Undefined unless all hosts have the same. */
   leafOnAll(name: string): Promise<SecretMaterial | undefined>;
+  writeLeafOn(hosts: string[], leaf: LeafSecret): Promise<void>;
   removeLeaf(name: string): Promise<void>;
   removeBundle(): Promise<void>;
 }
 
 export interface HostsLock extends LockPort {
   remove(): Promise<void>;
+}
+
+/** Data that is restored into a folder of its own, where an etcd runs on it. */
+export interface HostTrial {
+  host: string;
+  /** Path of a snapshot, or the name of an earlier copy. Absent: the data of the host's member. */
+  from: { snapshot: string } | { copy: string } | undefined;
+  /** Name of the copy. */
+  into: string;
+  /** PEM. */
+  clientCa: string;
+}
+
+/** How a program has failed. */
+export interface ProgramExit {
+  code: number;
+  reason: string;
+}
+
+/** What Jobs do on Kubernetes. The calls that run etcd's tools take as long as these. */
+export interface SnapshotsPort {
+  /** A line for each tool of etcd that is missing. */
+  missingTools(tools: Tool[]): Promise<string[]>;
+  /** The names of the snapshots in a folder, by host. */
+  list(directory: string): Promise<Record<string, string[]>>;
+  /** Runs a script of `snapshotScript`. */
+  take(host: string, script: string): Promise<void>;
+  /** Without files, the timer is removed. */
+  schedule(host: string, files: HostFile[]): Promise<void>;
+  /** Returns how the data was rejected, if it was. Otherwise an etcd starts, as the pod `trialPod(host)`. */
+  startTrial(trial: HostTrial): Promise<ProgramExit | undefined>;
+  trialPod(host: string): string;
+  /** Undefined as long as that etcd runs. */
+  trialExit(host: string): Promise<ProgramExit | undefined>;
+  /** Ends the trials on all hosts, and deletes these copies. */
+  endTrials(copies: string[]): Promise<void>;
+  /** Makes a copy the data of the host's member. `flags`: those of `writeFlags`. */
+  write(host: string, copy: string, flags: string[]): Promise<void>;
 }

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { EtcdPort } from "./etcd";
 
-import type { HostsCertificates, HostsLock, HostsPort } from "./hosts";
+import type { HostsCertificates, HostsLock, HostsPort, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
 
 export type * from "./etcd";
@@ -163,6 +163,7 @@ export interface HostsPorts extends CommonPorts, Platform {
   certificates: HostsCertificates;
   lock: HostsLock;
   hosts: HostsPort;
+  snapshots: SnapshotsPort;
 }
 
 export type Ports = KubePorts | HostsPorts;
@@ -187,7 +188,8 @@ export const PLAIN_READS = {
     "vitals",
     "servedCertificate",
   ],
-  hosts: ["survey", "occupied", "takeover", "lostFolders"],
+  hosts: ["survey", "occupied", "takeover", "lostFolders", "formerPod"],
+  snapshots: ["missingTools", "list", "trialPod"],
   members: ["ping"],
   certificates: ["leaf", "bundle"],
   lock: [],

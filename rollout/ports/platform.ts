@@ -65,7 +65,7 @@ export interface MembersPort {
   restart(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<"evicted" | "blocked" | "gone">;
   /** Restarts it whatever the budget. Absent if nothing blocks a restart. */
   force?(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<void>;
-  /** The bootstrap settings that all members share. Absent if each has its own: their number is then fixed. */
+  /** The bootstrap settings that all members share. Absent if each has its own. */
   bootstrap?(cluster: Named): Promise<Record<string, string> | undefined>;
 }
 

@@ -1,12 +1,15 @@
 export {
   entryFor,
   isPastReturn,
+  isSamePlace,
   type Ledger,
   type Restore,
   type Staged,
   withCalledOff,
+  withConfigs,
   withEarlier,
   withEntry,
+  withUnsettled,
 } from "./ledger";
 export {
   anew,

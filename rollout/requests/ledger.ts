@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import type { EtcdSpec, HostSpec } from "../../config";
 import { isSame, type Request, type RequestKind, requestOf } from "./request";
 
 /** A request that was carried out, or declined. */
@@ -17,6 +17,8 @@ export interface Staged {
   revision: string;
   /** The etcd that has opened it. */
   image: string;
+  /** Only on hosts: the one that has the copy. */
+  host?: string | undefined;
 }
 
 /** A restore or recovery that has not ended. */
@@ -31,6 +33,8 @@ export interface Restore {
    */
   phase?: "stopped" | "emptied" | "written" | undefined;
   staged?: Staged | undefined;
+  /** Only on hosts: the first member, from the phase `emptied` on. */
+  first?: string | undefined;
   /** The snapshot of the data that is replaced. */
   saved?: string | undefined;
   /** Whether the restored data was found with writes of clients. */
@@ -57,6 +61,21 @@ export interface Ledger {
   newest?: string | undefined;
   /** Users that updates have deleted, and that a snapshot must not bring back. */
   deletedUsers?: string[] | undefined;
+  /** Hosts that an update has begun to add or remove. The stack's state learns of that only if the update succeeds. */
+  unsettled?: Place[] | undefined;
+}
+
+type Place = Pick<HostSpec, "name" | "address">;
+
+export function isSamePlace(a: Place, b: Place): boolean {
+  return a.name === b.name && a.address === b.address;
+}
+
+export function withUnsettled(ledger: Ledger, hosts: Place[]): Ledger {
+  const { unsettled = [] } = ledger;
+  const further = hosts.filter((host) => !unsettled.some((each) => isSamePlace(each, host)));
+  if (further.length === 0) return ledger;
+  return { ...ledger, unsettled: [...unsettled, ...further.map(({ name, address }) => ({ name, address }))] };
 }
 
 /** A schedule may ask for one every day, and a ConfigMap is limited. Other entries stay for ever. */

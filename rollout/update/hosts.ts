@@ -2,23 +2,31 @@ import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind } from "../
 import type { Update } from "../action";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
+  afterGathering,
   checkHosts,
   claim,
   close,
+  endAfterGathering,
+  equip,
   type HostsRequest,
   type HostsWork,
   handedProblems,
   handOverLeaves,
   install,
+  isForming,
   memberTroubles,
   readStanding,
+  release,
   type Standing,
+  schedule,
+  settleHosts,
+  toolProblems,
   withCas,
 } from "../hosts";
 import type { HostsPorts } from "../ports";
 import type { Trust } from "../x509";
 import { Execution } from "./execution";
-import { widen } from "./order";
+import { gather, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
 import { wholeUpdate } from "./whole";
@@ -33,6 +41,16 @@ export interface HostsPreview extends Preview {
   discards: boolean;
 }
 
+/** Brings the members in line with the list of hosts and with the requests. A cluster that does not run yet has none. */
+async function gatherMembers(update: Update, work: HostsWork): Promise<void> {
+  const { start, facts, isKnown } = work.standing;
+  await update.do(claim, work);
+  const runs = start === "continue" && !isForming(facts, isKnown) && !facts.some(({ isForeign }) => isForeign);
+  if (!runs && start !== "restore") return;
+  await gather(update, () => update.do(equip, work));
+  if (!update.review.ends) await update.do(release, work);
+}
+
 /** The same update as on Kubernetes, and around its halves what controllers and Pulumi do there. */
 async function updateHosts(update: Update, work: HostsWork): Promise<OperationKind> {
   let hasNewLeaves = false;
@@ -41,16 +59,16 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
     hasNewLeaves = await update.do(handOverLeaves, work);
     return settled;
   };
-  await update.do(claim, work);
   const kind = (await update.do(install, work)) ?? (await wholeUpdate(update, firstHalf));
   await update.do(close, work);
+  await update.do(settleHosts);
   // New certificates of a trusted CA are not in the spec, so the comparison of specs does not find them.
   return hasNewLeaves && (kind === "none" || kind === "template") ? "reissue" : kind;
 }
 
 /** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
 export function demandSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
-  if (earlier) refuse(fixedProblems(diffSpecs(earlier.spec, spec)));
+  if (earlier) refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)));
 }
 
 /**
@@ -69,12 +87,24 @@ export async function previewHosts(
   const cluster = new Cluster(ports, spec);
   await ports.members.ping();
   const notes = await checkHosts(ports, spec);
-  const standing = await readStanding(ports, { ...request, spec }, earlier !== undefined);
-  const drift = standing.start === "found" ? [] : await memberTroubles(cluster, standing);
+  refuse(await toolProblems(cluster));
+  const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
-  rehearsal.add({ notes, warnings: drift, place: "first" });
+  rehearsal.add({ notes, place: "first" });
   const work = { cluster, request, standing, isEarly };
-  return { ...(await previewOf(rehearsal, () => updateHosts(rehearsal, work))), drift, discards: standing.discards };
+  let drift: string[] = [];
+  const play = async (): Promise<OperationKind> => {
+    await gatherMembers(rehearsal, work);
+    let kind = await endAfterGathering(rehearsal, work);
+    if (kind === undefined) {
+      drift = standing.start === "found" ? [] : await memberTroubles(cluster, standing);
+      rehearsal.add({ warnings: drift, place: "first" });
+      kind = await updateHosts(rehearsal, work);
+    }
+    await rehearsal.do(schedule, work);
+    return kind;
+  };
+  return { ...(await previewOf(rehearsal, play)), drift, discards: standing.discards };
 }
 
 /**
@@ -91,11 +121,11 @@ export async function carryOutHosts(
   const { spec } = withCas(request);
   // Before the Lease, which is a file on the first host.
   await checkHosts(ports, spec);
-  await readStanding(ports, request, earlier !== undefined);
+  await readStanding(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {
     const journal = new Journal(guarded, spec);
     // Another update may have run meanwhile.
-    const standing = await readStanding(guarded, request, earlier !== undefined);
+    const standing = await readStanding(guarded, request, earlier?.spec);
     const previous = previousOf(standing, earlier);
     const cluster = new Cluster(guarded, spec);
     const execution = new Execution(
@@ -104,10 +134,14 @@ export async function carryOutHosts(
       previous,
       journal,
     );
-    return outcomeOf(execution, await updateHosts(execution, { cluster, request, standing }));
+    await gatherMembers(execution, { cluster, request, standing });
+    const work = { cluster, request, standing: await afterGathering(cluster, standing) };
+    const kind = await updateHosts(execution, work);
+    await execution.do(schedule, work);
+    return outcomeOf(execution, kind);
   });
 }
 
 function previousOf({ start }: Standing, earlier: EarlierHosts | undefined): EtcdSpec | undefined {
-  return earlier && start === "continue" ? withCas(earlier).spec : undefined;
+  return earlier && (start === "continue" || start === "restore") ? withCas(earlier).spec : undefined;
 }

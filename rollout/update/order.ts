@@ -3,6 +3,8 @@ import type { Cluster } from "../cluster";
 import { prepareFirst } from "../operations/create";
 import { defragment } from "../operations/defragment";
 import { grow } from "../operations/grow";
+import { join } from "../operations/join";
+import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { replace } from "../operations/replace";
@@ -37,6 +39,8 @@ const ORDER = {
   joining: [joinOld],
   /** No other member may restart while one is down. */
   members: [replace],
+  /** Hosts come and go before anything else changes: the certificates to come lack the names of those that leave. */
+  hosts: [leave, replace, join],
   /** A full disk may be why members are not healthy, and no member restarts while the alarm NOSPACE is raised. */
   beforeRestarts: [grow, defragment],
   /** New members start on the template that the others have. One may find a smaller claim that was left. */
@@ -107,6 +111,13 @@ export async function settle(update: Update, settled: Trust | undefined, renewed
   if (update.request.spec.tls && settled) await update.do(setBundle, settled);
   await walkToSpec(update, drops);
   await operate(update, ORDER.afterRestarts);
+}
+
+/** Before both halves on hosts: there is one member on each host, with the right data. `prepare`: gives hosts their files. */
+export async function gather(update: Update, prepare: () => Promise<void>): Promise<void> {
+  if ((await update.reviewRequests(DESTRUCTIVE)).ends) return;
+  await prepare();
+  await operate(update, [...ORDER.data, ...ORDER.hosts]);
 }
 
 async function operate(update: Update, operations: Operation[]): Promise<void> {

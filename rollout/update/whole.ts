@@ -11,7 +11,7 @@ import {
   type UpdateRequest,
 } from "../action";
 import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
-import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf } from "../cluster";
+import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf, wordsFor } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
 import { dropSecrets, planFinal } from "../tls";
@@ -141,13 +141,13 @@ async function demandHealth(planning: Planning): Promise<void> {
 }
 
 /** One member that is down passes the check above, because its restart may mend it. */
-function waitsInVain({ pods }: Observation, parts: readonly Part[]): string[] {
+function waitsInVain({ cluster, pods }: Observation, parts: readonly Part[]): string[] {
   const steps = parts.flatMap((part) => part.steps ?? []);
   return pods
     .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
     .map(
       ({ name, trouble }) =>
-        `${name} is down (${trouble}), and no other member restarts until it is back. See docs/recovery.md`,
+        `${name} is down (${trouble}), and no other member restarts until it is back. See ${wordsFor(cluster.spec).recovery}`,
     );
 }
 

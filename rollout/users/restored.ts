@@ -2,8 +2,9 @@ import { describeProblem } from "../../config";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
+  type Cluster,
   FatalError,
-  type KubeCluster,
+  isOnKubernetes,
   MAKE_SECRET,
   Refusal,
   ROOT,
@@ -26,11 +27,7 @@ export interface PresentAccounts {
  * Gives restored data the users and passwords of the config, before a client can reach it. `root`: the etcd that runs on
  * it. Returns the texts of the changes.
  */
-export function restoreAccounts(
-  cluster: KubeCluster,
-  root: MemberAddress,
-  present: PresentAccounts,
-): Promise<string[]> {
+export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: PresentAccounts): Promise<string[]> {
   const { etcd } = cluster.ports;
   return cluster.retry("the users of the config to be set", async () => {
     const steps = await stepsFor(cluster, await etcd.accounts(root, CALL_DEADLINE_MS), present).catch(
@@ -43,15 +40,14 @@ export function restoreAccounts(
   });
 }
 
-async function stepsFor(
-  { ports, spec }: KubeCluster,
-  found: Accounts,
-  present: PresentAccounts,
-): Promise<AccountChange[]> {
-  const { auth, namespace } = spec;
+async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccounts): Promise<AccountChange[]> {
+  const { auth, namespace } = cluster.spec;
+  if (!auth && (!found.on || showsCertificates(cluster.spec))) return [];
+  const rule = "is required, because etcd's authentication is on in this data";
+  if (!isOnKubernetes(cluster))
+    throw new FatalError(describeProblem({ path: "etcd:tls", rule, fix: "Set it, with client certificates" }));
+  const { ports, spec } = cluster;
   if (!auth) {
-    if (!found.on || showsCertificates(spec)) return [];
-    const rule = "is required, because etcd's authentication is on in this data";
     const fix = `Name a Secret with any password, which the restore then sets: ${MAKE_SECRET}`;
     throw new FatalError(describeProblem({ path: AUTH_PATH, rule, fix }));
   }

@@ -1,5 +1,5 @@
 import { memberName, peerUrl } from "../../config";
-import { type Cluster, corruptionText, early, ordinalOf, readCorruption } from "../cluster";
+import { type Cluster, corruptionText, early, isOnHosts, ordinalOf, readCorruption, wordsFor } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, Member, MemberStatus } from "../ports";
 import { workloadName } from "./template";
@@ -26,7 +26,7 @@ export const NO_SPACE = "NOSPACE";
  * Ready pods are not sufficient: a Ready member may serve no requests for some seconds.
  *
  * `tolerated`: alarms that do not shut the gate. `removed`: names of further pods that need not be Ready, because they
- * are no members.
+ * are no members, and of further members that leave.
  */
 export async function evaluateGate(
   cluster: Cluster,
@@ -42,11 +42,11 @@ export async function evaluateGate(
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);
   }
   const corruption = await readCorruption(cluster, pods);
-  if (corruption) return { ...shut([corruptionText(cluster.spec, corruption)]), isLasting: true };
+  if (corruption) return { ...shut([corruptionText(corruption)]), isLasting: true };
   const podReasons = checkPods(cluster, pods, [exempt, ...removed]);
   if (podReasons.length > 0) return shut(podReasons);
   try {
-    return await checkVoters(cluster, pods, exempt, tolerated);
+    return await checkVoters(cluster, pods, { exempt, tolerated, removed });
   } catch (error) {
     return shut([`the cluster did not answer: ${(error as Error).message}`]);
   }
@@ -73,7 +73,7 @@ function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefine
     const name = memberName(cluster.spec, ordinal);
     if (exempt.includes(name)) continue;
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
-    if (!pod) reasons.push(`${name}: has no pod`);
+    if (!pod) reasons.push(`${name}: ${cluster.spec.hosts ? "is not installed" : "has no pod"}`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);
     else if (!pod.ready)
       reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster.spec, pod.trouble)})` : ""}`);
@@ -84,8 +84,7 @@ function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefine
 async function checkVoters(
   cluster: Cluster,
   pods: LivePod[],
-  exempt: string | undefined,
-  tolerated: string[],
+  { exempt, tolerated, removed }: { exempt: string | undefined; tolerated: string[]; removed: string[] },
 ): Promise<Verdict> {
   const reachable = pods.filter((pod) => pod.name !== exempt);
   const old = await cluster.oldPods();
@@ -100,9 +99,11 @@ async function checkVoters(
     voter,
     pod: podOf(cluster, voter, pods) ?? old.find(({ name }) => name === voter.name),
   }));
-  const leaves = (voter: Member) => voter.name === exempt && ordinalOf(cluster.spec, voter) === undefined;
+  // No pod is on its way for a member that leaves, or whose machine is new.
+  const leaves = (voter: Member) =>
+    [exempt, ...removed].includes(voter.name) && (isOnHosts(cluster) || ordinalOf(cluster.spec, voter) === undefined);
   const missing = named.filter(({ pod, voter }) => !pod && !leaves(voter));
-  const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no pod`);
+  const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no ${wordsFor(cluster.spec).pod}`);
   const asked = named.flatMap(({ pod }) => (pod && pod.name !== exempt ? [pod] : []));
   const first = await awaitStatuses(asked, statuses, reasons);
   const leader = agree(first, reasons, tolerated);

@@ -1,5 +1,5 @@
 import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
-import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
+import { type Cluster, CORRUPT, lastingProblem, observe, Refusal, wordsFor } from "../cluster";
 import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
 import { evaluateGate, NO_SPACE } from "./gate";
 import { memberStates } from "./member-states";
@@ -45,14 +45,11 @@ function unhealthy(spec: EtcdSpec, reasons: string[]): ConfigProblem {
   };
 }
 
-function fixFor({ tls, hosts }: EtcdSpec, reasons: string[]): string {
+function fixFor(spec: EtcdSpec, reasons: string[]): string {
   if (reasons.every((reason) => reason.includes(NO_SPACE)))
     return "Set etcd:maintenance.defragment to a new value in an update of its own, then run this update again";
   if (reasons.some((reason) => reason.includes(CORRUPT))) return "Do that first, then run this update again";
-  if (!tls && reasons.some((reason) => /secret "\S+" not found/.test(reason)))
+  if (!spec.tls && reasons.some((reason) => /secret "\S+" not found/.test(reason)))
     return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
-  const look = hosts
-    ? `systemctl status ${hosts.service}, journalctl -u ${hosts.service}`
-    : "kubectl describe pod, kubectl logs";
-  return `Fix these members first (${look}), then run the update again`;
+  return `Fix these members first (${wordsFor(spec).inspection}), then run the update again`;
 }

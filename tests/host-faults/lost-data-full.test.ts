@@ -19,7 +19,7 @@ describeStack("machines lose their data", (stack) => {
     await expect(stack.up()).rejects.toThrow(/^etcd-0, etcd-2: no data .* The data is on etcd-1/);
     await sleep(ATTEMPTS_MS);
     expect([0, 1, 2].map((ordinal) => stack.hasData(ordinal))).toEqual([false, true, false]);
-    await stack.recoverFrom(1);
+    await stack.change({ rollout: { recover: "etcd-1" } });
     await stack.expectWhole();
   });
 
@@ -27,8 +27,7 @@ describeStack("machines lose their data", (stack) => {
     await stack.create();
     stack.loseData(1);
     expect((await stack.preview()).hasChanges).toBe(true);
-    expect(stack.printed).toMatch(/^etcd-1: its data is gone/);
-    expect(stack.printed).not.toContain("rollout.replace");
+    expect(stack.printed).toMatch(/^etcd-1: its data is gone.* set etcd:rollout.replace to etcd-1 /);
     await stack.admit(1, 0);
     await stack.up();
     expect(stack.printed).toMatch(/^etcd-1: is down \(its service etcd is/);
@@ -39,8 +38,7 @@ describeStack("machines lose their data", (stack) => {
     await stack.create({ tls: {} });
     stack.reimage(0);
     await expect(stack.up()).rejects.toThrow(/^etcd-0: its data is gone/);
-    await stack.replace(0, 1);
-    await stack.up();
+    await stack.change({ rollout: { replace: "etcd-0" } });
     await stack.expectWhole();
   });
 
@@ -60,7 +58,7 @@ describeStack("machines lose their data", (stack) => {
     stack.hosts[2].inside("systemctl start --no-block etcd.service");
     await sleep(ATTEMPTS_MS);
     await expect(stack.up()).rejects.toThrow(/The data is on etcd-2/);
-    await stack.recoverFrom(2);
+    await stack.change({ rollout: { recover: "etcd-2" } });
     await stack.expectWhole();
   });
 

@@ -79,9 +79,8 @@ describeStack("a stack is destroyed, lost or mistaken", (stack) => {
     const changes = [
       { service: "etcd2" },
       { configDir: "/etc/other" },
-      { hosts: [first, second] },
+      { hosts: [first, second, { ...third, name: "renamed" }] },
       { hosts: [second, first, third] },
-      { hosts: [first, second, third, { ...first, name: "etcd-3", address: "127.0.0.9" }] },
       { hosts: stack.hostList().map((host, i) => ({ ...host, address: `127.0.0.${i + 1}` })) },
     ];
     for (const change of changes)

@@ -6,6 +6,7 @@ import { parseHosts } from "../../config";
 import {
   annotationsIn,
   BRIDGE,
+  backupFiles,
   cloudInit,
   environmentOf,
   filesOf,
@@ -151,6 +152,19 @@ describe("systemd-analyze verify", () => {
     ["tls", TLS],
   ])("accepts a member on the stage %s", (name, stage) => {
     expect(verify(`etcd-${name}.service`, unitsOf({ ...hardWay, ...here }, stage).controller!)).toBe("");
+  });
+
+  test.each([
+    ["0 3 * * *", ["*-*-* 03:00:00"]],
+    ["*/20 1-2 * JAN,jul *", ["*-01,07-* 01,02:00,20,40:00"]],
+    ["@weekly", ["Sun *-*-* 00:00:00"]],
+    ["5 4 1,15 * mon-wed", ["*-*-01,15 04:05:00", "Mon..Wed *-*-* 04:05:00"]],
+  ])("reads the timer for %s as cron does", (schedule, moments) => {
+    const { spec } = parseHosts({ ...hardWay, backup: { schedule } }, ["server"]);
+    const [, service, timer] = backupFiles(spec, spec.backup!, 0).map(({ content }) => content);
+    expect([verify("etcd-backup.service", service), verify("etcd-backup.timer", timer)]).toEqual(["", ""]);
+    const { stdout } = spawnSync(analyze, ["calendar", ...timer.match(/(?<=^OnCalendar=).*/gm)], { encoding: "utf8" });
+    expect(stdout.match(/(?<=Normalized form: ).*(?= UTC)/g)).toEqual(moments);
   });
 
   test("rejects a broken unit", () => {

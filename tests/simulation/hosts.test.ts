@@ -1,8 +1,9 @@
 import "../world/hosts/commands";
 import "../world/quick";
 import type { HostFault, HostFaultKind } from "../world/hosts/faults";
-import type { HostSchedule } from "../world/hosts/schedule";
+import { type HostSchedule, liveOnHosts } from "../world/hosts/schedule";
 import { liveThroughOnHosts, searchOnHosts } from "../world/hosts/search";
+import { killEverywhere } from "../world/killed";
 
 test("changes of hosts under faults", () => searchOnHosts(), 3_600_000);
 
@@ -35,3 +36,17 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
 };
 
 test.each(Object.entries(REGRESSIONS))("%s", (_, schedule) => liveThroughOnHosts({ replicas: 3, ...schedule }));
+
+describe.each(["grow", "shrink", "replace"])("%s", (change) => {
+  test.each([false, true])(
+    "killed at every step, it restarts no other member; reverted: %s",
+    (revert) =>
+      killEverywhere(async (kill) => {
+        const scenario = await liveOnHosts({ replicas: 3, change, revert, faults: [kill] });
+        scenario.verify();
+        expect(scenario.invariants.evictions).toEqual([]);
+        return scenario;
+      }),
+    600_000,
+  );
+});

@@ -84,6 +84,10 @@ export class Machine {
     return { name, host, port: 22, user, privateKeyFile, hostKey: this.#hostKey.public };
   }
 
+  get isOn(): boolean {
+    return this.#process !== undefined;
+  }
+
   /** Writes a file to the disk of a machine that is off. */
   write(path: string, content: string, mode = 0o644): void {
     const file = join(this.folder, "written", path);

@@ -7,14 +7,14 @@ const DEFINITIONS = `
   message DowngradeInfo { bool enabled = 1; string target = 2; }
   message DowngradeRequest { int32 action = 1; string version = 2; }
   message LogRecord { int64 kind = 1; bytes data = 3; }
-  message LogOwner { uint64 cluster = 2; }
+  message LogOwner { uint64 member = 1; uint64 cluster = 2; }
 `;
 
 interface Messages {
   Status: { version: string; storageVersion: string; downgrade: { enabled: boolean; target: string } | null };
   DowngradeRequest: { action: number; version?: string };
   LogRecord: { kind: Long; data: Uint8Array };
-  LogOwner: { cluster: Long };
+  LogOwner: { member: Long; cluster: Long };
 }
 
 export function decodeAs<Name extends keyof Messages>(name: Name, bytes: Uint8Array): Messages[Name] {

@@ -40,9 +40,16 @@ export class CertificateFiles implements HostsCertificates {
     return certificate && key ? { certificate, key } : (await host.foreignMember())?.leaf(name);
   }
 
-  async writeLeaf(_cluster: Named, { secretName, material }: LeafSecret): Promise<void> {
+  writeLeaf(_cluster: Named, leaf: LeafSecret): Promise<void> {
+    return this.writeLeafOn(
+      this.#hosts.map(({ name }) => name),
+      leaf,
+    );
+  }
+
+  async writeLeafOn(names: string[], { secretName, material }: LeafSecret): Promise<void> {
     const files = leafFiles(this.#spec, secretName, material);
-    await this.#each((host) => host.write(files, [secretName]));
+    await this.#each(async (host) => names.includes(host.name) && host.write(files, [secretName]));
   }
 
   async removeLeaf(name: string): Promise<void> {

@@ -14,14 +14,19 @@ const KEPT = z.object({
 });
 
 export async function readFacts(host: Host): Promise<HostFacts> {
-  const { foreign, installed, next, record, logHead, hasLease, bootstrap, place, kept } = await host.state();
+  const { foreign, installed, next, record, logHead, hasLease, bootstrap, place, kept, copies, schedule } =
+    await host.state();
+  const { clusterId, memberId } = logHead ? idsIn(logHead) : {};
   return {
     name: host.name,
     isForeign: foreign !== undefined,
     isInstalled: installed !== undefined,
     hasTemplate: next !== undefined,
     hasData: logHead !== undefined,
-    clusterId: logHead && clusterIdIn(logHead),
+    clusterId,
+    memberId,
+    copies,
+    schedule,
     hasLease,
     owner: record?.[OWNER],
     bootstrap,
@@ -43,15 +48,17 @@ function keptIn(text: string, host: Host): KeptData {
  * Each file of etcd's log begins with two frames: a checksum, then the IDs of member and cluster. A frame has its length in
  * 8 bytes, and is padded to a multiple of 8.
  */
-function clusterIdIn(head: Buffer): string | undefined {
+function idsIn(head: Buffer): Pick<HostFacts, "clusterId" | "memberId"> {
   try {
     const second = 8 + 8 * Math.ceil(head.readUInt32LE(0) / 8);
     const { kind, data } = decodeAs("LogRecord", head.subarray(second + 8, second + 8 + head.readUInt32LE(second)));
-    const id = String(kind) === "1" ? BigInt(String(decodeAs("LogOwner", data).cluster)) : 0n;
+    if (String(kind) !== "1") return {};
+    const { cluster, member } = decodeAs("LogOwner", data);
     // A missing field is read as 0.
-    return id === 0n ? undefined : id.toString(16);
+    const [clusterId, memberId] = [cluster, member].map((id) => BigInt(String(id)).toString(16).replace(/^0$/, ""));
+    return { clusterId: clusterId || undefined, memberId: memberId || undefined };
   } catch {
     // A damaged log still counts as data.
-    return undefined;
+    return {};
   }
 }

@@ -9,15 +9,18 @@ import {
   environmentOf,
   type HostFile,
   type HostLayout,
+  isSameUnit,
   layoutOf,
   metricsAddress,
   placeIn,
   quote,
   TEMPLATE_HASH,
+  type Tool,
   TRUST_BUNDLE_KEY,
+  toolPath,
   type UnitPlace,
 } from "../../../manifests";
-import type { LivePod } from "../../ports";
+import type { LivePod, Schedule } from "../../ports";
 import { tryGet } from "../etcd";
 import { lastError } from "../exit-reason";
 import { expandHome } from "../home";
@@ -45,6 +48,10 @@ export interface HostState {
    * member run another program than the copied etcd.
    */
   edited: boolean;
+  /** The next service file. */
+  nextText: string;
+  /** Whether the member has that file, but for the hash, which changes with the list of hosts. */
+  isUpToDate: boolean;
   /** Whether the copied etcd, which the next service file starts, is missing or was replaced. */
   lacksBinary: boolean;
   /** Annotations of the workload. */
@@ -73,6 +80,10 @@ export interface HostState {
   kept: string;
   hasLease: boolean;
   place: UnitPlace;
+  /** This host's copy of the `Notes`. */
+  notes: string;
+  copies: string[];
+  schedule: Schedule;
 }
 
 /** Stands for the template hash of a member that does not run and is not about to start. */
@@ -103,9 +114,19 @@ function dataIn({
   bootstrap = "",
   kept = "",
   lease,
-}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease"> {
+  notes = "",
+  copies = "",
+}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease" | "notes" | "copies"> {
   const logHead = head ? Buffer.from(head.replace(/\s/g, ""), "hex") : undefined;
-  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease) };
+  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease), notes, copies: linesOf(copies) };
+}
+
+function scheduleIn({ schedule: files = "", timer = "", failure }: Record<string, string>): Schedule {
+  return { files, isActive: timer.includes("ActiveState=active"), failure: failure?.trim() };
+}
+
+function digestOf(file: string): string {
+  return createHash("sha256").update(readFileSync(file)).digest("hex");
 }
 
 function linesOf(text: string): string[] {
@@ -147,6 +168,8 @@ export class Host {
       installed: TEMPLATE_HASH in installed ? installed : undefined,
       next: next ? wanted : undefined,
       edited: isNext && (unit !== next || runsOther),
+      nextText: next,
+      isUpToDate: isSameUnit(unit, next) && !runsOther,
       lacksBinary: this.#isOther(sections.binary || "none", next),
       record: record ? JSON.parse(record) : undefined,
       needed: filesIn(unit, this.layout()),
@@ -158,6 +181,7 @@ export class Host {
       service: properties,
       log,
       ...dataIn(sections),
+      schedule: scheduleIn(sections),
       place: placeIn(TEMPLATE_HASH in installed ? unit : next),
     };
   }
@@ -190,7 +214,7 @@ export class Host {
 
   /** The member in the form of a pod; undefined if none is installed. */
   async pod(): Promise<LivePod | undefined> {
-    const { running, installed, edited, service, foreign, leaf, log } = await this.state();
+    const { running, installed, next, edited, isUpToDate, service, foreign, leaf, log } = await this.state();
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
     const terminating = service.ActiveState === "deactivating";
@@ -198,16 +222,17 @@ export class Host {
     // gets a hash that no template has, so that the walk starts it.
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
+    const alias = isUpToDate && hash === installed[TEMPLATE_HASH] && { [TEMPLATE_HASH]: next![TEMPLATE_HASH]! };
     const serves = () => this.ssh.memory?.recall([this.name], () => this.#serves()) ?? this.#serves();
     const ready = running !== undefined && !terminating && (await serves());
     return {
       name: this.name,
       uid: hash,
       ordinal: this.ordinal,
-      revision: hash,
+      revision: alias ? alias[TEMPLATE_HASH] : hash,
       ready,
       terminating,
-      annotations: running ?? installed,
+      annotations: { ...(running ?? installed), ...alias },
       ...nameIn(leaf, this.name),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
     };
@@ -229,23 +254,31 @@ export class Host {
 
   /** Copies etcd to the host, unless the host has it. */
   async upload({ file, sha256 }: NonNullable<HostsAccess["upload"]>): Promise<void> {
-    const path = quote(this.hosts.binary);
-    const stamp = `touch -d @${stampOf(this.hosts.binary)}`;
-    const hasIt = `echo ${quote(`${sha256}  ${this.hosts.binary}`)} | sha256sum -c --status 2>/dev/null`;
-    const found = await this.ssh.run(`if ${hasIt}; then ${stamp} ${path}; echo found; fi\n`);
-    if (found.trim() === "found") return;
-    const local = expandHome(file);
-    const digest = createHash("sha256").update(readFileSync(local)).digest("hex");
-    if (digest !== sha256) {
+    await this.#copy(this.hosts.binary, sha256, () => {
+      const digest = digestOf(expandHome(file));
+      if (digest === sha256) return expandHome(file);
       throw new HostError(
         "Command",
         this.name,
         `binary.file ${file} has the SHA-256 ${digest}, but binary.sha256 is ${sha256}`,
       );
-    }
-    const folder = quote(dirname(this.hosts.binary));
+    });
+  }
+
+  /** The same for a tool that comes with it. */
+  uploadTool(tool: Tool, file: string): Promise<void> {
+    return this.#copy(toolPath(this.hosts, tool), digestOf(file), () => file);
+  }
+
+  async #copy(target: string, sha256: string, source: () => string): Promise<void> {
+    const path = quote(target);
+    const stamp = `touch -d @${stampOf(this.hosts.binary)}`;
+    const hasIt = `echo ${quote(`${sha256}  ${target}`)} | sha256sum -c --status 2>/dev/null`;
+    const found = await this.ssh.run(`if ${hasIt}; then ${stamp} ${path}; echo found; fi\n`);
+    if (found.trim() === "found") return;
+    const folder = quote(dirname(target));
     const command = `set -e; umask 022; mkdir -p ${folder}; cat >${path}.new; chmod 0755 ${path}.new; echo "${sha256}  ${path}.new" | sha256sum -c --quiet; ${stamp} ${path}.new; mv -f ${path}.new ${path}`;
-    await this.ssh.feed(`/bin/sh -c ${quote(command)}`, createReadStream(local), UPLOAD_TIMEOUT_MS);
+    await this.ssh.feed(`/bin/sh -c ${quote(command)}`, createReadStream(source()), UPLOAD_TIMEOUT_MS);
   }
 
   /**

@@ -5,7 +5,9 @@ import {
   type HostSet,
   type KubeObject,
   memberBundleKey,
+  metricsAddress,
   TEMPLATE_HASH,
+  TRIAL_PORT_OFFSET,
   TRUST_REVISION,
   trustFiles,
 } from "../../../manifests";
@@ -13,12 +15,15 @@ import type { HostsPorts, LivePod, LiveWorkload, MembersPort, Named, Platform } 
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
+import { FormerHosts, formerPodName } from "./former-hosts";
 import { Host } from "./host";
 import { Installation } from "./installation";
-import { LeaseFile, ledgerIn } from "./lease-file";
+import { LeaseFile } from "./lease-file";
+import { NotesFiles, newestNotes } from "./notes";
 import { lacksScript } from "./scripts";
+import { HostSnapshots, trialPodOn } from "./snapshots";
 import { Ssh } from "./ssh";
-import { SshTransport } from "./transport";
+import { type Place, SshTransport } from "./transport";
 
 /**
  * The members on hosts. Each is a systemd service. Its template is the next service file, which is written to every host
@@ -28,8 +33,9 @@ import { SshTransport } from "./transport";
  */
 export class HostsAdapter implements MembersPort {
   /** This and the other ports to the same hosts. */
-  readonly ports: Pick<HostsPorts, keyof Platform | "hosts">;
+  readonly ports: Pick<HostsPorts, keyof Platform | "hosts" | "snapshots">;
   readonly #hosts: Host[];
+  readonly #former: Host[];
   readonly #spec: HostsSpec;
   readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
   readonly #upload: HostsAccess["upload"];
@@ -48,23 +54,40 @@ export class HostsAdapter implements MembersPort {
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
       return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, adopts)];
     });
+    this.#former = (access.former ?? []).map((ssh) => {
+      // Its answers must not be remembered as those of the member's new machine.
+      const own = new Ssh({ ...ssh, name: formerPodName(ssh.place) });
+      return new Host(own, ssh.place, this.#hosts.length, this.#spec, false);
+    });
     const lock = new LeaseFile(this.#hosts[0]!);
+    const notes = new NotesFiles(this.#hosts, lock);
     this.ports = {
       members: this,
       certificates: new CertificateFiles(this.#hosts, this.#spec),
       lock,
-      ledger: ledgerIn(lock),
-      hosts: new Installation(this.#hosts, this.#spec, access),
+      ledger: notes,
+      hosts: new Installation(this.#hosts, this.#spec, access, notes, new FormerHosts(this.#former, this.#spec)),
+      snapshots: new HostSnapshots(this.#hosts, this.#spec, access.upload),
     };
   }
 
   /** Opens connections to the members' ports. */
   transport(): SshTransport {
-    return new SshTransport(new Map(this.#hosts.map((host) => [host.name, host])));
+    const trialOn = ({ ssh, place }: Host): Place => ({
+      ssh,
+      open: (port) => ssh.forward(metricsAddress(place), port + TRIAL_PORT_OFFSET),
+    });
+    return new SshTransport(
+      new Map<string, Place>([
+        ...this.#hosts.map((host) => [host.name, host] as const),
+        ...this.#hosts.map((host) => [trialPodOn(host.name), trialOn(host)] as const),
+        ...this.#former.map((host) => [formerPodName(host.place), host] as const),
+      ]),
+    );
   }
 
   async close(): Promise<void> {
-    await this.#each(({ ssh }) => ssh.close());
+    await Promise.all([...this.#hosts, ...this.#former].map(({ ssh }) => ssh.close()));
   }
 
   /** The hosts' present time, in milliseconds since 1970; undefined before the first `ping`. */
@@ -103,18 +126,20 @@ export class HostsAdapter implements MembersPort {
       const foreign = (await this.#foreignMembers())[0];
       if (foreign) return this.#set(FOREIGN_TEMPLATE, await foreign.template(spec));
       // The first update writes the service file to every host before it installs any.
-      if (states.every(({ installed }) => installed === undefined)) return undefined;
+      if (states.every(({ installed, next, logHead }) => !installed && !(next && logHead))) return undefined;
     }
     // A host without data may have run an old install script.
     const best = [...written.filter(({ logHead }) => logHead), ...written];
     const template = best[0]?.next ?? states.find(({ installed }) => installed)?.installed;
     const hashes = new Set(states.map(({ next }) => next?.[TEMPLATE_HASH]));
     const { [TEMPLATE_HASH]: hash = "none", ...others } = template ?? {};
-    return this.#set(hashes.size === 1 ? hash : `mixed-${[...hashes].join("-")}`, {
-      annotations: best.find(({ record }) => record !== undefined)?.record ?? {},
+    const record = best.find((state) => state.record !== undefined)?.record;
+    const set = this.#set(hashes.size === 1 ? hash : `mixed-${[...hashes].join("-")}`, {
+      annotations: { ...record, ...newestNotes(states.map(({ notes }) => notes))?.annotations },
       // If the hosts have different templates, leave the hash out: the walk then writes the template again.
       templateAnnotations: hashes.size === 1 ? { ...others, [TEMPLATE_HASH]: hash } : others,
     });
+    return states.some(({ installed }) => installed) ? set : { ...set, replicas: 0 };
   }
 
   #set(revision: string, annotations: Pick<LiveWorkload, "annotations" | "templateAnnotations">): LiveWorkload {

@@ -1,10 +1,13 @@
 import { basename, dirname } from "node:path/posix";
 import type { ConfigProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import { type Bootstrap, bootstrapFile, type HostFile, leafFiles, OWNER, trustFiles } from "../../../manifests";
-import type { HostFacts, HostsPort, KeptData, LostFolder, Takeover } from "../../ports";
+import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } from "../../ports";
 import { takeoverOf } from "./adoption";
+import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
+import type { FormerHosts } from "./former-hosts";
 import type { Host } from "./host";
+import type { NotesFiles } from "./notes";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
 import { strangersOn } from "./strangers";
 
@@ -15,8 +18,12 @@ export class Installation implements HostsPort {
   /** Whether members that somebody else has set up may be taken over. */
   readonly #adopts: boolean;
   readonly #upload: HostsAccess["upload"];
+  readonly #notes: NotesFiles;
+  readonly #former: FormerHosts;
 
-  constructor(hosts: Host[], spec: HostsSpec, { adopt, upload }: HostsAccess) {
+  constructor(hosts: Host[], spec: HostsSpec, { adopt, upload }: HostsAccess, notes: NotesFiles, former: FormerHosts) {
+    this.#notes = notes;
+    this.#former = former;
     this.#hosts = hosts;
     this.#spec = spec;
     this.#adopts = adopt === true;
@@ -36,6 +43,22 @@ export class Installation implements HostsPort {
 
   retire(names: string[]): Promise<void> {
     return this.#on(names, ({ ssh }) => ssh.run(retireScript(this.#spec)));
+  }
+
+  wipe(names: string[], keeps = false): Promise<void> {
+    return this.#on(names, ({ ssh }) => ssh.run(wipeScript(this.#spec, keeps)));
+  }
+
+  annotate(annotations: Record<string, string>): Promise<void> {
+    return this.#notes.change({ annotations });
+  }
+
+  formerPod({ name }: { name: string }): Promise<LivePod | undefined> {
+    return this.#former.pod(name);
+  }
+
+  release({ name }: { name: string }, owner: string): Promise<void> {
+    return this.#former.release(name, owner);
   }
 
   writeBootstrap(names: string[], data: Bootstrap): Promise<void> {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { KubeObject } from "../../../manifests";
-import type { HostsLock, LedgerStore } from "../../ports";
+import type { HostsLock } from "../../ports";
 import type { Host } from "./host";
 import { HostError } from "./host-error";
 import { exchangeScript, removeScript } from "./scripts";
@@ -45,24 +45,6 @@ export class LeaseFile implements HostsLock {
       return { ...object, metadata: { ...metadata, resourceVersion: digest(content) } };
     throw new HostError("Conflict", this.host.name, "another update has taken the Lease of this cluster");
   }
-}
-
-const LEDGER = "pulumi-etcd/ledger";
-
-/** The ledger is an annotation in that file. */
-export function ledgerIn(file: LeaseFile): LedgerStore {
-  return {
-    read: async () => ({
-      text: (await file.read())?.metadata.annotations?.[LEDGER],
-      place: "lease.json on the first host",
-    }),
-
-    async write(_cluster, text) {
-      const lease = await file.read();
-      const annotations = { ...lease?.metadata.annotations, [LEDGER]: text };
-      if (lease) await file.replace({ ...lease, metadata: { ...lease.metadata, annotations } });
-    },
-  };
 }
 
 function digest(content: string): string {

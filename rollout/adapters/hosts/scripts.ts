@@ -1,5 +1,6 @@
 import type { HostsSpec } from "../../../config";
 import {
+  backupUnits,
   foldersOf,
   foundingService,
   type HostFile,
@@ -12,6 +13,7 @@ import {
   putFile,
   quote,
   shellScript,
+  trialService,
 } from "../../../manifests";
 import { stampOf } from "./copied-binary";
 
@@ -37,7 +39,7 @@ const PROGRAM = [
 
 /** Prints the state of a host, read at one moment. */
 export function inspectScript(hosts: HostsSpec): string {
-  const { bootstrap, kept, log, nextUnit, record, state, tls, unit } = layoutOf(hosts);
+  const { bootstrap, kept, log, nextUnit, notes, record, staging, state, tls, unit } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const show = (name: string, path: string) => [`section ${name}`, `cat ${quote(path)} 2>/dev/null || true`];
   const lastLines = `journalctl --quiet --lines=60 --output=cat _SYSTEMD_UNIT=${service} 2>/dev/null || true`;
@@ -56,6 +58,10 @@ export function inspectScript(hosts: HostsSpec): string {
     ...show("unit", unit),
     ...show("next", nextUnit),
     ...show("record", record),
+    ...show("notes", notes),
+    ...scheduleLines(hosts),
+    "section copies",
+    `ls ${quote(staging)} 2>/dev/null || true`,
     ...show("leaf", `${tls}/server/tls.crt`),
     // People write these two, perhaps without a last line break.
     "section bootstrap",
@@ -73,8 +79,8 @@ export function inspectScript(hosts: HostsSpec): string {
     "section files",
     `find ${quote(tls)} -type f 2>/dev/null || true`,
     "section data",
-    // A new file system has `lost+found`.
-    `ls -A ${quote(hosts.dataDir)} 2>/dev/null | grep -vx "lost+found" | head -n 4 || true`,
+    // A new file system has `lost+found`. The others are folders that updates have set aside.
+    `ls -A ${quote(hosts.dataDir)} 2>/dev/null | grep -vxE "lost[+]found|member[.](left[.].*|without-log[.].*|restore)" | head -n 4 || true`,
     "section log",
     // Only if systemd has started the service again because it had failed, or is about to. systemd's own lines about the
     // service are left out.
@@ -88,6 +94,22 @@ export function inspectScript(hosts: HostsSpec): string {
     // This program makes the folder for its state before it writes any certificate.
     `if [ ! -e ${quote(state)} ]; then find ${quote(tls)} ! -type d 2>/dev/null | head -n 4; fi`,
   ]);
+}
+
+function scheduleLines(hosts: HostsSpec): string[] {
+  const { service, timer, paths } = backupUnits(hosts);
+  return [
+    "section schedule",
+    `cat ${paths.map(quote).join(" ")} 2>/dev/null || true`,
+    `if [ -e ${quote(paths[2])} ]; then`,
+    "  section timer",
+    `  systemctl show ${quote(timer)} --property=ActiveState`,
+    `  if systemctl --quiet is-failed ${quote(service)}; then`,
+    "    section failure",
+    `    journalctl --quiet --lines=1 --output=cat _SYSTEMD_UNIT=${quote(service)} 2>/dev/null || true`,
+    "  fi",
+    "fi",
+  ];
 }
 
 /** The sections of a script's output, by name. */
@@ -220,20 +242,33 @@ export function removeScript(paths: string[]): string {
   return shellScript([`rm -rf ${paths.map(quote).join(" ")}`]);
 }
 
-/** A service that somebody else has set up, and that was not taken over yet, runs on. */
-function removeServices(hosts: HostsSpec): string[] {
-  const remove = (name: string): string[] => [
+export function removeUnit(name: string): string[] {
+  return [
     `  systemctl disable ${quote(name)} >/dev/null 2>&1 || true`,
     `  systemctl stop ${quote(name)} >/dev/null 2>&1 || true`,
     `  rm -f ${quote(`/etc/systemd/system/${name}`)}`,
   ];
+}
+
+export function removeSchedule(hosts: HostsSpec): string[] {
+  const { service, timer, paths } = backupUnits(hosts);
+  return [
+    `if [ -e ${quote(paths[0])} ]; then`,
+    ...[timer, service].flatMap(removeUnit),
+    `  rm -f ${quote(paths[0])}`,
+    "fi",
+  ];
+}
+
+/** A service that somebody else has set up, and that was not taken over yet, runs on. */
+export function removeServices(hosts: HostsSpec): string[] {
   const service = `${hosts.service}.service`;
   return [
     ...RUNNING,
     isOwn(layoutOf(hosts).unit),
     `if own || running ${quote(service)} | grep -q "^PULUMI_ETCD_"; then`,
-    ...remove(foundingService(hosts)),
-    ...remove(service),
+    ...removeUnit(foundingService(hosts)),
+    ...removeUnit(service),
     "fi",
     "systemctl daemon-reload",
   ];
@@ -241,8 +276,17 @@ function removeServices(hosts: HostsSpec): string[] {
 
 /** Stops the member permanently and removes its files, but not its data. */
 export function uninstallScript(hosts: HostsSpec): string {
+  return shellScript(uninstallLines(hosts));
+}
+
+export function uninstallLines(hosts: HostsSpec): string[] {
   const { state, tls } = layoutOf(hosts);
-  return shellScript([...removeServices(hosts), `rm -rf ${quote(state)} ${quote(tls)}`]);
+  return [
+    ...removeSchedule(hosts),
+    ...removeUnit(trialService(hosts)),
+    ...removeServices(hosts),
+    `rm -rf ${quote(state)} ${quote(tls)}`,
+  ];
 }
 
 /** Removes the member's service. A database without a log is set aside: etcd would mix it into a new cluster. */

@@ -1,17 +1,17 @@
 import { problem } from "../../../config";
-import { type KubeOperation, type Running, withNewVolumes } from "../../action";
+import { type Operation, type Running, withNewVolumes } from "../../action";
 import { spreadNotes } from "../../checks";
-import { type KubeObservation, type Replacement, readReplacement } from "../../cluster";
-import type { KubePorts } from "../../ports";
+import { isOnKubernetes, type Observation, type Replacement, readReplacement } from "../../cluster";
 import { MemberReplacement } from "./replacement";
 import { dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
 import { REPLACE } from "./request";
 
+export { readState } from "./replacement";
 export { planReplacements, replacementOf } from "./replacement-plan";
+export { replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /** Replaces the member that the config names, because its data is lost, and finishes an interrupted replacement. */
-export const replace: KubeOperation<{ asked: string | undefined }> = {
-  needsKubernetes: true,
+export const replace: Operation<{ asked: string | undefined }> = {
   requests: [REPLACE],
   isPlannedOnce: true,
 
@@ -31,14 +31,14 @@ export const replace: KubeOperation<{ asked: string | undefined }> = {
 
   async run(running, { asked }) {
     await forgetCalledOff((await running.look()).observation, asked);
-    const find = (observation: KubeObservation) => dueReplacements(observation, running.request.spec, asked);
+    const find = (observation: Observation) => dueReplacements(observation, running.request.spec, asked);
     await replaceEach(running, await running.whileAnswering(find));
   },
 
   async remarks(planning) {
     const { cluster, pods } = (await planning.live()).observation;
     const moves = planning.parts.some(({ steps }) => steps?.some(({ effect }) => effect === "delete-volume"));
-    return moves ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
+    return moves || !isOnKubernetes(cluster) ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
   },
 
   *liveOnly({ rollout: before }, { rollout }) {
@@ -52,7 +52,7 @@ export const replace: KubeOperation<{ asked: string | undefined }> = {
   },
 };
 
-export async function replaceEach(running: Running<KubePorts>, replacements: Replacement[]): Promise<void> {
+export async function replaceEach(running: Running, replacements: Replacement[]): Promise<void> {
   for (const replacement of replacements) {
     const { observation } = await running.look();
     await new MemberReplacement(observation.cluster, replacement, running.journal).run();

@@ -2,8 +2,10 @@ import { type ConfigProblem, type EtcdSpec, peerUrl, withoutToken } from "../../
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
-  type KubeObservation,
+  hasKubernetes,
+  isOnKubernetes,
   namedOrdinal,
+  type Observation,
   ordinalOf,
   type PlanStep,
   Refusal,
@@ -11,7 +13,7 @@ import {
   readReplacement,
   writeReplacement,
 } from "../../cluster";
-import { claimName, hasLostData, isUnwanted, nextStorage, ownStorage, readClaim } from "../../data";
+import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
 import { memberAt } from "../resize";
@@ -19,13 +21,14 @@ import { readState, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";
 import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
+import { seatOf } from "./seat-of";
 
 /**
  * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of
  * `rollout.replace`, if it is due.
  */
 export async function dueReplacements(
-  observation: KubeObservation,
+  observation: Observation,
   spec: EtcdSpec,
   asked: string | undefined,
 ): Promise<Replacement[]> {
@@ -38,7 +41,8 @@ export async function dueReplacements(
 }
 
 /** The StorageClass may have changed since a replacement began, or stopped working. */
-async function resumed(observation: KubeObservation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacement): Promise<Replacement> {
+  if (!hasKubernetes(observation)) return begun;
   const fresh = await replacementOf(observation, spec, begun.token);
   const { formerId, storage, proof } = fresh;
   const isUntouched = formerId !== undefined && formerId === begun.formerId;
@@ -52,47 +56,37 @@ async function resumed(observation: KubeObservation, spec: EtcdSpec, begun: Repl
 }
 
 /** Whether the member has joined once, and its process fails now. */
-function isBroken({ cluster, pods, members = [] }: KubeObservation, replacement: Replacement): boolean {
+function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
   return hasJoined && pods.some((pod) => pod.ordinal === ordinal && pod.trouble !== undefined);
 }
 
 /** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */
-function dropped({ workload, members }: KubeObservation): Replacement[] {
+function dropped({ workload, members }: Observation): Replacement[] {
   const { replacing } = readReplacement(workload!);
   return replacing?.proof && members ? [{ ...replacing, proof: "dropped" }] : [];
 }
 
-export async function replacementOf(
-  { cluster, workload, pods, members = [] }: KubeObservation,
-  spec: EtcdSpec,
-  token: string,
-): Promise<Replacement> {
-  const ordinal = namedOrdinal(cluster.spec, { token });
-  const claim = await readClaim(cluster, ordinal);
-  const formerId = memberAt(cluster, ordinal, members)?.id;
-  // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
-  const isEmpty =
-    !claim ||
-    claim.status?.phase === "Pending" ||
-    hasLostData(pods.find((pod) => pod.ordinal === ordinal)?.trouble ?? "");
-  return {
-    token,
-    formerId,
-    formerClaim: claim?.metadata.uid,
-    storage: ownStorage(workload!, spec),
-    proof: isEmpty ? undefined : "due",
-  };
+export async function replacementOf(observation: Observation, spec: EtcdSpec, token: string): Promise<Replacement> {
+  const { cluster, members = [] } = observation;
+  const formerId = memberAt(cluster, namedOrdinal(cluster.spec, { token }), members)?.id;
+  const seat = seatOf(cluster.withSpec({ ...cluster.spec, storage: spec.storage }), { token });
+  return { token, formerId, ...(await seat.describe(observation)) };
 }
 
 /**
  * The replacement that an earlier update has begun. As long as the former member is there, it can be called off: then it
  * is undefined.
  */
-function begunReplacement({ workload, members }: KubeObservation, asked: string | undefined): Replacement | undefined {
+function begunReplacement(
+  { cluster, workload, members }: Observation,
+  asked: string | undefined,
+): Replacement | undefined {
   const { replacing } = readReplacement(workload!);
-  if (!replacing || replacing.proof === "dropped") return undefined;
+  // Its host may have left the config.
+  if (!replacing || replacing.proof === "dropped" || namedOrdinal(cluster.spec, replacing) === undefined)
+    return undefined;
   const isAsked = asked !== undefined && withoutToken(asked) === withoutToken(replacing.token);
   if (isAsked && replacing.reason === undefined) return { ...replacing, token: asked };
   const isRemoved = !replacing.proof && members !== undefined && !members.some(({ id }) => id === replacing.formerId);
@@ -102,7 +96,7 @@ function begunReplacement({ workload, members }: KubeObservation, asked: string 
 }
 
 /** Forgets a replacement that was called off. Otherwise its member would still count after it has left the cluster. */
-export async function forgetCalledOff(observation: KubeObservation, asked: string | undefined): Promise<void> {
+export async function forgetCalledOff(observation: Observation, asked: string | undefined): Promise<void> {
   const { workload, members, cluster } = observation;
   if (!workload || !members) return;
   const { replacing } = readReplacement(workload);
@@ -110,11 +104,11 @@ export async function forgetCalledOff(observation: KubeObservation, asked: strin
   if (replacing.reason === undefined)
     await changeLedger(cluster, (ledger) => withCalledOff(ledger, { kind: "replace", value: replacing.token }));
   // The record of a proof stays until its probe is removed.
-  if (!replacing.proof) await writeReplacement(cluster.ports.kube, workload.object, {});
+  if (!replacing.proof) await writeReplacement(cluster.ports, workload, {});
 }
 
 /** What speaks for and against a value of `rollout.replace`. */
-export function replacementCase(observation: KubeObservation, spec: EtcdSpec, token: string): Case {
+export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case {
   const { workload, pods, members } = observation;
   const { replacing } = readReplacement(workload!);
   return {
@@ -130,11 +124,11 @@ export function replacementCase(observation: KubeObservation, spec: EtcdSpec, to
   };
 }
 
-async function obstacleTo(observation: KubeObservation, replacement: Replacement): Promise<ConfigProblem | undefined> {
+async function obstacleTo(observation: Observation, replacement: Replacement): Promise<ConfigProblem | undefined> {
   return (
     membershipProblem(observation, replacement) ??
     (await unhealthyProblem(observation, replacement)) ??
-    volumeProblem(observation, replacement)
+    (hasKubernetes(observation) ? volumeProblem(observation, replacement) : undefined)
   );
 }
 
@@ -143,7 +137,7 @@ interface ReplacementPlan {
   notes: string[];
   warnings?: string[];
   /** The cluster afterwards. */
-  after: KubeObservation;
+  after: Observation;
 }
 
 interface ReplacementsPlan extends Part {
@@ -154,10 +148,7 @@ interface ReplacementsPlan extends Part {
 }
 
 /** Plans one replacement after the other. Throws `Refusal` if one could cost the quorum or data, or cannot be carried out. */
-export async function planReplacements(
-  before: KubeObservation,
-  replacements: Replacement[],
-): Promise<ReplacementsPlan> {
+export async function planReplacements(before: Observation, replacements: Replacement[]): Promise<ReplacementsPlan> {
   const plan: ReplacementsPlan = { steps: [], notes: [], started: [] };
   let observation = before;
   for (const replacement of replacements) {
@@ -171,7 +162,7 @@ export async function planReplacements(
   return { ...plan, after: { observation } };
 }
 
-async function planReplacement(observation: KubeObservation, replacement: Replacement): Promise<ReplacementPlan> {
+async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
   const { cluster, workload, pods, leader, members, blamed } = observation;
   const proof = replacement.proof ? [proofStep(replacement)] : [];
   if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
@@ -181,30 +172,36 @@ async function planReplacement(observation: KubeObservation, replacement: Replac
   const found = await obstacleTo(observation, replacement);
   if (found) throw new Refusal([found]);
   return {
-    steps: [...proof, ...steps.map(replacementPlanStep)],
-    warnings: replacement.proof && (await probeFor(cluster, workload!, replacement).warnings()),
+    steps: [...proof, ...steps.map((step) => replacementPlanStep(step, cluster.spec, replacement))],
+    warnings:
+      replacement.proof && isOnKubernetes(cluster)
+        ? await probeFor(cluster, workload!, replacement).warnings()
+        : undefined,
     notes: notesFor(observation, replacement, steps),
     after: afterReplacement(observation, replacement),
   };
 }
 
-function notesFor({ cluster, pods }: KubeObservation, replacement: Replacement, steps: ReplacementStep[]): string[] {
+function notesFor({ cluster, pods }: Observation, replacement: Replacement, steps: ReplacementStep[]): string[] {
   const does = (kind: ReplacementStep["kind"]) => steps.some((step) => step.kind === kind);
   const member = withoutToken(replacement.token);
   const isHealthy = pods.some(({ name, ready }) => name === member && ready);
-  const claim = claimName(cluster.spec, namedOrdinal(cluster.spec, replacement));
+  const { spec } = cluster;
+  const volume = spec.hosts
+    ? `${spec.hosts.dataDir}/member on ${member}`
+    : `PersistentVolumeClaim ${claimName(spec, namedOrdinal(spec, replacement))}`;
   return [
     ...(does("remove") && isHealthy && replacement.reason === undefined
       ? [
           `${member} is healthy, and is replaced because etcd:rollout.replace names it: until it has copied the data, the cluster survives one failure less`,
         ]
       : []),
-    ...(does("delete-volume") ? [`PersistentVolumeClaim ${claim} is deleted, with what is left on it`] : []),
+    ...(does("delete-volume") && replacement.reason !== "new" ? [`${volume} is deleted, with what is left on it`] : []),
   ];
 }
 
 /** The new member runs on the workload's present template, and is registered under the URL of that. */
-function afterReplacement(observation: KubeObservation, replacement: Replacement): KubeObservation {
+function afterReplacement(observation: Observation, replacement: Replacement): Observation {
   const { workload, cluster, pods, members = [], leader } = observation;
   const { templateAnnotations: annotations, updateRevision: revision } = workload!;
   const ordinal = namedOrdinal(cluster.spec, replacement);

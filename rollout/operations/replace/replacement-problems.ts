@@ -11,9 +11,11 @@ import {
   type KubeObservation,
   lastingProblem,
   namedOrdinal,
+  type Observation,
   ordinalOf,
   type Replacement,
   readReplacement,
+  wordsFor,
 } from "../../cluster";
 import { may, roomProblem } from "../../data";
 import { learnerProblem, shutWithout } from "../resize";
@@ -21,27 +23,33 @@ import { isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
-function problem({ cluster }: KubeObservation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
+function problem({ cluster }: Observation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
   const { token, reason, storage = cluster.spec.storage } = replacement;
   if (reason === undefined) return { path: "etcd:rollout.replace", value: token, rule, fix };
+  if (reason === "new") return { path: `etcd:hosts[${token}]`, rule, fix };
   return { path: "etcd:storage.class", value: storage.className, rule, fix };
 }
 
 /** How to do without the replacement. */
 function leave({ reason }: Replacement): string {
-  return reason === undefined ? "Leave it out" : "Set it back to what it was";
+  return reason !== "class" ? "Leave it out" : "Set it back to what it was";
 }
 
-export function silentProblem(observation: KubeObservation, replacement: Replacement): ConfigProblem {
+function done({ reason }: Replacement): string {
+  return reason === "new" ? "added" : "replaced";
+}
+
+export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
   const why = observation.silence ?? "no member answers";
   if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
-  const rule = `a member is replaced only while more than half of the members answer: ${why}`;
-  const fix = `${leave(replacement)} until more than half of them run (kubectl get pods). If most volumes are lost, set etcd:rollout.recover instead, see docs/recovery.md (Most of the volumes are lost)`;
+  const { overview, volumes, lostMajority } = wordsFor(observation.cluster.spec);
+  const rule = `a member is ${done(replacement)} only while more than half of the members answer: ${why}`;
+  const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set etcd:rollout.recover instead, see ${lostMajority}`;
   return problem(observation, replacement, rule, fix);
 }
 
 /** What etcd itself would refuse, or could not do safely. */
-export function membershipProblem(observation: KubeObservation, replacement: Replacement): ConfigProblem | undefined {
+export function membershipProblem(observation: Observation, replacement: Replacement): ConfigProblem | undefined {
   const { cluster, members = [] } = observation;
   const { spec } = withReplaced(cluster, replacement);
   if (spec.replicas === 1) {
@@ -57,7 +65,7 @@ export function membershipProblem(observation: KubeObservation, replacement: Rep
     const rule = `requires etcd ${floor} or later, because ${promotionRisk(spec.version)}`;
     const other =
       replacement.reason === undefined
-        ? "Replace the member by hand, as docs/recovery.md says (Replace a member by hand)"
+        ? `Replace the member by hand, as ${wordsFor(spec).recovery} says (Replace a member by hand)`
         : `${leave(replacement)}, and raise etcd:version first`;
     return problem(observation, replacement, rule, other);
   }
@@ -69,7 +77,7 @@ export function membershipProblem(observation: KubeObservation, replacement: Rep
 
 /** Moves to another StorageClass come last, when all that was wrong is right again: the preview as a whole judges that. */
 export async function unhealthyProblem(
-  observation: KubeObservation,
+  observation: Observation,
   replacement: Replacement,
 ): Promise<ConfigProblem | undefined> {
   // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
@@ -82,19 +90,20 @@ export async function unhealthyProblem(
   if (shut === undefined) return undefined;
   const { rule, fix } = othersDown(observation, name) ?? {
     rule: shut,
-    fix: `Fix these members first (kubectl describe pod, kubectl logs). ${leave(replacement)} until they are healthy`,
+    fix: `Fix these members first (${wordsFor(cluster.spec).inspection}). ${leave(replacement)} until they are healthy`,
   };
   return problem(
     observation,
     replacement,
-    `${name} is replaced only while all other members are healthy: ${rule}`,
+    `${name} is ${done(replacement)} only while all other members are healthy: ${rule}`,
     fix,
   );
 }
 
 /** Either the wrong member is named, or several are down. etcd admits no new member as long as a voter is down. */
-function othersDown({ pods, members = [] }: KubeObservation, named: string): RuleAndFix | undefined {
-  const isDown = (name: string): boolean => pods.some((pod) => pod.name === name && !pod.ready);
+function othersDown(observation: Observation, named: string): RuleAndFix | undefined {
+  const { members = [] } = observation;
+  const isDown = (name: string): boolean => downMembers(observation).includes(name);
   const others = members.filter(({ name }) => name !== named && isDown(name));
   if (others.length === 0) return undefined;
   const names = others.map(({ name }) => name).join(" and ");
@@ -105,6 +114,12 @@ function othersDown({ pods, members = [] }: KubeObservation, named: string): Rul
       ? `Fix ${names} first. If the data there is lost too, run ${commands}, and then replace one member after the other`
       : `${named} is healthy: if you mean the broken member, name ${others[0]!.name} instead`,
   };
+}
+
+/** A pod is missing only for a moment, but nobody installs a member on a new machine. */
+export function downMembers({ cluster, pods }: Observation): string[] {
+  const names = (cluster.spec.hosts?.members ?? pods).map(({ name }) => name);
+  return names.filter((name) => !pods.some((pod) => pod.name === name && pod.ready));
 }
 
 /** What speaks against the new volume even before its proof. */

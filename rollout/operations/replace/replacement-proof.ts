@@ -1,5 +1,6 @@
 import { describeProblem, problem, withoutToken } from "../../../config";
 import {
+  type Cluster,
   FatalError,
   type Journal,
   type KubeCluster,
@@ -15,11 +16,11 @@ import { proofStep } from "./replacement-steps";
 import { removeProbe, VolumeProbe } from "./volume-probe";
 
 /** Returns the workload that has the record. */
-export function recordReplacement(cluster: KubeCluster, record: ReplacementRecord): Promise<LiveWorkload> {
+export function recordReplacement(cluster: Cluster, record: ReplacementRecord): Promise<LiveWorkload> {
   return cluster.wait("the replacement to be recorded", async () => {
     const workload = await cluster.workload();
     if (!workload) return "there is no workload";
-    await writeReplacement(cluster.ports.kube, workload.object, record);
+    await writeReplacement(cluster.ports, workload, record);
     return { done: workload };
   });
 }

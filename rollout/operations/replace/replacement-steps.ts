@@ -1,7 +1,8 @@
 import { type EtcdSpec, withoutToken } from "../../../config";
-import type { Effect, PlanStep, Replacement } from "../../cluster";
+import { type Effect, type PlanStep, type Replacement, wordsFor } from "../../cluster";
 import type { VolumeState } from "../../data";
 import { allSteps } from "../../walk";
+import { sizePlanStep } from "../resize";
 
 /** The member that is being replaced, at one moment. */
 export interface ReplacementState {
@@ -83,8 +84,17 @@ const EFFECTS: Record<ReplacementStep["kind"], Effect> = {
 };
 
 /** The member has no vote while it is away, so the others keep their quorum however few they are. */
-export function replacementPlanStep(step: ReplacementStep): PlanStep {
-  return { ...step, pass: "replace", effect: EFFECTS[step.kind], text: replacementStepText(step) };
+export function replacementPlanStep(step: ReplacementStep, spec: EtcdSpec, { reason }: Replacement): PlanStep {
+  if (reason === "new") return joiningStep(step);
+  return { ...step, pass: "replace", effect: EFFECTS[step.kind], text: replacementStepText(step, spec) };
+}
+
+/** The same steps, on a host that has had no member. */
+function joiningStep(step: ReplacementStep): PlanStep {
+  const { kind, member } = step;
+  if (kind === "add" || kind === "start" || kind === "promote") return sizePlanStep({ kind, member });
+  const text = kind === "delete-volume" ? `set aside what ${member} has in its data directory` : textOf(step, {});
+  return { ...step, effect: "none", text: `grow: ${text}` };
 }
 
 /** The step before all others: they begin only when a new volume is known to work. */
@@ -98,11 +108,12 @@ export function proofStep({ token, proof }: Replacement): PlanStep {
 }
 
 /** The text of a step. A preview prints it, and an update records it. */
-export function replacementStepText(step: ReplacementStep): string {
-  return `replace: ${textOf(step)}`;
+export function replacementStepText(step: ReplacementStep, spec: Pick<EtcdSpec, "hosts"> = {}): string {
+  return `replace: ${textOf(step, spec)}`;
 }
 
-function textOf(step: ReplacementStep): string {
+function textOf(step: ReplacementStep, spec: Pick<EtcdSpec, "hosts">): string {
+  const { volume } = wordsFor(spec);
   switch (step.kind) {
     case "disarm":
       return `disarm the alarm CORRUPT of ${step.member}`;
@@ -111,13 +122,13 @@ function textOf(step: ReplacementStep): string {
     case "remove":
       return `remove ${step.member} from the cluster`;
     case "delete-volume":
-      return `delete the volume of ${step.member}`;
+      return `delete the ${volume} of ${step.member}`;
     case "create-volume":
       return `create a volume ${volumeText(step.storage)} for ${step.member}`;
     case "add":
       return `add ${step.member} as a learner`;
     case "start":
-      return `start ${step.member} on a new volume`;
+      return `start ${step.member} on a new ${volume}`;
     case "promote":
       return `promote ${step.member} to a voter`;
   }

@@ -2,64 +2,54 @@ import { peerUrl, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import {
   CALL_DEADLINE_MS,
+  type Cluster,
   CORRUPT,
   carryOutSteps,
-  FatalError,
   type Journal,
-  type KubeCluster,
-  type KubeObservation,
   namedOrdinal,
+  type Observation,
   type Replacement,
   type StepwiseChange,
+  wordsFor,
 } from "../../cluster";
-import {
-  admitMember,
-  claimName,
-  closeBootstrap,
-  deleteVolume,
-  makeVolume,
-  markVolumes,
-  readClaim,
-  releaseClaim,
-  volumeState,
-} from "../../data";
 import type { ConditionType, MemberAddress } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
-import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutWithout } from "../resize";
-import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
+import { handOver, lagOf, type Members, memberAt, readMembers, shutWithout } from "../resize";
+import { recordReplacement } from "./replacement-proof";
 import {
   nextReplacementStep,
   proofStep,
   type ReplacementState,
   type ReplacementStep,
-  replacementStepText,
+  replacementPlanStep,
 } from "./replacement-steps";
+import type { Seat } from "./seat";
+import { seatOf } from "./seat-of";
 
 /** Whether the alarm CORRUPT names the former member, and no other. */
-export function isBlamed({ formerId }: Replacement, { blamed }: Pick<KubeObservation, "blamed">): boolean {
+export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
   return blamed?.every((id) => id === formerId) ?? false;
 }
 
 /** The cluster with the member of a replacement, also if that broke before it got its vote. */
-export function withReplaced(cluster: KubeCluster, replacement: Replacement): KubeCluster {
+export function withReplaced(cluster: Cluster, replacement: Replacement): Cluster {
   return cluster.ofSize(Math.max(cluster.spec.replicas, namedOrdinal(cluster.spec, replacement) + 1));
 }
 
 /** How far a replacement has got. */
 export async function readState(
-  cluster: KubeCluster,
+  cluster: Cluster,
   replacement: Replacement,
-  { pods, members, leader, blamed }: Pick<KubeObservation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
+  { pods, members, leader, blamed }: Pick<Observation, "pods" | "leader" | "blamed"> & Pick<Members, "members">,
 ): Promise<ReplacementState> {
   const member = withoutToken(replacement.token);
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const found = memberAt(cluster, ordinal, members);
-  const isFormer = found !== undefined && found.id === replacement.formerId;
+  const seat = seatOf(cluster, replacement);
+  const isFormer = found !== undefined && (found.id === replacement.formerId || (await seat.isStale(found)));
   const started = found?.clientUrls.length ? "joined" : "added";
   const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
-  // Once the new member has joined, it needs its volume, whatever that is.
-  const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : replacement;
-  const volume = await volumeState(cluster, ordinal, { formerClaim, storage, isInUse: entry === "joined" });
+  const volume = await seat.volume(entry);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const heir = pods.find(({ name, ready, terminating }) => {
     return name !== member && ready && !terminating && voters.includes(name);
@@ -69,13 +59,10 @@ export async function readState(
     entry,
     isBlamed: isBlamed(replacement, { blamed }),
     volume,
-    storage,
-    ...(isFormer && leader === member && { heir: heir?.name }),
+    storage: entry === "joined" ? undefined : replacement.storage,
+    ...(isFormer && leader === member && (await seat.formerPod(pods)) && { heir: heir?.name }),
   };
 }
-
-/** The controller makes its own claim after each failure, which begins a step with a new deadline. */
-const MOST_LOST_CLAIMS = 10;
 
 interface Look extends Members {
   state: ReplacementState;
@@ -87,32 +74,33 @@ interface Look extends Members {
  * cluster shows.
  */
 export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> {
-  private readonly cluster: KubeCluster;
+  private readonly cluster: Cluster;
   private readonly ordinal: number;
   private readonly name: string;
   /** Whether the volumes were marked before the promotion. */
   private marked = false;
-  /** Why the last claim could not be made, until the one in its place is deleted. */
-  private refusal: string | undefined;
-  private lostClaims = 0;
+  private readonly seat: Seat;
   /** A member that is admitted together with its volume may join before the next look. The record has its start all the same. */
   private isStarting = false;
 
   constructor(
-    cluster: KubeCluster,
+    cluster: Cluster,
     private readonly replacement: Replacement,
     private readonly journal: Journal,
   ) {
     this.ordinal = namedOrdinal(cluster.spec, replacement);
     this.cluster = withReplaced(cluster, replacement);
     this.name = withoutToken(replacement.token);
+    this.seat = seatOf(this.cluster, replacement);
   }
 
   async run(): Promise<void> {
     const { cluster, replacement, journal } = this;
     const { token: value, reason, proof } = replacement;
+    // The member list alone shows how far a new host has got.
+    if (reason === "new") return carryOutSteps(cluster, journal, this);
     if (proof === "dropped") {
-      await dropReplacement(cluster);
+      await this.seat.drop?.();
       journal.note(proofStep(replacement), "", "UpdateDatabase");
       return;
     }
@@ -120,7 +108,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     const workload = await recordReplacement(cluster, { replacing: replacement });
     if (reason === undefined)
       await changeLedger(cluster, (ledger) => withEarlier(ledger, [{ kind: "replace", value }]));
-    if (proof === "due") await proveReplacement(cluster, workload, replacement, journal);
+    if (proof === "due") await this.seat.prove?.(workload, journal);
     await carryOutSteps(cluster, journal, this);
     await recordReplacement(cluster, {});
   }
@@ -137,7 +125,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   }
 
   textOf(step: ReplacementStep): string {
-    return replacementStepText(step);
+    return replacementPlanStep(step, this.cluster.spec, this.replacement).text;
   }
 
   conditionOf({ kind }: ReplacementStep): ConditionType {
@@ -166,7 +154,10 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
         return !this.isStarting;
       case "promote":
         if (entry !== "voter") return false;
-        return pods.some(({ name, ready }) => name === this.name && ready) || "its pod is not ready yet";
+        return (
+          pods.some(({ name, ready }) => name === this.name && ready) ||
+          `its ${wordsFor(this.cluster.spec).pod} is not ready yet`
+        );
     }
   }
 
@@ -176,17 +167,19 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return (await this.shut(look)) ?? handOver(this.cluster, step, look);
+        return (await this.shut(look)) ?? handOver(this.cluster, step, look, await this.seat.formerPod(look.pods));
       case "remove":
         return this.remove(look);
       case "delete-volume":
-        return this.deleteVolume(look);
+        return this.seat.deleteVolume(look);
       case "create-volume":
-        return this.createVolume(look);
+        return this.seat.createVolume!(look, () => {
+          this.isStarting = true;
+        });
       case "add":
         return this.add(look);
       case "start":
-        return letJoin(this.cluster, this.ordinal, look);
+        return this.seat.letJoin(look);
       case "promote":
         return this.promote(look);
     }
@@ -196,41 +189,10 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     const shut = await this.shut(look);
     if (shut) return shut;
     // The former member may have been joining, with settings that would admit its pod too early.
-    await closeBootstrap(this.cluster);
-    const { formerId } = this.replacement;
-    await this.ask(look, (address) => this.cluster.ports.etcd.removeMember(address, formerId!, CALL_DEADLINE_MS));
+    await this.seat.close();
+    const { id } = memberAt(this.cluster, this.ordinal, look.members)!;
+    await this.ask(look, (address) => this.cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
     return "it was removed a moment ago";
-  }
-
-  /** Kubernetes deletes a claim when no pod uses it any more, and the controller then makes both again. */
-  private async deleteVolume({ pods }: Look): Promise<string> {
-    const { ports, spec } = this.cluster;
-    if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
-      throw new FatalError(`PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`);
-    this.refusal = undefined;
-    await deleteVolume(this.cluster, this.ordinal, this.replacement);
-    const pod = pods.find(({ ordinal }) => ordinal === this.ordinal);
-    if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
-    const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
-    if (!pod?.terminating || !pod.node) return waiting;
-    return `${waiting}, because its pod has not ended. If the node is gone for good: kubectl delete node ${pod.node}`;
-  }
-
-  private async createVolume({ workload, members }: Look): Promise<string> {
-    const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!).catch(
-      (error: Error) => {
-        this.refusal = error.message;
-        throw error;
-      },
-    );
-    // Not earlier: the member must not join on a claim that the controller has made.
-    if ((await volumeState(this.cluster, this.ordinal, this.replacement)) === "new") {
-      this.isStarting = true;
-      await admitMember(this.cluster, this.ordinal, members);
-    }
-    // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
-    await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
-    return "it was created a moment ago";
   }
 
   /** The new pod starts on the template that the workload has now, also in the middle of a change of TLS. */
@@ -256,10 +218,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private async promote(look: Look): Promise<string> {
     // From now on, the new member needs its data like any other.
     if (!this.marked) {
-      await closeBootstrap(this.cluster);
-      const claim = await readClaim(this.cluster, this.ordinal);
-      if (claim) await releaseClaim(this.cluster, claim);
-      await markVolumes(this.cluster);
+      await this.seat.close();
+      await this.seat.settle?.();
       this.marked = true;
     }
     const shut = (await this.shut(look)) ?? (await lagOf(this.cluster, this.ordinal, look));

@@ -1,21 +1,21 @@
 import { withoutToken } from "../../../config";
 import { namedOrdinal } from "../../cluster";
-import type { KubePorts } from "../../ports";
 import type { Asking, Case, RequestRule } from "../../requests";
 import { restores } from "../restore";
 import { replacementCase } from "./replacement-plan";
+import { downMembers } from "./replacement-problems";
 
-export const REPLACE: RequestRule<KubePorts> = {
+export const REPLACE: RequestRule = {
   kind: "replace",
   isTooEarly: ({ observation, review }) => !observation.workload || review.ledger.restoring?.members === 0,
   caseOf: (asking) => ({ ...caseOf(asking), meant: meantMember(asking) }),
   mends: ({ due }) => due.replace !== undefined,
 };
 
-function caseOf({ request: { value }, observation, spec, review }: Asking<KubePorts>): Case {
+function caseOf({ request: { value }, observation, spec, review }: Asking): Case {
   if (restores(review, observation)) return declined("this update restores the data of all members");
   // Members are added after a replacement, which would wait for this one's pod for ever.
-  if (namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
+  if (!spec.hosts && namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
     return declined(`${withoutToken(value)} is no member yet`);
   return replacementCase(observation, spec, value);
 }
@@ -26,7 +26,7 @@ function declined(rule: string): Case {
 }
 
 /** Advice must not repeat a name that is known to be the wrong one. */
-function meantMember({ request, observation }: Asking<KubePorts>): string | undefined {
-  const [down, ...others] = observation.pods.filter(({ ready }) => !ready);
-  return others.length === 0 && down?.name !== withoutToken(request.value) ? down?.name : undefined;
+function meantMember({ request, observation }: Asking): string | undefined {
+  const [down, ...others] = downMembers(observation);
+  return others.length === 0 && down !== withoutToken(request.value) ? down : undefined;
 }

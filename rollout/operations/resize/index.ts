@@ -9,9 +9,19 @@ import { sizePlanStep } from "./next-step";
 import { afterResize, planSize, type SizePlan } from "./plan";
 import { sizeProblems } from "./problems";
 
-export { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate, shutWithout } from "./members";
-export { sizePlanStep } from "./next-step";
-export { planSize } from "./plan";
+export {
+  handOver,
+  lagOf,
+  letJoin,
+  type Members,
+  memberAt,
+  notJoined,
+  readMembers,
+  shutGate,
+  shutWithout,
+} from "./members";
+export { type SizeStep, sizePlanStep } from "./next-step";
+export { planSize, TWO_MEMBERS } from "./plan";
 export { learnerProblem } from "./problems";
 
 /** Adds and removes members, one at a time, until there are as many as the spec has. */

@@ -1,12 +1,14 @@
 import { memberName } from "../../../config";
 import {
   CALL_DEADLINE_MS,
+  type Cluster,
   type Corruption,
   FatalError,
   type Journal,
   type KubeCluster,
   ordinalOf,
   readCorruption,
+  wordsFor,
 } from "../../cluster";
 import { admitMember, hasLostData, withAdvice } from "../../data";
 import type { LivePod, LiveWorkload, Member } from "../../ports";
@@ -23,7 +25,7 @@ export interface Members {
   corruption?: Corruption;
 }
 
-export async function readMembers(cluster: KubeCluster, journal: Journal): Promise<Members> {
+export async function readMembers(cluster: Cluster, journal: Journal): Promise<Members> {
   const { ports, spec } = cluster;
   const workload = await cluster.workload();
   if (!workload) throw new FatalError(`${spec.workload.kind} ${spec.name} is gone`);
@@ -37,22 +39,18 @@ export async function readMembers(cluster: KubeCluster, journal: Journal): Promi
   return { workload, pods, members, leader };
 }
 
-export function memberAt(cluster: KubeCluster, ordinal: number, members: Member[]): Member | undefined {
+export function memberAt(cluster: Cluster, ordinal: number, members: Member[]): Member | undefined {
   return members.find((member) => ordinalOf(cluster.spec, member) === ordinal);
 }
 
 /** Why the gate is shut; undefined if it is open. `exempt`: name of the member that it does not check. */
-export async function shutGate(cluster: KubeCluster, exempt?: string, removed?: string[]): Promise<string | undefined> {
+export async function shutGate(cluster: Cluster, exempt?: string, removed?: string[]): Promise<string | undefined> {
   const { open, reasons } = await evaluateGate(cluster, exempt, [], removed);
   return open ? undefined : reasons.join("; ");
 }
 
 /** As `shutGate`, for a replacement. Pods of members that were removed wait for their own. */
-export async function shutWithout(
-  cluster: KubeCluster,
-  replaced: string,
-  members: Member[],
-): Promise<string | undefined> {
+export async function shutWithout(cluster: Cluster, replaced: string, members: Member[]): Promise<string | undefined> {
   const ordinals = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => ordinal);
   const removed = ordinals.filter((ordinal) => !memberAt(cluster, ordinal, members));
   const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
@@ -69,18 +67,23 @@ export async function letJoin(
   const pod = pods.find((each) => each.ordinal === ordinal);
   // A pod that was there before could not join, and Kubernetes would wait for minutes before the next attempt.
   if (pod && isAdmitted) await cluster.ports.kube.evict(cluster.spec.namespace, pod.name, pod.uid);
+  return notJoined(pod);
+}
+
+export function notJoined(pod: LivePod | undefined): string {
   return `its process has not joined the cluster yet${pod?.trouble ? ` (${pod.trouble})` : ""}`;
 }
 
 /** How far a learner is behind the leader; undefined if it has caught up. */
 export async function lagOf(
-  cluster: KubeCluster,
+  cluster: Cluster,
   ordinal: number,
   { pods, leader: name }: Pick<Members, "pods" | "leader">,
 ): Promise<string | undefined> {
   const learner = pods.find((pod) => pod.ordinal === ordinal);
   const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
-  if (!learner || !leader) return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no pod`;
+  if (!learner || !leader)
+    return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${wordsFor(cluster.spec).pod}`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
   if (cluster.spec.auth)
     return learner.trouble && hasLostData(learner.trouble) ? withAdvice(cluster.spec, learner.trouble) : undefined;
@@ -94,11 +97,11 @@ export async function lagOf(
 
 /** Asks the leader to hand over. Returns why it still leads. */
 export async function handOver(
-  cluster: KubeCluster,
+  cluster: Cluster,
   { member, heir }: { member: string; heir: string },
   { pods, members }: Pick<Members, "pods" | "members">,
+  pod = pods.find(({ name }) => name === member),
 ): Promise<string> {
-  const pod = pods.find(({ name }) => name === member);
   const next = members.find(({ name }) => name === heir);
   if (!pod || !next) return `${heir} cannot take over`;
   await cluster.moveLeader(pod, next.id);

@@ -33,12 +33,13 @@ export function afterResize(observation: KubeObservation, { steps }: SizePlan, s
   return { ...observation, cluster: cluster.ofSize(spec.replicas), members: after, ...leader };
 }
 
+export const TWO_MEMBERS =
+  "for some seconds the cluster has two members: if one of them fails then, writes pause until it is back";
+
 function notesFor(from: number, to: number): string[] {
   const passesTwo = Math.min(from, to) === 1 && Math.max(from, to) > 2;
   return [
-    ...(passesTwo
-      ? ["for some seconds the cluster has two members: if one of them fails then, writes pause until it is back"]
-      : []),
+    ...(passesTwo ? [TWO_MEMBERS] : []),
     ...(to < from ? ["the PersistentVolumeClaims of members that leave are kept"] : []),
   ];
 }

@@ -1,19 +1,19 @@
 import { describeProblem, problem, quantityValue, quotaOf } from "../../../config";
-import { bytes, CALL_DEADLINE_MS, FatalError, FULL, type KubeCluster, timeFor, untilAnswered } from "../../cluster";
+import { bytes, CALL_DEADLINE_MS, type Cluster, FatalError, FULL, timeFor, untilAnswered } from "../../cluster";
 import type { MemberStorage } from "../../ports";
-import type { Trial } from "./trial";
+import type { Trial } from "./site";
 
 /**
  * Makes the data of a trial fit for the members of the spec: small enough, and without the alarms of its time. Returns
  * these alarms.
  */
-export async function makeFit(cluster: KubeCluster, trial: Trial): Promise<string[]> {
+export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]> {
   const { ports, spec } = cluster;
   const { address } = trial;
   const alarms = await cluster.retry("the alarms in the data", () => ports.etcd.alarms(address, CALL_DEADLINE_MS));
   for (const alarm of alarms)
     await cluster.retry(`the alarm ${alarm} to end`, () => ports.etcd.disarm(address, alarm, CALL_DEADLINE_MS));
-  const [quota, volume] = [quotaOf(spec), quantityValue(spec.storage.size)!];
+  const [quota, volume] = [quotaOf(spec), quantityValue(spec.storage.size) || Number.POSITIVE_INFINITY];
   const limit = FULL * Math.min(quota, volume);
   const found = await storageOf(cluster, trial);
   if (found.size <= limit) return alarms;
@@ -25,7 +25,7 @@ export async function makeFit(cluster: KubeCluster, trial: Trial): Promise<strin
 }
 
 /** A restore drops the history anyway. Returns the new size. */
-async function shrink(cluster: KubeCluster, trial: Trial, size: number): Promise<number> {
+async function shrink(cluster: Cluster, trial: Trial, size: number): Promise<number> {
   const { etcd } = cluster.ports;
   const deadlineMs = Math.max(cluster.spec.rollout.stepTimeoutSeconds * 1000, timeFor(size));
   await cluster.retry("the data to be defragmented", async () => {
@@ -35,6 +35,6 @@ async function shrink(cluster: KubeCluster, trial: Trial, size: number): Promise
   return (await storageOf(cluster, trial)).size;
 }
 
-function storageOf(cluster: KubeCluster, { address }: Trial): Promise<MemberStorage> {
+function storageOf(cluster: Cluster, { address }: Trial): Promise<MemberStorage> {
   return cluster.retry("the size of the data", () => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS));
 }

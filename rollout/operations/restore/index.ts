@@ -1,14 +1,13 @@
 import { dataSource, isRestore, isSnapshot, problem } from "../../../config";
-import { type KubeOperation, type Part, withNewVolumes } from "../../action";
-import { checkRestoreSource } from "../../checks";
+import { type Operation, type Part, withNewVolumes } from "../../action";
 import { MOST_MEMBERS, refuse } from "../../cluster";
-import { classProblems } from "../../data";
 import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
 import { lostDataCause } from "./lost-quorum";
 import { RECOVER, RESTORE } from "./request";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
+import { siteOf } from "./site-of";
 
 export { restores } from "./request";
 export { firstRestore, recordFirstRestore } from "./restore-first";
@@ -16,8 +15,7 @@ export { planRestore } from "./restore-plan";
 export { callOffStep } from "./restore-steps";
 
 /** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
-export const restore: KubeOperation<{ asked: string | undefined }> = {
-  needsKubernetes: true,
+export const restore: Operation<{ asked: string | undefined }> = {
   requests: [RESTORE, RECOVER],
   isPlannedOnce: true,
 
@@ -34,8 +32,7 @@ export const restore: KubeOperation<{ asked: string | undefined }> = {
     const { steps, notes, replaces } = plan;
     const does = (kind: string) => steps.some((step) => step.kind === kind);
     const cluster = observation.cluster.withSpec(request.spec);
-    if (does("verify") && review.due.restore) refuse(await checkRestoreSource(cluster));
-    if (does("verify")) refuse(await classProblems(cluster));
+    if (does("verify")) refuse(await siteOf(cluster).problems(cluster, plan.goal!, review.due.restore !== undefined));
     const mends = steps.some(({ kind }) => kind !== "call-off");
     const after = {
       observation: plan.after,

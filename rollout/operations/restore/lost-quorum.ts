@@ -1,9 +1,7 @@
 import { dataSource } from "../../../config";
-import { type KubeObservation, Refusal } from "../../cluster";
+import { type Observation, Refusal, wordsFor } from "../../cluster";
 import { hasLostData } from "../../data";
 import { dataRequest, entryFor, type Ledger, type Request, readLedger, requestProblem, unused } from "../../requests";
-
-const GUIDE = "docs/recovery.md (Most of the volumes are lost)";
 
 /** So many members have lost their data that none can be replaced. */
 interface LostQuorum {
@@ -13,10 +11,7 @@ interface LostQuorum {
   values: string;
 }
 
-function lostQuorum(
-  { cluster: { spec }, pods, members }: KubeObservation,
-  { entries }: Ledger,
-): LostQuorum | undefined {
+function lostQuorum({ cluster: { spec }, pods, members }: Observation, { entries }: Ledger): LostQuorum | undefined {
   const lost = pods.filter(({ trouble = "" }) => hasLostData(trouble)).map(({ name }) => name);
   if (members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
   const left = pods.filter(({ name }) => !lost.includes(name));
@@ -26,7 +21,7 @@ function lostQuorum(
   };
 }
 
-export async function lostDataCause(observation: KubeObservation): Promise<string | undefined> {
+export async function lostDataCause(observation: Observation): Promise<string | undefined> {
   const { cluster, workload } = observation;
   const ledger = await readLedger(cluster, workload);
   const found = lostQuorum(observation, ledger);
@@ -35,14 +30,17 @@ export async function lostDataCause(observation: KubeObservation): Promise<strin
   const source = dataSource(cluster.spec);
   if (ledger.restoring || (source !== undefined && !entryFor(ledger, dataRequest(source)))) return cause;
   const fix = found.values ? `name ${found.values} in etcd:rollout.recover` : "restore a snapshot";
-  return `${cause}. If no volume comes back, ${fix}: see ${GUIDE}`;
+  return `${cause}. If no volume comes back, ${fix}: see ${wordsFor(cluster.spec).lostMajority}`;
 }
 
 /** A warning would let the update wait for minutes, for members that cannot start. */
-export function refuseUsedRecovery(observation: KubeObservation, request: Request, ledger: Ledger): void {
+export function refuseUsedRecovery(observation: Observation, request: Request, ledger: Ledger): void {
   const found = lostQuorum(observation, ledger);
   if (!found) return;
   const rule = `the cluster has no quorum, because the data of ${found.lost} is gone, but this value was used or declined before, and each value counts once`;
   const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
-  throw new Refusal([requestProblem(request, { rule, fix: `${advice}, if no volume comes back: see ${GUIDE}` })]);
+  const { volume, lostMajority } = wordsFor(observation.cluster.spec);
+  throw new Refusal([
+    requestProblem(request, { rule, fix: `${advice}, if no ${volume} comes back: see ${lostMajority}` }),
+  ]);
 }

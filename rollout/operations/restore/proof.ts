@@ -7,29 +7,32 @@ import {
   withoutToken,
 } from "../../../config";
 import type { TrialSource } from "../../../manifests";
-import { CALL_DEADLINE_MS, FatalError, type KubeCluster, type KubeObservation } from "../../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, type Observation, wordsFor } from "../../cluster";
 import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
 import { restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
 import { hasLeader, insteadOf } from "./recovery-problems";
-import { isOnlyStaged, type RestoreState } from "./restore-state";
-import { createClaim, deleteClaims } from "./restore-volumes";
-import { givingUp, readSurvivors, type Survivor, sourceOf } from "./survivors";
+import { isOnlyStaged, programOf, type RestoreState } from "./restore-state";
+import type { Site, Survivor } from "./site";
+import { siteOf } from "./site-of";
+import { readSurvivors } from "./survivors";
 import { revisionOn, UnusableData, withTrial } from "./trial";
 
 /** Proves that the members will work on the data of a restore, before one of them is touched. */
 export class Proof {
   /** With the etcd and the volumes of the config. */
-  private readonly cluster: KubeCluster;
+  private readonly cluster: Cluster;
+  private readonly site: Site;
   private readonly goal: string;
 
   constructor(
-    private readonly observation: KubeObservation,
+    private readonly observation: Observation,
     spec: EtcdSpec,
     private readonly state: RestoreState,
     private readonly ledger: Ledger,
   ) {
     this.cluster = observation.cluster.withSpec(spec);
+    this.site = siteOf(this.cluster);
     this.goal = state.goal ?? state.restore.token;
   }
 
@@ -39,21 +42,26 @@ export class Proof {
     const into = recoveryClaimNames(cluster.spec).find((name) => name !== state.restore.staged?.claim)!;
     const from = await cluster.retry("the source of the data", () => this.source());
     const present = { wasOn: await this.hasAuthentication(), deleted: this.ledger.deletedUsers ?? [] };
-    await deleteClaims(cluster, [into]);
-    await createClaim(cluster, into);
-    return withTrial(cluster, { from, into }, async (trial) => {
+    await this.site.deleteClaims(cluster, [into]);
+    await this.site.createClaim?.(cluster, into);
+    return withTrial(this.site, cluster, { from, into }, async (trial) => {
       this.demandNewest(trial.revision);
       const alarms = await makeFit(cluster, trial);
       const users = await restoreAccounts(cluster, trial.address, present);
-      const staged = { claim: into, revision: String(trial.revision), image: cluster.spec.image };
+      const staged = {
+        claim: into,
+        revision: String(trial.revision),
+        image: programOf(cluster.spec),
+        host: trial.host,
+      };
       return { staged, changes: [...alarms.map((alarm) => `ended its alarm ${alarm}`), ...users] };
     }).catch((error: Error) => {
-      if (error.message.includes("no space left"))
+      if (error.message.includes("no space left") && !cluster.spec.hosts)
         throw new FatalError(
           `${error.message}. The data must fit into etcd:storage.size (${cluster.spec.storage.size})`,
         );
       if (!(error instanceof UnusableData) || !this.named) throw error;
-      throw this.failure(error.message, `Name another member. ${givingUp(cluster, this.named)}`);
+      throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
     });
   }
 
@@ -65,7 +73,7 @@ export class Proof {
   private async source(): Promise<TrialSource> {
     const { cluster, state, ledger, named } = this;
     if (isOnlyStaged(state)) return { claim: state.restore.staged!.claim };
-    if (named) return sourceOf(cluster, named);
+    if (named) return this.site.sourceOf(cluster, named);
     const { backup } = cluster.spec;
     const snapshot = withoutToken(this.goal);
     if (!backup) throw new FatalError(`the restore of ${snapshot} is not complete: set etcd:backup as it was`);
@@ -99,10 +107,10 @@ export class Proof {
   async compare(members: string[], { revision }: Staged): Promise<void> {
     const { cluster } = this;
     for (const other of this.state.survivors.filter(({ name }) => members.includes(name))) {
-      const from = await cluster.retry(`the pod of ${other.name}`, () => sourceOf(cluster, other));
-      const found = await revisionOn(cluster, from).catch(({ message }: Error) => {
-        const rule = `${other.name} may have newer data, but its volume cannot be read (${message})`;
-        throw this.failure(rule, `Bring it back. ${givingUp(cluster, other)}. Then run the update again`);
+      const from = await cluster.retry(`the pod of ${other.name}`, () => this.site.sourceOf(cluster, other));
+      const found = await revisionOn(this.site, cluster, from).catch(({ message }: Error) => {
+        const rule = `${other.name} may have newer data, but its ${wordsFor(cluster.spec).volume} cannot be read (${message})`;
+        throw this.failure(rule, `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`);
       });
       if (found === undefined || found <= BigInt(revision)) continue;
       await changeLedger(cluster, (ledger) => ({ ...ledger, newest: other.name }));
@@ -113,7 +121,7 @@ export class Proof {
   /** A trial takes time, in which members may come back and accept writes. */
   async demandStillNeeded({ revision }: Staged): Promise<void> {
     const { cluster } = this.observation;
-    const survivors = await cluster.retry("the members", () => readSurvivors(cluster, this.state.restore));
+    const survivors = await cluster.retry("the members", () => readSurvivors(this.site, cluster, this.state.restore));
     if (await cluster.retry("the members", () => hasLeader(cluster)))
       throw new FatalError("the members have a quorum again");
     const ahead = survivors.find(({ vitals, isCorrupt }) => !isCorrupt && (vitals?.revision ?? 0) > BigInt(revision));

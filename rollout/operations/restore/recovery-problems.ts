@@ -1,10 +1,11 @@
 import { type RuleAndFix, withoutToken } from "../../../config";
-import { type KubeCluster, lastingProblem } from "../../cluster";
+import { type Cluster, lastingProblem } from "../../cluster";
 import { dataRequest, type Ledger, unused } from "../../requests";
-import { compareData, type Survivor } from "./survivors";
+import type { Survivor } from "./site";
+import { compareData } from "./survivors";
 
 /** With a quorum, all data is there. While the members elect a leader, they have none for a moment. */
-export async function quorumProblem(cluster: KubeCluster, silence?: string): Promise<RuleAndFix | undefined> {
+export async function quorumProblem(cluster: Cluster, silence?: string): Promise<RuleAndFix | undefined> {
   if (await lastingProblem(cluster.ports.clock, async () => ((await hasLeader(cluster)) ? undefined : true))) return;
   return {
     rule: "it is only for a cluster without a quorum, but more than half of the members run",
@@ -16,7 +17,7 @@ export async function quorumProblem(cluster: KubeCluster, silence?: string): Pro
 }
 
 /** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
-export async function hasLeader(cluster: KubeCluster): Promise<boolean> {
+export async function hasLeader(cluster: Cluster): Promise<boolean> {
   const pods = await cluster.allPods();
   const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
   return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(() => undefined)) !== undefined;

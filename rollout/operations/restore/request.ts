@@ -1,17 +1,18 @@
-import type { KubeObservation } from "../../cluster";
-import type { KubePorts } from "../../ports";
+import { hasKubernetes, type Observation } from "../../cluster";
 import { dueSource, entryFor, isPastReturn, type RequestRule, type Review } from "../../requests";
 import { refuseUsedRecovery } from "./lost-quorum";
 import { restoreCase } from "./restore-case";
 import { isUnderWay, membersWithVolumes } from "./restore-state";
 
-const BOTH: Omit<RequestRule<KubePorts>, "kind"> = {
-  isTooEarly: ({ observation, review }) => !observation.workload && !isPastReturn(review.ledger.restoring),
+const BOTH: Omit<RequestRule, "kind"> = {
+  // Bare hosts get their files when the request is due.
+  isTooEarly: ({ observation, review }) =>
+    hasKubernetes(observation) && !observation.workload && !isPastReturn(review.ledger.restoring),
   caseOf: ({ observation, spec, review, request }) => restoreCase(observation, spec, review.ledger, request),
   mends: restores,
 };
 
-export const RESTORE: RequestRule<KubePorts> = {
+export const RESTORE: RequestRule = {
   ...BOTH,
   kind: "restore",
   /** `firstRestore` carries it out, or refuses it. */
@@ -19,7 +20,7 @@ export const RESTORE: RequestRule<KubePorts> = {
     !entryFor(review.ledger, request) || (await membersWithVolumes(observation.cluster)) === 0,
 };
 
-export const RECOVER: RequestRule<KubePorts> = {
+export const RECOVER: RequestRule = {
   ...BOTH,
   kind: "recover",
   demandUnused({ request, review: { ledger }, observation }) {
@@ -28,6 +29,6 @@ export const RECOVER: RequestRule<KubePorts> = {
 };
 
 /** Whether the update gives all members other data. */
-export function restores({ due, ledger: { restoring } }: Review, observation: KubeObservation): boolean {
+export function restores({ due, ledger: { restoring } }: Review, observation: Observation): boolean {
   return dueSource({ due }) !== undefined || (restoring !== undefined && isUnderWay(observation, restoring));
 }

@@ -1,12 +1,12 @@
 import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix } from "../../../config";
-import { type KubeObservation, ordinalOf } from "../../cluster";
+import { hasKubernetes, type KubeObservation, type Observation, ordinalOf, wordsFor } from "../../cluster";
 import { usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
 
 /** What speaks for and against a request to restore or to recover. */
-export function restoreCase(observation: KubeObservation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
+export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
   const { cluster, members, silence } = observation;
   const { restoring } = ledger;
   const isOpen = restoring !== undefined && isUnderWay(observation, restoring);
@@ -27,22 +27,23 @@ export function restoreCase(observation: KubeObservation, spec: EtcdSpec, ledger
 
 /** `replaced`: number of members whose volumes an unfinished restore deletes first. */
 async function snapshotObstacle(
-  observation: KubeObservation,
+  observation: Observation,
   spec: EtcdSpec,
   replaced: number,
 ): Promise<RuleAndFix | undefined> {
   const { cluster, workload, members, silence = "no member answers" } = observation;
-  if (workload?.replicas === 0 && (await membersWithVolumes(cluster)) === 0) return undefined;
+  const { pod, recovery } = wordsFor(spec);
+  if ((workload?.replicas === 0 || spec.hosts) && (await membersWithVolumes(cluster)) === 0) return undefined;
   if (!members && !spec.backup?.restore?.discard) {
     return {
       rule: `the present data cannot be saved before it is replaced: ${silence}`,
-      fix: "Fix the members first (docs/recovery.md). If you do not need their data any more, set etcd:backup.restore.discard to true",
+      fix: `Fix the members first (${recovery}). If you do not need their data any more, set etcd:backup.restore.discard to true`,
     };
   }
   const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
-  if (!stranger) return volumesInTheWay(observation, spec, replaced);
+  if (!stranger) return hasKubernetes(observation) ? volumesInTheWay(observation, spec, replaced) : undefined;
   return {
-    rule: `the voter ${stranger.name || stranger.id} is no pod of this cluster, and would stay behind with the present data`,
+    rule: `the voter ${stranger.name || stranger.id} is no ${pod} of this cluster, and would stay behind with the present data`,
     fix: "Remove it from the cluster first",
   };
 }

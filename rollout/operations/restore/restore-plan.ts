@@ -1,27 +1,29 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
 import { PLAIN, stageOf } from "../../../manifests";
-import { type KubeObservation, type PlanStep, refuse, withFirstMember } from "../../cluster";
+import { type Observation, type PlanStep, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
 import type { Ledger } from "../../requests";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
 import { withWantedTemplate } from "./restore-workload";
+import { siteOf } from "./site-of";
 
 export interface RestorePlan {
   steps: PlanStep[];
   notes: string[];
   /** The cluster afterwards. */
-  after: KubeObservation;
+  after: Observation;
   /** Whether all members get new volumes. Otherwise the restore is called off. */
   replaces: boolean;
   /** Number of members afterwards. */
   members: number;
+  goal: string | undefined;
 }
 
 /** Plans the restore that is due or unfinished. Throws `Refusal` if it would lose data that the config does not give up. */
 export async function planRestore(
-  observation: KubeObservation,
+  observation: Observation,
   spec: EtcdSpec,
   ledger: Ledger,
   asked: string | undefined,
@@ -29,27 +31,42 @@ export async function planRestore(
   const state = await readRestoreState(observation, spec, ledger, asked);
   if (!state) return undefined;
   refuse(restoreProblems(state, spec, ledger));
-  const states = asked === undefined || asked === state.goal ? [state] : [state, following(spec, asked)];
+  const states =
+    asked === undefined || asked === state.goal ? [state] : [state, await following(observation, spec, state, asked)];
   const steps = states.flatMap((each) => restoreSteps(each, spec));
   const replaces = state.goal !== undefined;
   const members = replaces ? 1 : state.restore.members;
-  const after = afterSteps(observation, spec, steps, members);
-  return { steps, notes: states.flatMap((each) => notesFor(each, spec)), after, replaces, members };
+  const first = steps.findLast(({ kind }) => kind === "start") ?? { members: [memberName(spec, state.first)] };
+  const after = { ...afterSteps(observation, spec, steps, members), ...(replaces && { leader: first.members![0]! }) };
+  return {
+    steps,
+    notes: states.flatMap((each) => notesFor(each, spec)),
+    after,
+    replaces,
+    members,
+    goal: states.at(-1)!.goal,
+  };
 }
 
 /** The next restore, once an unfinished one has left a single member. */
-function following(spec: EtcdSpec, goal: string): RestoreState {
-  const running = { runs: true, answers: true, serves: true, claims: [claimName(spec, 0)], survivors: [] };
-  return { restore: { token: goal, members: 1 }, goal, ...running };
+async function following(
+  { cluster }: Observation,
+  spec: EtcdSpec,
+  last: RestoreState,
+  goal: string,
+): Promise<RestoreState> {
+  const running = { runs: true, answers: true, serves: true, claims: [claimName(spec, last.first)], survivors: [] };
+  const first = await siteOf(cluster).firstFor(cluster.withSpec(spec), goal);
+  return { restore: { token: goal, members: spec.hosts ? spec.replicas : 1 }, goal, first, ...running };
 }
 
-function notesFor({ restore, goal, answers, serves }: RestoreState, spec: EtcdSpec): string[] {
+function notesFor({ restore, goal, first, answers, serves }: RestoreState, spec: EtcdSpec): string[] {
   const { phase, members, saved } = restore;
   if (goal === undefined || members === 0 || (phase === "written" && serves)) return [];
   const from = isSnapshot(goal)
     ? `the data of the cluster is replaced by that of ${withoutToken(goal)}`
     : `the cluster continues with the data of ${withoutToken(goal)} alone`;
-  const note = `${from}: from the moment when the members stop, clients fail until ${memberName(spec, 0)} serves it`;
+  const note = `${from}: from the moment when the members stop, clients fail until ${memberName(spec, first)} serves it`;
   if (goal === saved) return [`${note}; this is the data from before the restore that was not completed`];
   if (phase !== undefined) return [note];
   if (!isSnapshot(goal)) return [`${note}; writes that only other members have are lost`];
@@ -57,13 +74,12 @@ function notesFor({ restore, goal, answers, serves }: RestoreState, spec: EtcdSp
 }
 
 /** So many members run on the workload's template. A new cluster whose restore is called off has no workload. */
-function afterSteps(observation: KubeObservation, spec: EtcdSpec, steps: PlanStep[], members: number): KubeObservation {
+function afterSteps(observation: Observation, spec: EtcdSpec, steps: PlanStep[], members: number): Observation {
   const { silence: _, workload, ...rest } = observation;
   const does = (kind: string) => steps.some((step) => step.kind === kind);
   if (!workload || members === 0) return { cluster: observation.cluster, pods: [] };
   if (!does("start") && !does("resume")) return observation;
   const started = does("start") ? withWantedTemplate(observation, spec) : { workload };
   const stage = stageOf(workload.templateAnnotations) ?? PLAIN;
-  const after = withFirstMember({ ...rest, ...started }, stage, [], members);
-  return does("start") ? { ...after, leader: memberName(spec, 0) } : after;
+  return withFirstMember({ ...rest, ...started }, stage, [], members);
 }

@@ -1,14 +1,18 @@
 import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
-import { type KubeCluster, type KubeObservation, MOST_MEMBERS } from "../../cluster";
+import { type Cluster, MOST_MEMBERS, namedOrdinal, type Observation } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import type { Ledger, Restore } from "../../requests";
-import { readSurvivors, type Survivor } from "./survivors";
+import type { Survivor } from "./site";
+import { siteOf } from "./site-of";
+import { firstOf, readSurvivors } from "./survivors";
 
 /** A restore at one moment. */
 export interface RestoreState {
   restore: Restore;
   /** The snapshot or member whose data the cluster is to get. Absent: the restore is called off. */
   goal: string | undefined;
+  /** The ordinal of the member that gets that data. */
+  first: number;
   /** Whether the workload has pods, or asks for some. */
   runs: boolean;
   /** Whether the members answer, so that their data can be saved. */
@@ -23,7 +27,7 @@ export interface RestoreState {
 
 /** The restore that is due or unfinished; undefined if there is none. `asked`: the value of a request that is due. */
 export async function readRestoreState(
-  observation: KubeObservation,
+  observation: Observation,
   spec: EtcdSpec,
   ledger: Ledger,
   asked: string | undefined,
@@ -32,33 +36,52 @@ export async function readRestoreState(
   const recorded = ledger.restoring ?? (asked === undefined ? undefined : { token: asked, members: 0 });
   if (!recorded) return undefined;
   const pods = await cluster.allPods();
-  const serves = pods.some(({ ordinal, ready }) => ordinal === 0 && ready);
+  const serves = pods.some(({ ordinal, ready }) => ordinal === firstOf(spec, recorded) && ready);
   const found = isUnderWay(observation, recorded) ? recorded : await fromTheStart(observation, recorded);
-  const claims = await memberClaims(cluster, Math.max(found.members, 1));
+  const claims = await memberClaims(cluster, Math.max(found.members, firstOf(spec, found) + 1));
   const restore = withVolumes(spec, found, claims);
   const goal = goalOf(restore, asked, spec, serves);
-  const survivors = goal === undefined || isSnapshot(goal) ? [] : await readSurvivors(cluster, restore);
+  const survivors =
+    goal === undefined || isSnapshot(goal) ? [] : await readSurvivors(siteOf(cluster), cluster, restore);
   const runs = (workload?.replicas ?? 0) > 0 || pods.length > 0;
-  return { restore, goal, runs, answers: members !== undefined, serves, claims, survivors };
+  const state = { restore, goal, runs, answers: members !== undefined, serves, claims, survivors };
+  return { ...state, first: await firstFor(cluster.withSpec(spec), state) };
+}
+
+async function firstFor(cluster: Cluster, state: Omit<RestoreState, "first">): Promise<number> {
+  const { restore, goal } = state;
+  if (goal === undefined || (restore.phase === "written" && goal === restore.token))
+    return firstOf(cluster.spec, restore);
+  const token = isProven(state, cluster.spec) || isOnlyStaged(state) ? restore.staged?.host : undefined;
+  return token === undefined ? siteOf(cluster).firstFor(cluster, goal) : namedOrdinal(cluster.spec, { token });
+}
+
+/** Whether the data of the goal has passed its trial with the etcd of the spec. */
+export function isProven({ restore, goal }: Pick<RestoreState, "restore" | "goal">, spec: EtcdSpec): boolean {
+  return goal === restore.token && restore.staged?.image === programOf(spec);
+}
+
+/** Hosts have no image. */
+export function programOf({ image, version }: EtcdSpec): string {
+  return image || version;
 }
 
 /** Members that run although they were to stop may have writes that are not saved: then all begins again. */
-export function isUnderWay({ workload, members }: KubeObservation, { phase }: Restore): boolean {
+export function isUnderWay(observation: Observation, { phase }: Restore): boolean {
+  const { cluster, members } = observation;
   if (phase === undefined) return false;
-  return phase === "written" || !workload?.replicas || (phase === "emptied" && !members);
+  return phase === "written" || siteOf(cluster).isStopped(observation) || (phase === "emptied" && !members);
 }
 
 /** Somebody may have scaled the workload to 0: then only the volumes tell that there is data. */
-async function fromTheStart(
-  { cluster, workload, size }: KubeObservation,
-  { token, members }: Restore,
-): Promise<Restore> {
-  const known = Math.max(members, size?.members ?? 0, workload?.replicas ?? 0);
+async function fromTheStart(observation: Observation, { token, members }: Restore): Promise<Restore> {
+  const { cluster } = observation;
+  const known = Math.max(members, await siteOf(cluster).membersOf(observation));
   return { token, members: known || (await membersWithVolumes(cluster)) };
 }
 
 /** Number of members up to the last one that has a volume. */
-export async function membersWithVolumes(cluster: KubeCluster): Promise<number> {
+export async function membersWithVolumes(cluster: Cluster): Promise<number> {
   const claims = await memberClaims(cluster, MOST_MEMBERS);
   return claimNames({ ...cluster.spec, replicas: MOST_MEMBERS }).findLastIndex((name) => claims.includes(name)) + 1;
 }
@@ -70,7 +93,7 @@ function withVolumes(spec: EtcdSpec, restore: Restore, claims: string[]): Restor
   const hadFirst = phase === "written" || (phase === "stopped" && !staged);
   return {
     ...restore,
-    phase: hadFirst && !claims.includes(claimName(spec, 0)) ? "emptied" : phase,
+    phase: hadFirst && !claims.includes(claimName(spec, firstOf(spec, restore))) ? "emptied" : phase,
     staged: staged && claims.includes(staged.claim) ? staged : undefined,
   };
 }
@@ -93,15 +116,14 @@ function goalOf(
 }
 
 /** Whether the volume of a trial has the only copy of the member's data that a recovery asks for. */
-export function isOnlyStaged({ restore, goal = "", survivors }: RestoreState): boolean {
+export function isOnlyStaged({ restore, goal = "", survivors }: Omit<RestoreState, "first">): boolean {
   const member = withoutToken(goal);
   if (isSnapshot(goal) || survivors.some(({ name }) => name === member)) return false;
   return restore.staged !== undefined && withoutToken(restore.token) === member;
 }
 
 /** Names of the PersistentVolumeClaims with the data of so many members and of trials, as far as they exist. */
-export async function memberClaims(cluster: KubeCluster, members: number): Promise<string[]> {
+export function memberClaims(cluster: Cluster, members: number): Promise<string[]> {
   const names = [...claimNames({ ...cluster.spec, replicas: members }), ...recoveryClaimNames(cluster.spec)];
-  const found = await Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name)));
-  return names.filter((_, index) => found[index] !== undefined);
+  return siteOf(cluster).claims(cluster, names);
 }

@@ -1,8 +1,9 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
-import type { Effect, PlanStep } from "../../cluster";
+import { type Effect, type PlanStep, wordsFor } from "../../cluster";
 import { claimName } from "../../data";
 import type { Restore } from "../../requests";
-import type { RestoreState } from "./restore-state";
+import { isProven, type RestoreState } from "./restore-state";
+import { firstOf } from "./survivors";
 
 const EFFECTS = {
   verify: "none",
@@ -35,14 +36,14 @@ export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[]
     const members = membersOf(kind, state, spec);
     // A new cluster has no clients to keep waiting, and no data to lose.
     const effect = restore.members === 0 ? "none" : EFFECTS[kind];
-    return { kind, members, pass, effect, text: `${pass}: ${textOf(kind, goal, members.join(", "))}` };
+    return { kind, members, pass, effect, text: `${pass}: ${textOf(kind, goal, members.join(", "), spec)}` };
   });
 }
 
 /** The end of a restore whose workload was deleted before it gave up a volume. */
 export function callOffStep({ token }: Restore): PlanStep {
   const pass = passOf(token);
-  return { kind: "call-off", pass, effect: "none", text: `${pass}: ${textOf("call-off", token, "")}` };
+  return { kind: "call-off", pass, effect: "none", text: `${pass}: ${textOf("call-off", token, "", {})}` };
 }
 
 function passOf(goal: string): string {
@@ -54,18 +55,18 @@ function passOf(goal: string): string {
  * stay until the first one serves.
  */
 function kindsOf(state: RestoreState, spec: EtcdSpec): Kind[] {
-  const { restore, goal, runs, answers, serves, claims } = state;
-  const { token, phase, staged, served } = restore;
+  const { restore, goal, first, runs, answers, serves, claims } = state;
+  const { token, phase, served } = restore;
   if (goal === undefined) return [...only(phase === "stopped", "resume"), "call-off"];
   if (phase === "written" && goal === token) return [...only(!serves, "start"), "delete-others"];
-  const isProven = goal === token && staged?.image === spec.image;
+  const needsTrial = !isProven(state, spec);
   return [
-    ...only(!isProven, "verify"),
-    ...only(!isProven && membersOf("compare", state, spec).length > 0, "compare"),
+    ...only(needsTrial, "verify"),
+    ...only(needsTrial && membersOf("compare", state, spec).length > 0, "compare"),
     ...only(phase === undefined && isSnapshot(goal) && answers, "save"),
     ...only(runs, "stop"),
     ...only(phase === "written" && !served, "check-unused"),
-    ...only(claims.includes(claimName(spec, 0)), "delete-volume"),
+    ...only(claims.includes(claimName(spec, first)), "delete-volume"),
     "write",
     "start",
     "delete-others",
@@ -76,7 +77,11 @@ function only(condition: boolean, kind: Kind): Kind[] {
   return condition ? [kind] : [];
 }
 
-function membersOf(kind: Kind, { restore, goal = "", claims, survivors }: RestoreState, spec: EtcdSpec): string[] {
+function membersOf(
+  kind: Kind,
+  { restore, goal = "", first, claims, survivors }: RestoreState,
+  spec: EtcdSpec,
+): string[] {
   const all = Array.from({ length: restore.members }, (_, ordinal) => memberName(spec, ordinal));
   switch (kind) {
     case "stop":
@@ -85,21 +90,24 @@ function membersOf(kind: Kind, { restore, goal = "", claims, survivors }: Restor
     case "compare":
       return survivors.flatMap(({ name, vitals }) => (vitals || name === withoutToken(goal) ? [] : [name]));
     case "delete-others":
-      return all.filter((_, ordinal) => ordinal > 0 && claims.includes(claimName(spec, ordinal)));
+      return all.filter((_, ordinal) => ordinal !== first && claims.includes(claimName(spec, ordinal)));
+    case "check-unused":
+      return [memberName(spec, firstOf(spec, restore))];
     default:
-      return [memberName(spec, 0)];
+      return [memberName(spec, first)];
   }
 }
 
-function textOf(kind: Kind, goal: string, members: string): string {
+function textOf(kind: Kind, goal: string, members: string, spec: Pick<EtcdSpec, "hosts">): string {
   const source = withoutToken(goal);
+  const { volume, volumes } = wordsFor(spec);
   switch (kind) {
     case "verify":
       return isSnapshot(goal)
         ? `verify the snapshot ${source}`
-        : `copy the data of ${source} to another volume, and verify it`;
+        : `copy the data of ${source} to another ${volume}, and verify it`;
     case "compare":
-      return `look for newer data on the volumes of ${members}`;
+      return `look for newer data on the ${volumes} of ${members}`;
     case "save":
       return "save the present data as another snapshot";
     case "stop":
@@ -107,13 +115,13 @@ function textOf(kind: Kind, goal: string, members: string): string {
     case "check-unused":
       return `check that no client has written to ${members}`;
     case "delete-volume":
-      return `delete the volume of ${members}`;
+      return `delete the ${volume} of ${members}`;
     case "write":
-      return `write ${isSnapshot(goal) ? source : `the copy of the data of ${source}`} to a new volume of ${members}`;
+      return `write ${isSnapshot(goal) ? source : `the copy of the data of ${source}`} to a new ${volume} of ${members}`;
     case "start":
       return `start ${members}`;
     case "delete-others":
-      return "delete the volumes that are left";
+      return `delete the ${volumes} that are left`;
     case "resume":
       return "start all members again, with the data that they had";
     case "call-off":

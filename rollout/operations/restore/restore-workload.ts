@@ -1,10 +1,11 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import {
-  DeadlineError,
+  type Cluster,
   followingMembers,
   type KubeCluster,
   type KubeObservation,
+  type Observation,
   withTemplateStorage,
   writeReplacement,
 } from "../../cluster";
@@ -15,10 +16,7 @@ import { renderStage, templateHash } from "../../walk";
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
 
-/** For how long members are awaited that had no quorum when they stopped. */
-const START_MS = 60_000;
-
-export async function demandWorkload(cluster: KubeCluster): Promise<LiveWorkload> {
+export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
   if (!workload) throw new Error("there is no workload");
   return workload;
@@ -49,7 +47,7 @@ export async function stopMembers(cluster: KubeCluster): Promise<void> {
  * The trial has proven the data for the etcd and the quota of the config, so the first member starts with these. Its TLS stays
  * as it is: the certificates of the config may not exist yet.
  */
-function wantedWorkload({ workload, liveTls: tls }: KubeObservation, wanted: EtcdSpec, replicas: number): KubeObject {
+function wantedWorkload({ workload, liveTls: tls }: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
   const { annotations, templateAnnotations } = workload!;
   const spec = { ...withTemplateStorage(wanted, workload), replicas };
   const rendering = { spec, tls, owner: annotations[OWNER] ?? "", trustRevision: templateAnnotations[TRUST_REVISION] };
@@ -58,9 +56,9 @@ function wantedWorkload({ workload, liveTls: tls }: KubeObservation, wanted: Etc
 
 /** The cluster as `startFirst` leaves it, for a preview. */
 export function withWantedTemplate(
-  observation: KubeObservation,
+  observation: Observation,
   spec: EtcdSpec,
-): Pick<KubeObservation, "cluster" | "workload"> {
+): Pick<Observation, "cluster" | "workload"> {
   const { cluster, workload } = observation;
   const { template } = wantedWorkload(observation, spec, 1).spec as { template: KubeObject };
   return {
@@ -69,14 +67,13 @@ export function withWantedTemplate(
   };
 }
 
-/** Starts the first member, and waits until it serves. Its data names no other member. */
 export async function startFirst(observation: KubeObservation, spec: EtcdSpec): Promise<void> {
   const cluster = observation.cluster.ofSize(1);
   const { kube } = cluster.ports;
   const wanted = wantedWorkload(observation, spec, 1);
   await cluster.retry("the first member to be prepared", async () => {
     // A member whose replacement was interrupted would still count.
-    await writeReplacement(kube, (await demandWorkload(cluster)).object, {});
+    await writeReplacement(cluster.ports, await demandWorkload(cluster), {});
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     await kube.apply(wanted);
@@ -89,17 +86,6 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     return pod.trouble ?? "it is not ready yet";
   };
   await cluster.wait(`${memberName(spec, 0)} to serve the data`, look, followingMembers(cluster));
-}
-
-/** Starts members whose volumes were not touched. `wereHealthy`: whether they can be expected to answer. */
-export async function resumeMembers(cluster: KubeCluster, members: number, wereHealthy: boolean): Promise<void> {
-  await scale(cluster, members);
-  const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
-  await cluster
-    .wait("the members to answer", answer, wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS })
-    .catch((error: Error) => {
-      if (wereHealthy || !(error instanceof DeadlineError)) throw error;
-    });
 }
 
 /** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */

@@ -1,9 +1,18 @@
 import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
-import { FatalError, type Journal, type KubeCluster, type KubeObservation, refuse } from "../../cluster";
+import {
+  type Cluster,
+  DeadlineError,
+  FatalError,
+  followingMembers,
+  type Journal,
+  type Observation,
+  refuse,
+} from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import {
   changeLedger,
   dataRequest,
+  isPastReturn,
   type Ledger,
   type Request,
   type Restore,
@@ -13,6 +22,7 @@ import {
   skipWarning,
   withCalledOff,
   withEntry,
+  withUnsettled,
 } from "../../requests";
 import { keepData } from "../snapshot";
 import { Proof } from "./proof";
@@ -20,12 +30,16 @@ import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
 import type { RestoreState } from "./restore-state";
 import { type RestoreStep, restoreSteps } from "./restore-steps";
-import { deleteClaims, writeFirstVolume } from "./restore-volumes";
-import { deleteWorkload, resumeMembers, scale, startFirst, stopMembers } from "./restore-workload";
+import type { Site } from "./site";
+import { siteOf } from "./site-of";
+import { firstOf } from "./survivors";
 import { revisionOn } from "./trial";
 
 /** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
 const REVISIONS = 1_000_000_000n;
+
+/** For how long members are awaited that had no quorum when they stopped. */
+const START_MS = 60_000;
 
 /**
  * Replaces the data of the cluster by that of a snapshot, or of one member. The ledger gets each phase before the change
@@ -33,7 +47,8 @@ const REVISIONS = 1_000_000_000n;
  */
 export class DataRestore {
   /** With the etcd and the volumes of the config. */
-  private readonly cluster: KubeCluster;
+  private readonly cluster: Cluster;
+  private readonly site: Site;
   private readonly proof: Proof;
   private readonly goal: string;
   /** As the ledger has it. */
@@ -43,13 +58,14 @@ export class DataRestore {
 
   constructor(
     /** The cluster before the restore. */
-    private readonly observation: KubeObservation,
+    private readonly observation: Observation,
     private readonly spec: EtcdSpec,
     private readonly state: RestoreState,
     private ledger: Ledger,
     private readonly journal: Journal,
   ) {
     this.cluster = observation.cluster.withSpec(spec);
+    this.site = siteOf(this.cluster);
     this.proof = new Proof(observation, spec, state, ledger);
     this.restore = state.restore;
     this.staged = state.restore.staged;
@@ -73,7 +89,7 @@ export class DataRestore {
 
   /** Returns what the user should know of the result. */
   private async perform({ kind, members = [] }: RestoreStep): Promise<string | undefined> {
-    const { observation, spec, restore } = this;
+    const { observation, spec } = this;
     if (kind === "verify") return this.verify();
     if (kind === "save") return this.save();
     const actions: Record<typeof kind, () => Promise<void>> = {
@@ -82,9 +98,9 @@ export class DataRestore {
       "check-unused": () => this.checkUnused(),
       "delete-volume": () => this.empty(),
       write: () => this.write(),
-      start: () => startFirst(observation, spec),
+      start: () => this.site.start(observation, spec, this.first),
       "delete-others": () => this.finish(),
-      resume: () => resumeMembers(observation.cluster, restore.members, restore.saved !== undefined),
+      resume: () => this.resume(),
       "call-off": () => this.callOff(),
     };
     await actions[kind]();
@@ -115,46 +131,73 @@ export class DataRestore {
       const revision = highest(this.ledger.revision, ...vitals.map((each) => each?.revision));
       await this.enter("stopped", { revision: String(revision) });
     }
-    await stopMembers(cluster);
+    await this.site.stop(cluster);
+  }
+
+  /** Members whose data was saved were healthy, and can be expected to answer. */
+  private async resume(): Promise<void> {
+    const { cluster } = this.observation;
+    const wereHealthy = this.restore.saved !== undefined;
+    await this.site.run(cluster, this.restore.members, 0);
+    const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
+    await cluster
+      .wait("the members to answer", answer, wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS })
+      .catch((error: Error) => {
+        if (wereHealthy || !(error instanceof DeadlineError)) throw error;
+      });
+  }
+
+  /** The ordinal of the member whose volume was given up last. */
+  private get first(): number {
+    return firstOf(this.spec, this.restore);
   }
 
   /** The first member may have served, and stopped again, while no update was looking. */
   private async checkUnused(): Promise<void> {
     const { spec, restore, ledger } = this;
     const reader = this.cluster.withSpec({ ...spec, image: restore.staged?.image || spec.image });
-    const revision = await revisionOn(reader, { claim: claimName(spec, 0) });
+    const revision = await revisionOn(this.site, reader, { claim: claimName(spec, this.first) });
     if (revision === undefined || revision <= highest(ledger.revision)) return;
     await this.record({ served: true }, { revision: String(revision) });
     if (spec.backup?.restore?.discard && spec.backup.restore.snapshot === this.goal) return;
-    await scale(this.cluster, 1);
+    await this.site.run(this.cluster, 1, this.first);
     throw new FatalError(
       `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with etcd:backup.restore.discard`,
     );
   }
 
   private async empty(): Promise<void> {
-    await this.enter("emptied");
-    await deleteClaims(this.cluster, [claimName(this.spec, 0)]);
+    const { cluster, spec, site, restore } = this;
+    const first = this.staged?.host;
+    // Other data was on its way to another host.
+    if (isPastReturn(restore) && restore.first !== first) {
+      await this.enter("emptied");
+      await site.deleteClaims(cluster, [claimName(spec, this.first)]);
+    }
+    await this.record({ phase: "emptied", token: this.goal, staged: this.staged, served: undefined, first });
+    await site.deleteClaims(cluster, [claimName(spec, this.first)]);
   }
 
   private async write(): Promise<void> {
-    const { claim, revision: own } = this.staged!;
+    const own = this.staged!.revision;
     const revision = highest(this.ledger.revision, own) + REVISIONS;
     // The controller may have made a volume after the steps were planned.
     await this.empty();
-    await writeFirstVolume(this.cluster, claim, revision - BigInt(own));
+    await this.site.write(this.cluster, this.staged!, revision - BigInt(own));
     await this.enter("written", { revision: String(revision) });
   }
 
   private async finish(): Promise<void> {
     const { cluster, spec } = this;
     const { token, members, saved } = this.restore;
-    await scale(cluster, 1);
-    await deleteClaims(cluster, [...claimNames({ ...spec, replicas: members }).slice(1), ...recoveryClaimNames(spec)]);
+    await this.site.run(cluster, 1, this.first);
+    const others = claimNames({ ...spec, replicas: members }).filter((_, ordinal) => ordinal !== this.first);
+    await this.site.deleteClaims(cluster, [...others, ...recoveryClaimNames(spec)]);
     if (this.wayBack) cluster.ports.report.warn?.(this.wayBack);
-    await this.end((ledger) =>
-      withEntry({ ...ledger, inUse: undefined, newest: undefined }, { ...dataRequest(token), saved }),
-    );
+    await this.end((ledger) => {
+      const ended = { ...withUnsettled(ledger, spec.hosts?.members ?? []), inUse: undefined, newest: undefined };
+      return withEntry(ended, { ...dataRequest(token), saved });
+    });
   }
 
   private async callOff(): Promise<void> {
@@ -164,8 +207,8 @@ export class DataRestore {
   }
 
   private async undoTrial(): Promise<void> {
-    await deleteClaims(this.cluster, recoveryClaimNames(this.spec));
-    await (this.restore.members === 0 ? deleteWorkload(this.cluster) : scale(this.cluster));
+    await this.site.deleteClaims(this.cluster, recoveryClaimNames(this.spec));
+    await this.site.callOff?.(this.cluster, this.restore);
   }
 
   private get wayBack(): string | undefined {

@@ -1,27 +1,18 @@
-import { memberName } from "../../../config";
-import type { KubeObject } from "../../../manifests";
-import { blamedIn, type KubeCluster } from "../../cluster";
+import { type EtcdSpec, memberName } from "../../../config";
+import { blamedIn, type Cluster, namedOrdinal } from "../../cluster";
 import { claimName, hasLostData } from "../../data";
 import type { LivePod, Vitals } from "../../ports";
-import type { Restore } from "../../requests";
+import { isPastReturn, type Restore } from "../../requests";
+import type { Site, Survivor } from "./site";
 
-/** A member whose volume may still have data of the cluster. */
-export interface Survivor {
-  name: string;
-  claim: string;
-  /** Absent: its process does not answer, and only a trial can tell what it has. */
-  vitals?: Vitals | undefined;
-  /** Whether the alarm CORRUPT names this member. */
-  isCorrupt: boolean;
-}
-
-export async function readSurvivors(cluster: KubeCluster, { members, phase }: Restore): Promise<Survivor[]> {
+export async function readSurvivors(site: Site, cluster: Cluster, restore: Restore): Promise<Survivor[]> {
   const pods = await cluster.allPods();
   const survivors: Survivor[] = [];
-  for (let ordinal = phase === "emptied" || phase === "written" ? 1 : 0; ordinal < members; ordinal++) {
+  for (let ordinal = 0; ordinal < restore.members; ordinal++) {
+    if (isPastReturn(restore) && ordinal === firstOf(cluster.spec, restore)) continue;
     const claim = claimName(cluster.spec, ordinal);
     const pod = pods.find((each) => each.ordinal === ordinal);
-    if (!hasVolume(await cluster.get("v1", "PersistentVolumeClaim", claim))) continue;
+    if (!(await site.hasVolume(cluster, claim))) continue;
     const vitals = pod && (await cluster.vitals(pod).catch(() => undefined));
     if (!vitals && hasLostData(pod?.trouble ?? "")) continue;
     const isCorrupt = pod !== undefined && vitals?.alarm !== undefined && (await isBlamed(cluster, pod, vitals));
@@ -30,14 +21,13 @@ export async function readSurvivors(cluster: KubeCluster, { members, phase }: Re
   return survivors;
 }
 
-/** Who deletes a claim gives its data up. */
-function hasVolume(claim: KubeObject | undefined): boolean {
-  const { phase = "Bound" } = (claim?.status ?? {}) as { phase?: string };
-  return claim !== undefined && claim.metadata.deletionTimestamp === undefined && phase === "Bound";
+/** The ordinal of the member whose volume a restore has given up. */
+export function firstOf(spec: EtcdSpec, { first }: Restore): number {
+  return first === undefined ? 0 : (namedOrdinal(spec, { token: first }) ?? 0);
 }
 
 /** Every member reports the alarm, whichever has raised it. */
-async function isBlamed(cluster: KubeCluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
+async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
   const { errors = [] } = (await cluster.status(pod).catch(() => undefined)) ?? {};
   return blamedIn(errors).includes(id);
 }
@@ -45,18 +35,4 @@ async function isBlamed(cluster: KubeCluster, pod: LivePod, { id }: Vitals): Pro
 /** Positive if `a` has newer data than `b`. Users and leases change without a new revision. */
 export function compareData(a: Vitals, b: Vitals): number {
   return (a.revision ?? 0) - (b.revision ?? 0) || a.applied - b.applied;
-}
-
-/** The volume of a member, and the node on which its pod has it attached. */
-export async function sourceOf(
-  cluster: KubeCluster,
-  { name, claim }: Survivor,
-): Promise<{ claim: string; node?: string }> {
-  const pod = await cluster.get("v1", "Pod", name);
-  return { claim, node: (pod?.spec as { nodeName?: string } | undefined)?.nodeName };
-}
-
-/** How to tell a recovery that a member's data does not count. */
-export function givingUp({ spec: { namespace } }: KubeCluster, { name, claim }: Survivor): string {
-  return `If its data is lost for good, give it up (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`;
 }

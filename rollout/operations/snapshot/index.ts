@@ -1,4 +1,4 @@
-import type { KubeAction, Update } from "../../action";
+import type { Action, Update } from "../../action";
 import type { PlanStep } from "../../cluster";
 import { hasSnapshot, takeSnapshot } from "./take";
 
@@ -8,8 +8,7 @@ export { keepData } from "./take";
 
 const STEP: PlanStep = { kind: "take-snapshot", effect: "none", text: "take a snapshot before the first restart" };
 
-const snapshot: KubeAction = {
-  needsKubernetes: true,
+const snapshot: Action = {
   plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
 
   /** The CronJob's snapshots do not count: the newest data is not in them. */

@@ -1,15 +1,26 @@
 import { createHash } from "node:crypto";
 import { backupJobName, clientUrl, type EtcdSpec } from "../../../config";
 import { renderBackupJob, stageOf } from "../../../manifests";
-import { hasFormerPassword, type KubeCluster, type KubeObservation } from "../../cluster";
+import {
+  type Cluster,
+  hasFormerPassword,
+  hasKubernetes,
+  isOnKubernetes,
+  type KubeObservation,
+  type Observation,
+} from "../../cluster";
 import { isDone, runJob, type SnapshotJob } from "./job";
+import { saveOnHost } from "./on-host";
 
 /** Clients write on while an update is interrupted: its next attempt needs those writes as well. */
 const FRESH_MS = 3_600_000;
 
 /** Whether this update has a verified snapshot already: it was interrupted, or its first half has taken one. */
-export function hasSnapshot(cluster: KubeCluster, wanted: EtcdSpec): Promise<boolean> {
-  return isDone(cluster, { name: backupJobName(cluster.spec), id: updateOf(wanted), freshMs: FRESH_MS });
+export async function hasSnapshot(cluster: Cluster, wanted: EtcdSpec): Promise<boolean> {
+  return (
+    isOnKubernetes(cluster) &&
+    isDone(cluster, { name: backupJobName(cluster.spec), id: updateOf(wanted), freshMs: FRESH_MS })
+  );
 }
 
 const BEFORE_UPDATE = {
@@ -22,14 +33,14 @@ const BEFORE_UPDATE = {
  * Takes a verified snapshot before members are restarted. Returns false if the update has one already. Throws if the
  * snapshot fails.
  */
-export async function takeSnapshot(observation: KubeObservation, wanted: EtcdSpec): Promise<boolean> {
+export async function takeSnapshot(observation: Observation, wanted: EtcdSpec): Promise<boolean> {
   if (await hasSnapshot(observation.cluster, wanted)) return false;
   await saveData(observation, wanted, { id: updateOf(wanted), freshMs: FRESH_MS, ...BEFORE_UPDATE });
   return true;
 }
 
 /** Saves the data that a restore replaces, under a name that retention does not match. Returns that name. */
-export async function keepData(observation: KubeObservation, wanted: EtcdSpec): Promise<string> {
+export async function keepData(observation: Observation, wanted: EtcdSpec): Promise<string> {
   const time = new Date(observation.cluster.ports.clock.now()).toISOString().replace(/[-:]|\.\d+/g, "");
   const name = `${wanted.name}-${time}-before-restore.db`;
   const texts = { what: "saving the present data", consequence: "nothing is restored", advice: "Fix that first" };
@@ -39,11 +50,12 @@ export async function keepData(observation: KubeObservation, wanted: EtcdSpec): 
 
 /** Saves the present data as a verified snapshot, unless a Job with this ID has done so. `job`: what errors say of it. */
 async function saveData(
-  observation: KubeObservation,
+  observation: Observation,
   wanted: EtcdSpec,
   job: Omit<SnapshotJob, "name" | "start">,
   keptAs?: string,
 ): Promise<void> {
+  if (!hasKubernetes(observation)) return saveOnHost(observation, wanted, job, keptAs);
   const name = backupJobName(observation.cluster.spec);
   await runJob(observation.cluster, { ...job, name, start: () => startJob(observation, wanted, job.id, keptAs) });
 }

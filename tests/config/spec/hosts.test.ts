@@ -144,7 +144,6 @@ test.each([
     { hosts: [{ ...hosts[0], address: "10.0.0.9" }, hosts[1], hosts[2]] },
     "etcd:hosts[controller-0].address",
   ],
-  ["fewer hosts", { hosts: hosts.slice(0, 2) }, "etcd:hosts[controller-2]"],
   ["another data directory", { hosts, dataDir: "/data/etcd" }, "etcd:dataDir"],
   ["another config directory", { hosts, configDir: "/opt/etcd" }, "etcd:configDir"],
   ["another systemd unit", { hosts, service: "etcd-main" }, "etcd:service"],

@@ -4,7 +4,8 @@ import { type FaultRow, faultTable, mergeFaults } from "../../e2e/harness/report
 const INTRODUCTION = `# Faults on hosts
 
 Outcome of updates of three members on [hosts](../hosts.md) during which something goes wrong. Made by
-\`make test-host-faults\` with Debian's systemd and SSH server. A client writes 20 times a second.
+\`make test-host-faults\` with Debian's systemd and SSH server. A client writes 20 times a second; while
+machines come, go or lose their data, 4 times.
 
 [Stand-ins](../reference/support.md#stand-ins): the hosts are containers that share one kernel and clock, so a wrong clock is
 not tested and a loss of power only kills processes. The tests call the engine without the Pulumi CLI.

@@ -3,13 +3,18 @@
  * arguments, and answer with data.
  */
 
-jest.mock("../../../rollout/adapters/hosts/scripts", () => {
-  const actual = jest.requireActual<Record<string, unknown>>("../../../rollout/adapters/hosts/scripts");
+function mockScripts(path: string) {
+  const actual = jest.requireActual<Record<string, unknown>>(path);
   const commands = Object.keys(actual)
     .filter((name) => name.endsWith("Script"))
     .map((name) => [name, (...args: unknown[]) => [name.replace(/Script$/, ""), ...args]]);
   return { ...actual, ...Object.fromEntries(commands), sectionsOf: (answer: unknown) => answer };
-});
+}
+
+jest.mock("../../../rollout/adapters/hosts/scripts", () => mockScripts("../../../rollout/adapters/hosts/scripts"));
+jest.mock("../../../rollout/adapters/hosts/data-scripts", () =>
+  mockScripts("../../../rollout/adapters/hosts/data-scripts"),
+);
 
 /** The access to a simulated host is the connection itself. */
 jest.mock("../../../rollout/adapters/hosts/ssh", () => ({

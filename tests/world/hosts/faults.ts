@@ -1,9 +1,11 @@
-import type { HostsAccess } from "../../../config/types";
+import { hostChanges } from "../../../config";
+import type { EtcdSpec, HostsAccess } from "../../../config/types";
 import { HostsAdapter } from "../../../rollout/adapters/hosts";
 import type { EtcdPort, HostsPorts } from "../../../rollout/ports";
 import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";
 import type { Invariants } from "../invariants";
+import type { RaftMember } from "../raft";
 import { CHANGING, type Command, type Machine } from "./machine";
 import type { HostsWorld } from "./world";
 
@@ -17,6 +19,7 @@ export type HostFaultKind =
   | "host-reboots"
   | "power-cut" // of all hosts
   | "disk-full" // a host can write no file for a while
+  | "disk-lost" // or the whole machine is reimaged; not if that would lose acknowledged writes
   | "unit-edited" // somebody edits the service file of a host, and restarts the service
   | "folder-deleted" // somebody deletes a certificate or the trust bundle on a host
   | "leader-change"
@@ -33,13 +36,25 @@ export interface HostFault {
 
 const CALL_MS = 20;
 
-const CHANGES_OF_ETCD = ["updatePeerUrls", "moveLeader", "setDowngrade", "compact", "defragment", "disarm"];
+const CHANGES_OF_ETCD = [
+  "updatePeerUrls",
+  "moveLeader",
+  "setDowngrade",
+  "compact",
+  "defragment",
+  "disarm",
+  "addLearner",
+  "promote",
+  "removeMember",
+];
 
 /** Stands between the engine and the hosts: lets time pass, and lets things go wrong. */
 export class HostFaults {
   readonly happened: HostFault[] = [];
   readonly counts: Partial<Record<HostFaultKind, number>> = {};
   calls = 0;
+  /** Not before the cluster exists, and not while it shrinks. */
+  losesDisks = false;
   private changes = 0;
   private callsSince = 0;
   private readonly pending: HostFault[];
@@ -54,7 +69,7 @@ export class HostFaults {
 
   /** How often somebody has changed files on a host: an update cannot see that if it has looked there before. */
   get edits(): number {
-    return (this.counts["unit-edited"] ?? 0) + (this.counts["folder-deleted"] ?? 0);
+    return (this.counts["unit-edited"] ?? 0) + (this.counts["folder-deleted"] ?? 0) + (this.counts["disk-lost"] ?? 0);
   }
 
   /** Whether nothing has gone wrong, but that updates were killed. */
@@ -69,22 +84,27 @@ export class HostFaults {
   }
 
   /** Runs an engine on ports of its own until it ends or is killed. */
-  run<T>(engine: (ports: HostsPorts) => Promise<T>): Promise<T> {
+  run<T>(spec: EtcdSpec, earlier: EtcdSpec | undefined, engine: (ports: HostsPorts) => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const life = { over: false };
       const die = () => {
         life.over = true;
         reject(new EngineKilled());
       };
-      engine(this.ports(life, die)).then(resolve, reject);
+      engine(this.ports(spec, earlier, life, die)).then(resolve, reject);
     });
   }
 
-  private ports(life: { over: boolean }, die: () => void): HostsPorts {
+  private ports(spec: EtcdSpec, earlier: EtcdSpec | undefined, life: { over: boolean }, die: () => void): HostsPorts {
     const { world } = this;
     const call = <T>(machine: Machine, name: string, perform: () => T | Promise<T>): Promise<T> =>
       life.over ? new Promise(() => {}) : this.call(machine, name, die, perform);
-    const hosts = new HostsAdapter(world.spec, this.access(call));
+    const access = this.access(call);
+    const former = hostChanges(earlier, spec).removed.map((place) => ({
+      ...access.hosts.find(({ name }) => name === place.name)!,
+      place,
+    }));
+    const hosts = new HostsAdapter(spec, { ...access, former });
     const etcd = new SimulatedEtcd(
       world,
       (from, to) => this.invariants.moved(from, to),
@@ -96,9 +116,10 @@ export class HostFaults {
         get:
           (port, name: keyof EtcdPort) =>
           (address: { pod: string }, ...args: unknown[]) => {
-            const machine = world.machines.find((each) => each.name === address.pod)!;
+            const [pod] = address.pod.split("@");
+            const machine = world.machines.find((each) => each.name === pod)!;
             const own = port[name] as (...given: unknown[]) => Promise<unknown>;
-            return call(machine, name, () => own.call(port, address, ...args));
+            return call(machine, name, () => own.call(port, { ...address, pod }, ...args));
           },
       }),
       clock: {
@@ -125,8 +146,9 @@ export class HostFaults {
     return { hosts } as unknown as HostsAccess;
   }
 
-  private isServing({ ordinal }: Machine): boolean {
-    return this.world.available(this.world.raft.members[ordinal]!);
+  private isServing(machine: Machine): boolean {
+    const member = this.world.member(machine);
+    return member !== undefined && !member.joins && this.world.available(member);
   }
 
   private async call<T>(machine: Machine, name: string, die: () => void, perform: () => T | Promise<T>): Promise<T> {
@@ -160,6 +182,12 @@ export class HostFaults {
     return this.pending.shift();
   }
 
+  /** One loss at a time: etcd admits no new member while another voter is down. */
+  private mayLose(member: RaftMember): boolean {
+    const { raft } = this.world;
+    return this.losesDisks && raft.members.every(({ lost }) => !lost) && (member.joins || raft.canLose(member));
+  }
+
   private disturb(fault: HostFault): void {
     const { world } = this;
     const { kind, choice } = fault;
@@ -169,13 +197,14 @@ export class HostFaults {
     const machine = world.machines[choice % world.machines.length]!;
     const until = world.now() + 1000 * choice;
     const { pod } = machine;
-    const member = world.raft.members[machine.ordinal];
+    const member = world.member(machine);
     if (kind === "host-away") machine.awayUntil = until;
     if (kind === "hosts-away") for (const each of world.machines) each.awayUntil = until;
     if (kind === "disk-full") machine.fullUntil = until;
     if (kind === "service-crash" && pod) world.crash(pod);
     if (kind === "host-reboots") world.reboot(machine, 1000 * choice);
     if (kind === "power-cut") for (const each of world.machines) world.reboot(each, 1000 * choice);
+    if (kind === "disk-lost" && member && this.mayLose(member)) world.loseDisk(machine, choice % 2 === 0);
     if (kind === "unit-edited") machine.edit();
     if (kind === "folder-deleted") {
       // Others refuse a member without a certificate.

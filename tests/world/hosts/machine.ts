@@ -5,6 +5,7 @@ import {
   bootstrapIn,
   environmentOf,
   type HostFile,
+  isSameUnit,
   layoutOf,
   TEMPLATE_HASH,
   TRUST_BUNDLE_KEY,
@@ -20,7 +21,7 @@ const EDITED = "edited";
 export type Command = [name: string, ...args: unknown[]] | string;
 
 /** Commands that change something on a host. */
-export const CHANGING = ["write", "activate", "prune", "remove", "uninstall"];
+export const CHANGING = ["write", "activate", "prune", "remove", "uninstall", "retire", "wipe", "release"];
 
 /**
  * One host: its files and its service. To the simulated world the service is a pod, which mounts the host's folders as if
@@ -72,8 +73,29 @@ export class Machine {
     prune: (path: string, keep: string[]) =>
       this.remove(Object.keys(this.folder(path)).flatMap((name) => (keep.includes(name) ? [] : `${path}/${name}`))),
     remove: (paths: string[]) => this.remove(paths),
+    retire: () => this.retire(),
+    wipe: () => {
+      this.retire();
+      this.world.deleteData(this);
+    },
+    release: () => {
+      this.reimage();
+      this.world.deleteData(this);
+    },
     exchange: (_folder: string, file: HostFile, expected: string) => this.exchange(file, expected),
   };
+
+  private retire(): void {
+    this.files.delete(this.layout.unit);
+    this.world.uninstall(this);
+  }
+
+  /** All files are gone, apart from the data. */
+  reimage(): void {
+    this.retire();
+    this.files.clear();
+    this.changed();
+  }
 
   private read(path: string): string {
     return this.files.get(path) ?? "";
@@ -102,7 +124,9 @@ export class Machine {
       record: this.read(layout.record),
       bootstrap: this.read(layout.bootstrap),
       lease: this.read(`${layout.state}/lease.json`),
-      head: this.world.raft.members[this.ordinal]?.begun ? "00" : "",
+      log: pod?.phase === "waiting" && pod.trouble ? JSON.stringify({ level: "fatal", msg: pod.trouble }) : "",
+      notes: this.read(layout.notes),
+      head: this.world.volumes.dataOn(this.ordinal) === undefined ? "" : "00",
       files: [...this.files.keys()].join("\n"),
     };
   }
@@ -168,9 +192,11 @@ export class Machine {
 
   /** Everything that all hosts have in common after an update; and whether the service file is the one that was written last. */
   get content(): string {
-    const { nextUnit, state, unit } = this.layout;
-    const common = [...this.files].filter(([path]) => ![unit, nextUnit, `${state}/lease.json`].includes(path));
-    return JSON.stringify([common.sort(), this.read(unit) === this.read(nextUnit)]);
+    const { inUse, nextUnit, notes, state, unit } = this.layout;
+    const common = [...this.files].filter(
+      ([path]) => ![unit, nextUnit, notes, inUse, `${state}/lease.json`].includes(path),
+    );
+    return JSON.stringify([common.sort(), isSameUnit(this.read(unit), this.read(nextUnit))]);
   }
 
   /** systemd reads the service file at each start. */

@@ -29,6 +29,8 @@ export interface HostGoal {
   snapshotCount?: number;
   /** Token of a defragmentation. */
   defragment?: string;
+  /** The positions of the listed machines. Default: all. */
+  hosts?: number[];
 }
 
 /** Simulated hosts, and a person who keeps running `pulumi up` until it succeeds. */
@@ -42,6 +44,9 @@ export class HostsScenario {
   ending: Ending = "at once";
   /** What Pulumi's state has. */
   private earlier: EarlierHosts | undefined;
+  /** The value of `rollout.replace`, which stays in the config. */
+  private replace: string | undefined;
+  private requests = 0;
 
   constructor(
     private readonly replicas: number,
@@ -57,8 +62,9 @@ export class HostsScenario {
   }
 
   /** From here on things go wrong as the schedule says. */
-  disturb(faults: HostFault[]): void {
+  disturb(faults: HostFault[], losesDisks = false): void {
     this.faults = new HostFaults(this.world, this.invariants, faults);
+    this.faults.losesDisks = losesDisks;
   }
 
   /** Updates until one succeeds. `back`: what is asked for instead after the first one that was killed. */
@@ -82,6 +88,7 @@ export class HostsScenario {
         this.failures.push(error instanceof EngineKilled ? "killed" : `${error.name}: ${error.message}`);
         if (this.faults.killsAlone && !(error instanceof EngineKilled))
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
+        if (/rollout\.replace/.test(error.message)) this.nameLostMember();
         if (back && error instanceof EngineKilled) asked = back;
         // Somebody reads the error and runs the update again, in half a minute.
         this.world.timeline.advance(error instanceof DeadlineError ? 60_000 : 30_000);
@@ -91,11 +98,36 @@ export class HostsScenario {
     return asked;
   }
 
+  /** As the messages say. */
+  nameLostMember(): void {
+    const lost = this.world.raft.members.find((member) => member.lost);
+    this.requests += 1;
+    if (lost) this.replace = `${lost.name}/${this.requests}`;
+  }
+
+  /** Updates that nobody helps. Returns how each has ended. */
+  async attempts(goal: HostGoal, count: number): Promise<string[]> {
+    const endings: string[] = [];
+    for (this.updates = 1; this.updates <= count; this.updates++) {
+      endings.push(
+        await this.once(this.request(goal)).then(
+          () => "succeeded",
+          ({ message }) => message,
+        ),
+      );
+      this.world.timeline.advance(60_000);
+    }
+    return endings;
+  }
+
   /** Once everything has come to rest, the same program has nothing to do. */
   async checkQuiet(goal: HostGoal): Promise<void> {
     this.faults.end();
     this.world.timeline.advance(60_000);
-    const { plan } = await this.faults.run((ports) => previewHosts(ports, this.request(goal), this.earlier));
+    const request = this.request(goal);
+    const { plan } = await this.faults.run(request.spec, undefined, (ports) =>
+      previewHosts(ports, request, this.earlier),
+    );
     if (plan.length > 0) this.invariants.fail(`after success there is still a plan: ${plan.join("; ")}`);
   }
 
@@ -111,19 +143,23 @@ export class HostsScenario {
   /** Preview and update, like `pulumi up`. */
   private async once(request: HostsRequest): Promise<void> {
     const holder = `update ${this.updates} of ${this.world.now()}`;
-    await this.faults.run(async (ports) => {
+    await this.faults.run(request.spec, this.earlier?.spec, async (ports) => {
       await previewHosts(ports, request, this.earlier);
       await carryOutHosts(ports, { ...request, holder }, this.earlier);
     });
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
   }
 
-  private request({ ca, serial = 1, snapshotCount, defragment }: HostGoal): HostsRequest {
-    const hosts = Array.from({ length: this.replicas }, (_, i) => ({ name: `db-${i}`, address: `10.0.0.${10 + i}` }));
+  private request({ ca, serial = 1, snapshotCount, defragment, hosts: listed }: HostGoal): HostsRequest {
+    const all = Array.from({ length: this.replicas }, (_, i) => ({ name: `db-${i}`, address: `10.0.0.${10 + i}` }));
+    const hosts = listed?.map((i) => all[i]) ?? all;
     const config = {
       name: "db",
       hosts,
-      rollout: { stepTimeout: "2m" },
+      rollout: {
+        stepTimeout: "2m",
+        replace: hosts.some(({ name }) => this.replace?.startsWith(name)) ? this.replace : undefined,
+      },
       ...(ca && { tls: {} }),
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),
@@ -142,12 +178,19 @@ export class HostsScenario {
   private checkReached(spec: EtcdSpec): void {
     const stage = JSON.stringify(finalStage(spec));
     for (const { name, process, peerUrls, ordinal } of this.world.raft.members) {
-      const url = peerUrl(spec, ordinal, spec.tls ? "https" : "http");
+      const url = peerUrl(this.world.spec, ordinal, spec.tls ? "https" : "http");
       if (peerUrls.join() !== url) this.invariants.fail(`after success ${name} is registered under ${peerUrls}`);
       if (process && JSON.stringify(process.stage) !== stage)
         this.invariants.fail(`after success ${name} runs another stage`);
     }
-    const contents = new Set(this.world.machines.map(({ content }) => content));
+    const names = spec.hosts!.members.map(({ name }) => name);
+    const voters = this.world.raft.members.map(({ name, isLearner, begun }) =>
+      isLearner || !begun ? `${name}?` : name,
+    );
+    if (voters.join() !== names.join()) this.invariants.fail(`after success the members are ${voters}`);
+    const contents = new Set(
+      this.world.machines.filter(({ name }) => names.includes(name)).map(({ content }) => content),
+    );
     if (contents.size > 1 || [...contents][0]?.endsWith("false]"))
       this.invariants.fail("after success the hosts have different files, or another service file than the last one");
     const left = [...this.world.certManager.secrets.keys()];

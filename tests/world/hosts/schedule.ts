@@ -3,7 +3,18 @@ import { durations } from "../schedule";
 import type { HostFault, HostFaultKind } from "./faults";
 import { type HostGoal, HostsScenario } from "./scenario";
 
-export type HostChange = "create" | "add" | "remove" | "another CA" | "other certificates" | "template" | "restart";
+export type HostChange =
+  | "create"
+  | "add"
+  | "remove"
+  | "another CA"
+  | "other certificates"
+  | "template"
+  | "restart"
+  | "grow"
+  | "shrink"
+  | "replace"
+  | "most disks lost";
 
 /** Everything that chance decides in one run. */
 export interface HostSchedule {
@@ -23,6 +34,10 @@ const CHANGES: Record<HostChange, [before: HostGoal | undefined, after: HostGoal
   "other certificates": [{ ca: "a" }, { ca: "a", serial: 2 }],
   template: [{ ca: "a" }, { ca: "a", snapshotCount: 5000 }],
   restart: [{}, { snapshotCount: 5000 }],
+  grow: [{ ca: "a", hosts: [1] }, { ca: "a" }],
+  shrink: [{ ca: "a" }, { ca: "a", hosts: [1] }],
+  replace: [{ ca: "a" }, { ca: "a" }],
+  "most disks lost": [{ ca: "a" }, { ca: "a", snapshotCount: 5000 }],
 };
 
 const KINDS: Record<HostFaultKind, number> = {
@@ -35,6 +50,7 @@ const KINDS: Record<HostFaultKind, number> = {
   "host-reboots": 2,
   "power-cut": 1,
   "disk-full": 2,
+  "disk-lost": 3,
   "unit-edited": 1,
   "folder-deleted": 1,
   "leader-change": 2,
@@ -61,10 +77,40 @@ export const hostSchedule: fc.Arbitrary<HostSchedule> = fc.record({
 /** Lives one schedule: a settled cluster, one change of it, and faults until it is carried out or reverted. */
 export async function liveOnHosts({ replicas, change, revert, durations = [], faults }: HostSchedule) {
   const [before, after] = CHANGES[change];
-  const scenario = new HostsScenario(replicas, durations);
+  const isOfMachines = ["grow", "shrink", "replace", "most disks lost"].includes(change);
+  const scenario = new HostsScenario(isOfMachines ? Math.max(replicas, 3) : replicas, durations);
+  if (before?.hosts) await scenario.until({ ca: "a" });
   if (before) await scenario.until(before);
-  scenario.disturb(faults);
+  if (change === "most disks lost") return loseMost(scenario, after, faults);
+  if (change === "replace") loseOne(scenario, faults[0]?.choice ?? 0);
+  const shrinks = change === "shrink" || (change === "grow" && revert);
+  scenario.disturb(faults, before !== undefined && !shrinks);
   const asked = await scenario.until(after, revert ? before : undefined);
   if (scenario.invariants.broken.length === 0) await scenario.checkQuiet(asked);
+  return scenario;
+}
+
+function loseOne(scenario: HostsScenario, choice: number): void {
+  const { world } = scenario;
+  world.timeline.advance(10_000);
+  world.loseDisk(world.machines[choice % 3]!, choice % 2 === 0);
+  scenario.nameLostMember();
+}
+
+/** However often updates run, the members without data never begin: they would be a second cluster. */
+async function loseMost(scenario: HostsScenario, goal: HostGoal, faults: HostFault[]) {
+  const { world, invariants } = scenario;
+  const choice = faults[0]?.choice ?? 0;
+  world.timeline.advance(10_000);
+  const lost = world.machines.filter(({ ordinal }) => ordinal !== choice % 3);
+  for (const machine of lost) world.loseDisk(machine, (choice + machine.ordinal) % 4 < 2);
+  scenario.disturb(faults);
+  const endings = await scenario.attempts(goal, faults.length + 1);
+  scenario.faults.end();
+  endings.push(...(await scenario.attempts(goal, 1)));
+  if (endings.includes("succeeded") || !endings.at(-1)!.includes(`rollout.recover to db-${choice % 3} `))
+    invariants.fail(`without a quorum, the updates have ended with: ${endings.join("; ")}`);
+  if (lost.some(({ ordinal }) => world.volumes.dataOn(ordinal) !== undefined))
+    invariants.fail("there are two clusters");
   return scenario;
 }

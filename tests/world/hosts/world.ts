@@ -54,6 +54,34 @@ export class HostsWorld extends World {
     this.startLater(pod, 0);
   }
 
+  uninstall({ pod }: Machine): void {
+    if (!pod) return;
+    this.stop(pod);
+    pod.phase = "terminating";
+    this.turns.delete(pod);
+    this.pods = this.pods.filter((other) => other !== pod);
+  }
+
+  /** On the engine's behalf. */
+  deleteData({ name, ordinal }: Machine): void {
+    if (this.member({ ordinal })?.begun) this.onEmptyStart(`the data of the member ${name} is deleted`);
+    this.dropVolume(ordinal);
+  }
+
+  /** `whole`: the machine is reimaged. Otherwise systemd tries to start the member on an empty disk. */
+  loseDisk(machine: Machine, whole: boolean): void {
+    if (whole) machine.reimage();
+    else if (machine.pod) this.crash(machine.pod);
+    const member = this.member(machine);
+    if (member?.begun) this.raft.lose(member);
+    this.dropVolume(machine.ordinal);
+  }
+
+  private dropVolume(ordinal: number): void {
+    this.volumes.delete(ordinal);
+    this.volumes.release(ordinal);
+  }
+
   restart(pod: Pod): void {
     this.stop(pod);
     pod.phase = "terminating";

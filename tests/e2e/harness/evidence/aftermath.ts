@@ -111,6 +111,8 @@ const TLS_KINDS: Kind[] = [
 async function tlsObjects({ kube, namespace }: Scenario): Promise<string[]> {
   const objects = await kube.listKinds(TLS_KINDS, namespace);
   return objects
-    .filter(({ metadata: { name } }) => name.startsWith(`${CLUSTER}-`) && !/^etcd-(ca|bootstrap|ledger|migration)/.test(name))
+    .filter(
+      ({ metadata: { name } }) => name.startsWith(`${CLUSTER}-`) && !/^etcd-(ca|bootstrap|ledger|migration)/.test(name),
+    )
     .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
 }

@@ -98,8 +98,7 @@ export class HostsCluster<Host extends ClusterHost> {
     return (await this.preview(request)).plan;
   }
 
-  leaf(authority: TestAuthority, name: string): Leaf {
-    const members = this.hosts.map(({ name, address }) => ({ name, address }));
+  leaf(authority: TestAuthority, name: string, members: { name: string; address: string }[] = this.hosts): Leaf {
     const { dnsNames, ipAddresses } = hostSans({ members });
     return authority.issue(name, [
       ...dnsNames.map((each) => `DNS:${each}`),

@@ -7,7 +7,7 @@ describeWithHosts("a cluster is founded once; a small supervisor instead of syst
   beforeAll(() => stack.cluster.start(), 60_000);
   afterAll(() => stack.remove());
 
-  test("from install scripts, through a destroy, to the loss of most and then all data", async () => {
+  test("from install scripts, through a destroy, to a recovery and the loss of all data", async () => {
     stack.runScripts(0, 1, 2);
     await stack.serving(0);
     stack.etcdctl(0, "put", "key", "precious");
@@ -24,8 +24,10 @@ describeWithHosts("a cluster is founded once; a small supervisor instead of syst
     stack.loseData(0, 2);
     await expect(stack.up()).rejects.toThrow(/^etcd-0, etcd-2: no data .* The data is on etcd-1/);
     for (const host of stack.hosts) expect(host.inside(`cat ${BOOTSTRAP}`)).toContain('STATE="existing"');
+    await stack.change({ rollout: { recover: "etcd-1" } });
+    await stack.expectWhole();
 
-    stack.loseData(1);
+    stack.loseData(0, 1, 2);
     expect(await stack.refusal()).toMatch(/no host has data .* set discardData to "lost-/);
   }, 240_000);
 });

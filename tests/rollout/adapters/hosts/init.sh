@@ -22,6 +22,7 @@ sed -i 's#^root:.*#root:x:0:0:root:/run/root:/bin/bash#' /etc/passwd
 cp "$here/systemctl.sh" /usr/local/bin/systemctl
 chmod 0755 /usr/local/bin/systemctl
 # The folder that it lies in may be closed to other users.
-touch /usr/local/bin/etcd
+touch /usr/local/bin/etcd /usr/local/bin/etcdutl
 mount --bind "$etcd" /usr/local/bin/etcd
+mount --bind "$(dirname "$etcd")/etcdutl" /usr/local/bin/etcdutl
 exec "$node" --no-warnings "$here/supervisor.ts" "$sshd" "$folder/ssh/config"

@@ -23,11 +23,15 @@ export class HostsStack {
   state;
   /** What the last preview has printed. */
   printed = "";
-  private readonly leaf;
+  /** That of clients. */
+  readonly leaf;
+  /** Those of the members, by their list of hosts. */
+  private readonly leaves = new Map();
 
+  /** The program lists the first three machines, unless it says otherwise. */
   constructor(readonly hosts) {
-    this.cluster = new HostsCluster(hosts, { rollout: { stepTimeout: "60s" } });
-    this.leaf = this.cluster.leaf(this.authority, "server");
+    this.cluster = new HostsCluster(hosts);
+    this.leaf = this.cluster.leaf(this.authority, "client");
     this.loseState();
   }
 
@@ -57,12 +61,32 @@ export class HostsStack {
 
   /** `hosts` of the program, with changes by position. */
   hostList(changes = {}) {
-    return this.cluster.config({}).hosts.map((host, i) => ({ ...host, ...changes[i] }));
+    return [0, 1, 2].map((i) => ({ ...this.entry(i), ...changes[i] }));
+  }
+
+  /** A machine as an entry of `hosts`, perhaps for the member of another one. */
+  entry(machine, member = machine) {
+    return { ...this.cluster.config({}).hosts[machine], name: `etcd-${member}` };
+  }
+
+  /** The positions of the machines that the program lists. */
+  get listed() {
+    return (this.args.hosts ?? this.hostList()).map(({ address }) =>
+      this.hosts.findIndex((each) => each.address === address),
+    );
+  }
+
+  private leafFor({ members }) {
+    const key = JSON.stringify(members);
+    if (!this.leaves.has(key))
+      this.leaves.set(key, this.cluster.leaf(this.authority, `server-${this.leaves.size}`, members));
+    return this.leaves.get(key);
   }
 
   private inputs(changes) {
-    const { spec, access } = parseHosts(this.cluster.config({ ...this.args, ...changes }), ["server"]);
-    const { certificate, key } = this.leaf;
+    const args = { hosts: this.hostList(), ...this.args, ...changes };
+    const { spec, access } = parseHosts({ ...args, rollout: { stepTimeout: "60s", ...args.rollout } }, ["server"]);
+    const { certificate, key } = this.leafFor(spec.hosts);
     const tls = spec.tls ? { ca: this.authority.ca, leaves: { server: { certificate, key } } } : { leaves: {} };
     return { spec, access, owner: this.owner, resourceUrn: "HostRollout::etcd", ...tls };
   }
@@ -120,8 +144,9 @@ export class HostsStack {
 
   /** Every member serves this value, and a preview is quiet. */
   async expectWhole(value = "precious") {
-    for (const ordinal of this.hosts.keys())
+    for (const ordinal of this.listed)
       expect(this.etcdctl(ordinal, "get", "key", "--print-value-only").trim()).toBe(value);
+    expect(this.etcdctl(this.listed[0], "member", "list").match(/, false$/gm)).toHaveLength(this.listed.length);
     expect((await this.preview()).hasChanges).toBe(false);
     expect(this.printed).toBe("");
   }
@@ -178,13 +203,10 @@ export class HostsStack {
     return eventually(async () => this.etcdctl(ordinal, "endpoint", "health"), 60_000);
   }
 
-  /** The steps of docs/hosts-recovery.md for a lost majority. */
-  async recoverFrom(ordinal) {
-    const host = this.hosts[ordinal];
-    host.inside(`systemctl stop etcd.service; echo ETCD_FORCE_NEW_CLUSTER=true >>${BOOTSTRAP}`);
-    await this.start(ordinal);
-    host.inside(`sed -i /FORCE_NEW/d ${BOOTSTRAP}`);
-    for (const other of this.hosts.keys()) if (other !== ordinal) await this.replace(other, ordinal);
-    await this.up();
+  /** One change of the config and one update, which does what its preview has said. */
+  async change(changes) {
+    const { plan, steps } = await this.up(changes);
+    expect(steps).toEqual(plan);
+    return steps;
   }
 }

@@ -1,0 +1,107 @@
+import { withoutToken } from "../names";
+import { problem } from "../problems";
+import type { ConfigProblem, EtcdSpec, FieldChange, HostSpec } from "../types";
+import { promotionFloor, promotionRisk } from "../versions";
+import { isRestore } from "./kinds";
+
+/** How the list of hosts differs between two specs. */
+export interface HostChanges {
+  added: HostSpec[];
+  removed: HostSpec[];
+  /** With their new addresses. */
+  moved: HostSpec[];
+}
+
+export function hostChanges(old: EtcdSpec | undefined, next: EtcdSpec): HostChanges {
+  const [before, after] = old?.hosts && next.hosts ? [old.hosts.members, next.hosts.members] : [[], []];
+  return {
+    added: after.filter(({ name }) => !named(before, name)),
+    removed: before.filter(({ name }) => !named(after, name)),
+    moved: after.filter(({ name, address }) => (named(before, name)?.address ?? address) !== address),
+  };
+}
+
+function named(hosts: HostSpec[], name: string): HostSpec | undefined {
+  return hosts.find((host) => host.name === name);
+}
+
+function namesOf(hosts: HostSpec[]): string {
+  return hosts.map(({ name }) => name).join(", ");
+}
+
+/** Whether a change only follows from hosts that come, go or move. Certificates have the names of all hosts. */
+export function followsHosts(changes: HostChanges, { path }: FieldChange): boolean {
+  const all: HostSpec[] = Object.values(changes).flat();
+  if (all.length === 0) return false;
+  if (/^(replicas|tls\.certificates\[\w+\]\.(dnsNames|ipAddresses))$/.test(path)) return true;
+  return all.some(({ name }) => path.startsWith(`hosts.members[${name}]`));
+}
+
+/** One line for each kind of change. */
+export function hostLines(old: EtcdSpec, { added, removed, moved }: HostChanges): string[] {
+  const places = (hosts: HostSpec[]): string => hosts.map(({ name, address }) => `${name} (${address})`).join(", ");
+  const before = (name: string): string => named(old.hosts!.members, name)!.address;
+  return [
+    ...(added.length > 0 ? [`hosts: add ${places(added)}`] : []),
+    ...(removed.length > 0 ? [`hosts: remove ${places(removed)}`] : []),
+    ...moved.map(({ name, address }) => `hosts[${name}].address: "${before(name)}" => "${address}"`),
+  ];
+}
+
+/** The changes of the list that no update can make, or not together with the others. */
+export function* hostListProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
+  const changes = hostChanges(old, next);
+  const { added, removed, moved } = changes;
+  if (added.length + removed.length + moved.length === 0) return;
+  const taken = [...added, ...moved].flatMap((host) => [...takenAddress(old, host)]);
+  if (taken.length > 0) return yield* taken;
+  for (const host of moved) yield* moveProblems(old, next, host);
+  if (added.length > 0 && removed.length > 0 && !isRestore(old, next)) {
+    const rule = `cannot lose ${namesOf(removed)} and get ${namesOf(added)} in one update`;
+    const fix = "Make two updates. To give a member another machine, keep its name and set etcd:rollout.replace";
+    yield problem("hosts", undefined, rule, fix);
+  }
+  yield* combinationProblems(old, next);
+  const floor = promotionFloor(next.version);
+  if (added.length > 0 && floor !== undefined) {
+    const rule = `requires etcd ${floor} or later to add members, because ${promotionRisk(next.version)}`;
+    yield problem("hosts", undefined, rule, `Set etcd:version to ${floor} or later first`);
+  }
+}
+
+/** That is a renamed host, or two that were swapped: the machine has the data of another member. */
+function* takenAddress(old: EtcdSpec, { name, address }: HostSpec): Iterable<ConfigProblem> {
+  const other = old.hosts!.members.find((host) => host.address === address);
+  if (!other) return;
+  const rule = `is the machine of the member ${other.name}, whose name cannot be changed once the cluster runs`;
+  yield problem(`hosts[${name}].address`, address, rule, `Set it back, so that ${other.name} has this address`);
+}
+
+function* moveProblems(old: EtcdSpec, next: EtcdSpec, { name, address }: HostSpec): Iterable<ConfigProblem> {
+  const { replace, recover = "" } = next.rollout;
+  if (replace !== old.rollout.replace && withoutToken(replace ?? "") === name) return;
+  if (isRestore(old, next) && withoutToken(recover) !== name) return;
+  const back = JSON.stringify(named(old.hosts!.members, name)!.address);
+  const rule = "cannot be changed by itself once the cluster runs: the member is registered with its address";
+  const fix = `Set it back to ${back}. To move the member to this machine, also name ${name} in etcd:rollout.replace, with a value that is new; one member in each update`;
+  yield problem(`hosts[${name}].address`, address, rule, fix);
+}
+
+function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
+  const others = {
+    tls: !old.tls !== !next.tls,
+    version: old.version !== next.version,
+    binary: old.hosts!.binary !== next.hosts!.binary,
+  };
+  const [other] = Object.entries(others).find(([, differs]) => differs) ?? [];
+  if (other !== undefined) {
+    const rule = "must be changed in a separate update, because it adds or removes members";
+    yield problem("hosts", undefined, rule, `Change it in one update and etcd:${other} in another`);
+  }
+  const first = old.hosts!.members[0]!.name;
+  const admits = old.tls?.peer ? "tls.peer.membersOnly" : old.tls?.client.allowedNames && "tls.client.allowedNames";
+  if (admits && first !== next.hosts!.members[0]!.name) {
+    const rule = `must begin with ${first}: with etcd:${admits}, the members know each other by this name`;
+    yield problem("hosts", undefined, rule, `Keep ${first} first, or turn that key off in an update before`);
+  }
+}

@@ -1,0 +1,98 @@
+import { createHash } from "node:crypto";
+import { type BackupSpec, CLIENT_PORT, calendarOf, type EtcdSpec, type HostsSpec } from "../../config";
+import { CHECKSUM, IN_VOLUME } from "../backup-scripts";
+import { namesWithSuffix, retentionLines } from "../snapshot-retention";
+import { type HostFile, layoutOf, metricsAddress, toolPath } from "./layout";
+import { quote, shellScript } from "./script";
+
+/** A snapshot that takes longer is given up, so that the next one can begin. */
+export const SNAPSHOT_SECONDS = 3600;
+
+/** Names of the units that take snapshots, and the paths of their files. */
+export function backupUnits(hosts: HostsSpec): { service: string; timer: string; paths: [string, string, string] } {
+  const [service, timer] = [`${hosts.service}-backup.service`, `${hosts.service}-backup.timer`];
+  const script = `${layoutOf(hosts).state}/backup.sh`;
+  return { service, timer, paths: [script, `/etc/systemd/system/${service}`, `/etc/systemd/system/${timer}`] };
+}
+
+/** The script, the service and the timer of one host. */
+export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number): HostFile[] {
+  const hosts = spec.hosts!;
+  const { paths } = backupUnits(hosts);
+  const head = ["# Made by pulumi-etcd; what is changed here by hand is overwritten.", "[Unit]"];
+  const service = [
+    ...head,
+    `Description=snapshot of ${hosts.service}.service`,
+    `After=${hosts.service}.service`,
+    // Otherwise the snapshots would fill the disk below a mount that is missing.
+    `RequiresMountsFor=${backup.directory}`,
+    "[Service]",
+    "Type=oneshot",
+    `ExecStart=/bin/sh ${paths[0]}`,
+    `TimeoutStartSec=${SNAPSHOT_SECONDS}`,
+    "IOSchedulingClass=best-effort",
+    "IOSchedulingPriority=7",
+  ];
+  const timer = [
+    ...head,
+    `Description=schedule of the snapshots of ${hosts.service}.service`,
+    "[Timer]",
+    ...calendarOf(backup.schedule).map((moments) => `OnCalendar=${moments}`),
+    "AccuracySec=1s",
+    "Persistent=true",
+    "[Install]",
+    "WantedBy=timers.target",
+  ];
+  const contents = [snapshotScript(spec, backup, ordinal), `${service.join("\n")}\n`, `${timer.join("\n")}\n`];
+  return paths.map((path, index) => ({ path, mode: "0644", owner: "root:root", content: contents[index]! }));
+}
+
+/**
+ * Takes a snapshot of the host's own member, verifies it, and deletes old ones. `keptAs`: a name outside of retention; then
+ * nothing is deleted.
+ */
+export function snapshotScript(spec: EtcdSpec, backup: BackupSpec, ordinal: number, keptAs?: string): string {
+  const hosts = spec.hosts!;
+  const { name, address } = hosts.members[ordinal]!;
+  const [etcdctl, etcdutl] = [toolPath(hosts, "etcdctl"), toolPath(hosts, "etcdutl")].map(quote);
+  // Hosts may share the folder, also with other clusters. Each deletes only its own snapshots.
+  const suffix = `-${createHash("sha256").update(`${name} ${address}`).digest("hex").slice(0, 8)}`;
+  const retention = [
+    `IN_USE=$(cat ${quote(layoutOf(hosts).inUse)} 2>/dev/null || true)`,
+    ...(backup.retention ? retentionLines(backup.retention, IN_VOLUME) : []),
+  ];
+  return shellScript([
+    `mkdir -p ${quote(backup.directory!)}`,
+    `cd ${quote(backup.directory!)}`,
+    `exec 9>${quote(`${layoutOf(hosts).state}/backup.lock`)}`,
+    "flock 9",
+    ...connection(hosts, ordinal),
+    `suffix=${suffix}`,
+    `file="${spec.name}$suffix.unverified"`,
+    `trap 'rm -f "$file" "$file.part"' EXIT; trap 'exit 1' TERM`,
+    // Only a member with a quorum answers. The snapshots of one that is cut off would displace newer ones.
+    `${etcdctl} member list >/dev/null`,
+    `${etcdctl} snapshot save "$file" >/dev/null`,
+    ...CHECKSUM,
+    `${etcdutl} snapshot status "$file" >/dev/null`,
+    ...(keptAs === undefined ? namesWithSuffix(spec) : [`new=${quote(keptAs)}`]),
+    IN_VOLUME.store,
+    "sync .",
+    'echo "saved $new"',
+    ...(keptAs === undefined ? retention : []),
+  ]);
+}
+
+/** Read from the member's service file, so that it holds at each stage of a change of TLS. */
+function connection(hosts: HostsSpec, ordinal: number): string[] {
+  const { unit, tls, trust } = layoutOf(hosts);
+  const endpoint = `${metricsAddress(hosts.members[ordinal]!)}:${CLIENT_PORT}`;
+  return [
+    `export ETCDCTL_ENDPOINTS=http://${endpoint}`,
+    `if grep -q -e '--listen-client-urls=https:' ${quote(unit)}; then`,
+    `  leaf=${quote(`${tls}/client`)}; [ -e "$leaf/tls.key" ] || leaf=${quote(`${tls}/server`)}`,
+    `  export ETCDCTL_ENDPOINTS=https://${endpoint} ETCDCTL_CACERT=${quote(`${trust}/ca.crt`)}`,
+    '  export ETCDCTL_CERT="$leaf/tls.crt" ETCDCTL_KEY="$leaf/tls.key"',
+    "fi",
+  ];
+}

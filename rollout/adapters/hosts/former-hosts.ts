@@ -1,0 +1,49 @@
+import type { HostSpec, HostsSpec } from "../../../config";
+import { OWNER, placeIn } from "../../../manifests";
+import type { LivePod } from "../../ports";
+import { releaseScript } from "./data-scripts";
+import type { Host } from "./host";
+
+/** A member may have its new machine under the same name. */
+export function formerPodName({ name, address }: HostSpec): string {
+  return `${name}@${address}`;
+}
+
+/** The machines of the last update that the config has dropped. Any of them may be dead. */
+export class FormerHosts {
+  /** So that a dead machine costs one timeout. */
+  private readonly silent = new Map<string, Error>();
+
+  constructor(
+    readonly hosts: Host[],
+    private readonly spec: HostsSpec,
+  ) {}
+
+  async pod(name: string): Promise<LivePod | undefined> {
+    const read = async (host: Host): Promise<LivePod | undefined> => {
+      const pod = await host.pod();
+      return pod && { host: name, ...pod, name: formerPodName(host.place) };
+    };
+    return this.ask(name, read).catch(() => undefined);
+  }
+
+  async release(name: string, owner: string): Promise<void> {
+    await this.ask(name, async (host) => {
+      const { record, nextText } = await host.state();
+      const { member, address } = placeIn(nextText);
+      // The machine may be one of the present hosts, or serve another cluster by now.
+      if (record?.[OWNER] === owner && member === name && address === host.place.address)
+        await host.ssh.run(releaseScript(this.spec));
+    });
+  }
+
+  private async ask<T>(name: string, question: (host: Host) => Promise<T>): Promise<T> {
+    const host = this.hosts.find((each) => each.name === name);
+    if (!host) throw new Error("its SSH settings are not known");
+    if (this.silent.has(name)) throw this.silent.get(name);
+    return question(host).catch((error: Error) => {
+      this.silent.set(name, error);
+      throw error;
+    });
+  }
+}

@@ -1,0 +1,146 @@
+import { type ConfigProblem, hostChanges, problem, withoutToken } from "../../config";
+import {
+  finalStage,
+  type MemberTls,
+  memberBundleKey,
+  PLAIN,
+  type Stage,
+  stageOf,
+  TRUST_BUNDLE_KEY,
+  TRUST_REVISION,
+} from "../../manifests";
+import type { Action, Update } from "../action";
+import {
+  type HostsCluster,
+  isRegisteredAt,
+  type Observation,
+  readReplacement,
+  readRevisions,
+  refuse,
+} from "../cluster";
+import type { HostFacts } from "../ports";
+import { changeLedger, dueSource, isSamePlace, unused, withUnsettled } from "../requests";
+import { renderStage } from "../walk";
+import { chainsTo } from "../x509";
+import type { HostsWork } from "./actions";
+import { closeHosts, hostsToClose } from "./bootstrap";
+import { foldersOf, writeFirstTls } from "./tls";
+
+/**
+ * Gives their files to the hosts on which members are about to start, and tells all hosts of the new list. It starts and
+ * restarts nothing.
+ */
+export const equip: Action<HostsWork> = {
+  problems: (planning, work) => equipProblems(planning, work),
+  plan: async () => ({}),
+
+  async run(running, work) {
+    refuse(await equipProblems(running, work));
+    const { cluster, request, standing } = work;
+    const { observation } = await running.look();
+    const changed = Object.values(hostChanges(running.previous, cluster.spec)).flat();
+    const { due, ledger } = running.review;
+    const isOpen = ledger.restoring || readReplacement(observation.workload ?? { annotations: {} }).replacing;
+    // A reverted config may drop a host that an interrupted update has added.
+    const isUnsettled = ledger.unsettled?.some((host) => isOutOfPlace(observation, host));
+    if (changed.length === 0 && !isUnsettled && !isOpen && !dueSource({ due }) && !due.replace) return;
+    await changeLedger(cluster, (stored) => withUnsettled(stored, changed));
+    const { spec, ports } = cluster;
+    const { stage, ...tls } = await (standing.start === "restore"
+      ? firstTemplate(work)
+      : presentTemplate(observation, work));
+    await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
+    await closeHosts(ports.hosts, spec, hostsToClose(spec, standing.facts, true));
+  },
+};
+
+function needyHosts({ cluster, standing }: HostsWork): string[] {
+  const { members } = cluster.spec.hosts!;
+  const isNeedy = ({ hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean =>
+    !hasData || !hasTemplate || place.address !== members[ordinal]!.address;
+  return standing.facts.filter(isNeedy).map(({ name }) => name);
+}
+
+/** Whether the config and the member list disagree on a host. */
+function isOutOfPlace({ cluster, members = [] }: Observation, host: { name: string; address: string }): boolean {
+  const isListed = cluster.spec.hosts!.members.some((each) => isSamePlace(each, host));
+  return isListed !== members.some((member) => isRegisteredAt(member, host) && member.isLearner !== isListed);
+}
+
+interface Template {
+  stage: Stage;
+  tls: MemberTls | undefined;
+  trustRevision: string | undefined;
+}
+
+/** No member has data, so the TLS of the config applies at once. */
+async function firstTemplate({ cluster, request }: HostsWork): Promise<Template> {
+  const { tls } = cluster.spec;
+  return { stage: finalStage(cluster.spec), tls, trustRevision: await writeFirstTls(cluster, request) };
+}
+
+/** New members start like the others, also in the middle of a change of TLS. */
+async function presentTemplate({ workload, liveTls: tls }: Observation, work: HostsWork): Promise<Template> {
+  const { cluster, request } = work;
+  const { templateAnnotations } = workload!;
+  const trusted = await trustedNow(cluster, workload!.templateAnnotations);
+  for (const folder of tls ? foldersOf({ tls }) : []) {
+    const handed = request.leaves[folder];
+    const material = handed && chainsTo(handed.certificate, trusted) ? handed : await cluster.secret(folder);
+    if (material)
+      await cluster.ports.certificates.writeLeafOn(needyHosts(work), { secretName: folder, madeFor: folder, material });
+  }
+  // `setTemplate` writes only the revision that members read.
+  const files = tls && (await readRevisions(cluster));
+  if (files) await cluster.ports.certificates.writeBundle(cluster.spec, { ...workload!.object, data: files });
+  const trustRevision = templateAnnotations[TRUST_REVISION];
+  return { stage: stageOf(templateAnnotations) ?? PLAIN, tls, trustRevision };
+}
+
+/** The CAs of the members' template, PEM. */
+async function trustedNow(cluster: HostsCluster, annotations: Record<string, string>): Promise<string> {
+  const files = await readRevisions(cluster);
+  return files?.[memberBundleKey(annotations[TRUST_REVISION] ?? "")] ?? files?.[TRUST_BUNDLE_KEY] ?? "";
+}
+
+async function equipProblems(update: Update, work: HostsWork): Promise<ConfigProblem[]> {
+  const { observation } = await update.live();
+  return [...unaskedMoves(update, observation), ...(await untrustedLeaves(update, observation, work))];
+}
+
+/** The config alone cannot tell whether its request is still to be carried out. */
+function* unaskedMoves(
+  { cluster, previous, review }: Update,
+  { workload, members }: Observation,
+): Iterable<ConfigProblem> {
+  const { due, ledger } = review;
+  if (dueSource(review) !== undefined || ledger.restoring) return;
+  const { moved } = hostChanges(previous, cluster.spec);
+  const begun = workload && readReplacement(workload).replacing?.token;
+  for (const host of cluster.spec.hosts!.members) {
+    const entry = members?.find(({ name }) => name === host.name);
+    const isDoubtful = [...moved, ...(ledger.unsettled ?? [])].some(({ name }) => name === host.name);
+    const isElsewhere = entry ? !isRegisteredAt(entry, host) : !members && moved.includes(host);
+    const isAsked = [due.replace, begun].some((value) => withoutToken(value ?? "") === host.name);
+    if (!isDoubtful || !isElsewhere || isAsked) continue;
+    const { value } = unused({ kind: "replace", value: host.name }, [...ledger.entries, ...review.declined]);
+    const rule = `is not where the cluster has this member, and no request to move it is due. ${review.warnings.join(". ")}`;
+    const fix = `Set it back, or set etcd:rollout.replace to ${value}`;
+    yield problem(`hosts[${host.name}].address`, host.address, rule.replace(/\. $/, ""), fix);
+  }
+}
+
+/** Only the certificates of this update have the new addresses. */
+async function untrustedLeaves(
+  update: Update,
+  { workload, liveTls }: Observation,
+  work: HostsWork,
+): Promise<ConfigProblem[]> {
+  const { cluster, request, standing, isEarly } = work;
+  const { added, moved } = hostChanges(update.previous, cluster.spec);
+  if (isEarly || standing.start === "restore" || !workload || !liveTls || added.length + moved.length === 0) return [];
+  const trusted = await trustedNow(cluster, workload.templateAnnotations);
+  if (Object.values(request.leaves).every(({ certificate }) => chainsTo(certificate, trusted))) return [];
+  const rule = "cannot get new addresses together with another CA: the members would refuse the new ones";
+  return [problem("hosts", undefined, rule, "Keep the present CA in this update, and change it in the next one")];
+}

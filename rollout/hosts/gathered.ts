@@ -1,0 +1,43 @@
+import { classify, type OperationKind } from "../../config";
+import type { Planning } from "../action";
+import { lowerQuotaProblems } from "../checks";
+import { type HostsCluster, type PlanStep, refuse } from "../cluster";
+import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
+import type { Standing } from "./standing";
+
+const FURTHER_STEP: PlanStep = {
+  kind: "further",
+  effect: "none",
+  mayRestart: true,
+  text: "carry out the other changes",
+};
+
+/** Kinds of steps after which the members are as before. */
+const HARMLESS = ["adopt", "decline", "release"];
+
+/**
+ * Ends a preview in which members come or go, because the other actions would plan from members that do not exist yet.
+ * Returns what the update is called, or undefined if the preview goes on.
+ */
+export async function endAfterGathering(planning: Planning, work: HostsWork): Promise<OperationKind | undefined> {
+  const { parts, previous, request } = planning;
+  if (parts.every(({ steps = [] }) => steps.every(({ kind }) => HARMLESS.includes(kind)))) return undefined;
+  const kind = parts.find((part) => part.kind && part.kind !== "none")?.kind ?? "restore";
+  const { changes, templateChanged } = classify(previous, request.spec);
+  const { observation } = await planning.live();
+  if (observation.members) refuse(await lowerQuotaProblems(observation, request.spec));
+  if (work.isEarly) planning.add({ steps: [EARLY_STEP] });
+  else if (work.standing.start !== "restore") await planning.do(handOverLeaves, { ...work, isGathered: true });
+  // An early preview does not know the CAs.
+  const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
+  if (templateChanged || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))
+    planning.add({ steps: [FURTHER_STEP], notes: [UNFINISHED] });
+  return kind;
+}
+
+/** The standing from which an update goes on. */
+export async function afterGathering(cluster: HostsCluster, standing: Standing): Promise<Standing> {
+  if (standing.start !== "continue" && standing.start !== "restore") return standing;
+  const facts = await cluster.retry("the hosts to answer", () => cluster.ports.hosts.survey());
+  return { ...standing, facts, start: "continue", isKnown: standing.isKnown || standing.start === "restore" };
+}

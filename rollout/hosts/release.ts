@@ -1,0 +1,47 @@
+import { type EtcdSpec, type HostSpec, hostChanges } from "../../config";
+import type { Action } from "../action";
+import { type PlanStep, untilAnswered } from "../cluster";
+import { changeLedger, withUnsettled } from "../requests";
+import type { HostsWork } from "./actions";
+
+/** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
+export const release: Action<HostsWork> = {
+  plan: async ({ previous }, { cluster }) => ({ steps: droppedHosts(previous, cluster.spec).map(releaseStep) }),
+
+  async run({ previous, journal }, { cluster, request }) {
+    const { ports, spec } = cluster;
+    for (const host of droppedHosts(previous, spec)) {
+      const releasing = untilAnswered(cluster, ports.hosts.release(host, request.owner));
+      const failure = await releasing.then(() => undefined).catch(({ message }: Error) => message);
+      journal.note(releaseStep(host), failure ?? "", "UpdateDatabase");
+      if (failure !== undefined)
+        ports.report.warn?.(
+          `the former machine of ${host.name} (${host.address}) was not cleaned up: ${failure}. If it comes back, disable its service ${spec.hosts!.service}, and delete its keys in ${spec.hosts!.configDir}/tls`,
+        );
+    }
+  },
+};
+
+/** Forgets the hosts on which cluster and state agree. Those of this update stay, because its state is not written yet. */
+export const settleHosts: Action = {
+  keepsState: true,
+  plan: async () => ({}),
+
+  async run({ cluster, previous, review }) {
+    if (!review.ledger.unsettled) return;
+    const changed = Object.values(hostChanges(previous, cluster.spec)).flat();
+    await changeLedger(cluster, (ledger) => withUnsettled({ ...ledger, unsettled: undefined }, changed));
+  },
+};
+
+function droppedHosts(previous: EtcdSpec | undefined, spec: EtcdSpec): HostSpec[] {
+  const { removed, moved } = hostChanges(previous, spec);
+  return (previous?.hosts?.members ?? []).filter(({ name }) =>
+    [...removed, ...moved].some((host) => host.name === name),
+  );
+}
+
+function releaseStep({ name, address }: HostSpec): PlanStep {
+  const text = `uninstall ${name} on ${address} if that answers, and set its data aside`;
+  return { kind: "release", member: name, effect: "none", text };
+}

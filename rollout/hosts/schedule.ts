@@ -1,0 +1,62 @@
+import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { backupFiles, backupUnits, type HostFile } from "../../manifests";
+import type { Action } from "../action";
+import { type HostsCluster, type PlanStep, untilAnswered } from "../cluster";
+import type { HostFacts } from "../ports";
+import type { HostsWork } from "./actions";
+
+/** Installs, changes or removes the timer that takes snapshots. */
+export const schedule: Action<HostsWork> = {
+  keepsState: true,
+
+  plan: async (_, { cluster: { spec }, standing: { facts } }) => ({
+    steps: stepsFor(spec, outdatedHosts(spec, facts)),
+    warnings: spec.backup && facts.flatMap((host) => failureOf(spec, host)),
+    kind: "none",
+  }),
+
+  async run({ journal }, { cluster }) {
+    const { ports, spec } = cluster;
+    const facts = await cluster.retry("the hosts to answer", () => ports.hosts.survey());
+    const names = outdatedHosts(spec, facts);
+    const install = (name: string): Promise<void> => ports.snapshots.schedule(name, filesOn(spec, name));
+    if (names.length > 0)
+      await cluster.retry("the timers to be set", () => untilAnswered(cluster, Promise.all(names.map(install))));
+    for (const step of stepsFor(spec, names)) journal.note(step, "", "UpdateDatabase");
+  },
+};
+
+export async function toolProblems({ ports, spec }: HostsCluster): Promise<ConfigProblem[]> {
+  const missing = spec.backup ? await ports.snapshots.missingTools(["etcdctl", "etcdutl"]) : [];
+  const rule = `needs etcdctl and etcdutl, but ${missing.join(", ")}`;
+  return missing.length > 0
+    ? [problem("backup", undefined, rule, "Put them there, from the same release of etcd")]
+    : [];
+}
+
+function filesOn(spec: EtcdSpec, host: string): HostFile[] {
+  const ordinal = spec.hosts!.members.findIndex(({ name }) => name === host);
+  return spec.backup ? backupFiles(spec, spec.backup, ordinal) : [];
+}
+
+function outdatedHosts(spec: EtcdSpec, facts: HostFacts[]): string[] {
+  const isCurrent = ({ name, schedule: { files, isActive } }: HostFacts): boolean =>
+    files ===
+      filesOn(spec, name)
+        .map(({ content }) => content)
+        .join("") &&
+    (isActive || !spec.backup);
+  return facts.filter((host) => !isCurrent(host)).map(({ name }) => name);
+}
+
+function stepsFor({ backup }: EtcdSpec, names: string[]): PlanStep[] {
+  const text = `backup: ${backup ? "set" : "remove"} the timer on ${names.join(", ")}`;
+  return names.length > 0 ? [{ kind: "schedule", effect: "none", text }] : [];
+}
+
+function failureOf({ hosts }: EtcdSpec, { name, schedule: { failure } }: HostFacts): string[] {
+  if (failure === undefined) return [];
+  return [
+    `${name}: its last snapshot has failed (${failure.slice(0, 300)}). See journalctl -u ${backupUnits(hosts!).service} there`,
+  ];
+}

@@ -1,0 +1,56 @@
+import { type HostSpec, hostChanges } from "../../../config";
+import type { HostsOperation, Update } from "../../action";
+import type { Observation, PlanStep, Replacement } from "../../cluster";
+import { isSamePlace, readLedger } from "../../requests";
+import { planReplacements, readState, replaceEach, replacementPlanStep, replacementSteps } from "../replace";
+import { memberAt, TWO_MEMBERS } from "../resize";
+
+/**
+ * Gives a member to each host that is new, or whose data a restore has deleted. These are the last steps of a replacement,
+ * which work at any place in the list of hosts.
+ */
+export const join: HostsOperation<Replacement[]> = {
+  needsHosts: true,
+
+  async due(update) {
+    const { hasOtherData, observation } = await update.look();
+    const { members } = update.request.spec.hosts!;
+    const hosts = hasOtherData ? members.filter(({ name }) => name !== observation.leader) : await waitingHosts(update);
+    return hosts.length > 0 ? hosts.map(({ name }) => ({ token: name, reason: "new" })) : undefined;
+  },
+
+  async plan(planning, joining) {
+    const { observation, hasOtherData } = await planning.look();
+    const { spec } = planning.request;
+    const { cluster, pods, members = [] } = observation;
+    // The health checks ask the live cluster, so they can speak only for the first change.
+    const checked = planning.parts.some(({ mends }) => mends) ? [] : joining.slice(0, 1);
+    await planReplacements(observation, checked);
+    const stepsOf = async (each: Replacement): Promise<PlanStep[]> => {
+      const fresh = { member: each.token, volume: "new" } as const;
+      const state = hasOtherData ? fresh : await readState(cluster, each, { pods, members });
+      return replacementSteps(state).map((step) => replacementPlanStep(step, spec, each));
+    };
+    const steps = (await Promise.all(joining.map(stepsOf))).flat();
+    const notes = members.length === 1 && spec.replicas > 2 ? [TWO_MEMBERS] : [];
+    return { steps, notes, kind: "scale", mends: true };
+  },
+
+  run: (running, joining) => replaceEach(running, joining),
+};
+
+/** etcd allows one learner, so that one comes first. */
+async function waitingHosts(update: Update): Promise<HostSpec[]> {
+  const { cluster, previous } = update;
+  const { added } = hostChanges(previous, cluster.spec);
+  const { unsettled = [] } = await readLedger(cluster, undefined);
+  const hosts = cluster.spec.hosts!.members;
+  const isAmong = (some: Pick<HostSpec, "name" | "address">[], host: HostSpec): boolean =>
+    some.some((each) => isSamePlace(each, host));
+  const expected = hosts.filter((host) => isAmong([...added, ...unsettled], host));
+  return update.whileAnswering(async ({ members, pods }: Observation) => {
+    if (!members) return expected.filter((host) => !pods.some(({ name }) => name === host.name));
+    const entryOf = (host: HostSpec) => memberAt(cluster, hosts.indexOf(host), members);
+    return [...expected.filter((host) => entryOf(host)?.isLearner), ...expected.filter((host) => !entryOf(host))];
+  });
+}

@@ -1,0 +1,113 @@
+import type { HostSpec } from "../../../config";
+import {
+  CALL_DEADLINE_MS,
+  type HostsCluster,
+  isRegisteredAt,
+  type Journal,
+  ordinalOf,
+  type StepwiseChange,
+} from "../../cluster";
+import type { ConditionType, LivePod, Member } from "../../ports";
+import { handOver, type Members, memberAt, readMembers, type SizeStep, shutGate, sizePlanStep } from "../resize";
+
+export type Place = Pick<HostSpec, "name" | "address">;
+
+/** A member whose host is not in the config any more. */
+export interface Leaver {
+  name: string;
+  entry: Member;
+  /** Absent: its machine does not answer. */
+  pod: LivePod | undefined;
+}
+
+export interface DepartureState {
+  leavers: Leaver[];
+  leader?: string | undefined;
+  /** A member that stays, and can lead. */
+  heir?: string | undefined;
+}
+
+/** Members that somebody else has added are not among them. `dropped`: the hosts that may have left the config. */
+export async function readDeparture(
+  cluster: HostsCluster,
+  dropped: Place[],
+  { members, pods, leader }: Pick<Members, "members" | "pods" | "leader">,
+): Promise<DepartureState> {
+  const leavers: Leaver[] = [];
+  for (const entry of members.filter((member) => ordinalOf(cluster.spec, member) === undefined)) {
+    const host = dropped.find((each) => isRegisteredAt(entry, each));
+    if (host) leavers.push({ name: host.name, entry, pod: await cluster.ports.hosts.formerPod(host) });
+  }
+  return { leavers, leader, heir: pods.find(({ ready }) => ready)?.name };
+}
+
+/** Members that are down go first, so that the others keep their quorum. The leader goes last. */
+export function nextDeparture({ leavers, leader, heir }: DepartureState): SizeStep | undefined {
+  const rank = ({ name, pod }: Leaver): number => (name === leader ? 2 : Number(pod?.ready ?? false));
+  const [first] = [...leavers].sort((a, b) => rank(a) - rank(b));
+  if (!first) return undefined;
+  const { name: member, pod } = first;
+  return member === leader && pod && heir ? { kind: "move-leader", member, heir } : { kind: "remove", member };
+}
+
+export function afterDeparture(state: DepartureState, step: SizeStep): DepartureState {
+  if (step.kind === "move-leader") return { ...state, leader: step.heir };
+  return { ...state, leavers: state.leavers.filter(({ name }) => name !== step.member) };
+}
+
+/** Why the members that stay are not healthy. Hosts that have no vote yet get it afterwards. */
+export function shutForDeparture(
+  cluster: HostsCluster,
+  { leavers }: DepartureState,
+  members: Member[],
+): Promise<string | undefined> {
+  const joining = cluster.spec.hosts!.members.filter((_, i) => memberAt(cluster, i, members)?.isLearner ?? true);
+  return shutGate(
+    cluster,
+    undefined,
+    [...joining, ...leavers.map(({ entry }) => entry)].map(({ name }) => name),
+  );
+}
+
+interface Look extends Members, DepartureState {
+  leader: string | undefined;
+}
+
+export class Departure implements StepwiseChange<Look, SizeStep> {
+  constructor(
+    private readonly cluster: HostsCluster,
+    private readonly dropped: Place[],
+    private readonly journal: Journal,
+  ) {}
+
+  async look(): Promise<Look> {
+    const found = await readMembers(this.cluster, this.journal);
+    return { ...(await readDeparture(this.cluster, this.dropped, found)), ...found };
+  }
+
+  next(look: Look): SizeStep | undefined {
+    return nextDeparture(look);
+  }
+
+  textOf(step: SizeStep): string {
+    return sizePlanStep(step).text;
+  }
+
+  conditionOf(): ConditionType {
+    return "UpdateDatabase";
+  }
+
+  shows({ leavers, leader }: Look, { kind, member }: SizeStep): boolean {
+    return kind === "move-leader" ? leader !== member : !leavers.some(({ name }) => name === member);
+  }
+
+  async act(look: Look, step: SizeStep): Promise<string> {
+    const { cluster } = this;
+    const shut = await shutForDeparture(cluster, look, look.members);
+    if (shut) return shut;
+    const { entry, pod } = look.leavers.find(({ name }) => name === step.member)!;
+    if (step.kind === "move-leader") return handOver(cluster, step, look, pod);
+    await cluster.askAny(look.pods, (address) => cluster.ports.etcd.removeMember(address, entry.id, CALL_DEADLINE_MS));
+    return "it was removed a moment ago";
+  }
+}

@@ -1,0 +1,72 @@
+import { withoutToken } from "../../../config";
+import { bootstrapIn, closedBootstrap, joiningBootstrap } from "../../../manifests";
+import { type HostsCluster, isRegisteredAt, namedOrdinal, type Replacement } from "../../cluster";
+import type { VolumeState } from "../../data";
+import type { HostFacts, LivePod, Member } from "../../ports";
+import { type Members, notJoined } from "../resize";
+import type { ReplacementState } from "./replacement-steps";
+import type { Seat } from "./seat";
+
+/** A host, which has the member's files by now. Its service exists only while a member may run there. */
+export class HostSeat implements Seat {
+  private readonly name: string;
+  private readonly ordinal: number;
+
+  constructor(
+    private readonly cluster: HostsCluster,
+    private readonly replacement: Replacement,
+  ) {
+    this.name = withoutToken(replacement.token);
+    this.ordinal = namedOrdinal(cluster.spec, replacement);
+  }
+
+  async describe(): ReturnType<Seat["describe"]> {
+    return {};
+  }
+
+  /** The address has changed again since an interrupted update, or the new machine is lost, too. */
+  async isStale(member: Member): Promise<boolean> {
+    if (!isRegisteredAt(member, this.cluster.spec.hosts!.members[this.ordinal]!)) return true;
+    if (!member.isLearner || member.clientUrls.length === 0) return false;
+    const { hasData, memberId = member.id } = await this.facts();
+    return !hasData || memberId !== member.id;
+  }
+
+  /** The data is deleted before the new member is added, so whatever is there afterwards is its own. */
+  async volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
+    if (entry !== undefined && entry !== "former") return "new";
+    const { hasData, isInstalled } = await this.facts();
+    return hasData || isInstalled ? "old" : "new";
+  }
+
+  async formerPod(pods: LivePod[]): Promise<LivePod | undefined> {
+    const { name, cluster } = this;
+    return pods.find((pod) => pod.name === name && pod.ready) ?? cluster.ports.hosts.formerPod({ name });
+  }
+
+  close(): Promise<void> {
+    return this.cluster.ports.hosts.writeBootstrap([this.name], closedBootstrap(this.cluster.spec));
+  }
+
+  /** Only a request deletes data. */
+  async deleteVolume(): Promise<string> {
+    await this.cluster.ports.hosts.wipe([this.name], this.replacement.reason === "new");
+    return "it was emptied a moment ago";
+  }
+
+  async letJoin({ pods, members }: Members): Promise<string> {
+    const { ports, spec } = this.cluster;
+    const { bootstrap, isInstalled } = await this.facts();
+    const wanted = joiningBootstrap(spec, this.ordinal, members);
+    if (isInstalled && bootstrapIn(bootstrap)?.ETCD_INITIAL_CLUSTER === wanted.ETCD_INITIAL_CLUSTER)
+      return notJoined(pods.find(({ name }) => name === this.name));
+    await ports.hosts.retire([this.name]);
+    await ports.hosts.writeBootstrap([this.name], wanted);
+    await ports.hosts.start([this.name]);
+    return notJoined(undefined);
+  }
+
+  private async facts(): Promise<HostFacts> {
+    return (await this.cluster.ports.hosts.survey()).find(({ name }) => name === this.name)!;
+  }
+}

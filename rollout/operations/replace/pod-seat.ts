@@ -1,0 +1,124 @@
+import {
+  FatalError,
+  type Journal,
+  type KubeCluster,
+  namedOrdinal,
+  type Observation,
+  type Replacement,
+} from "../../cluster";
+import {
+  admitMember,
+  claimName,
+  closeBootstrap,
+  deleteVolume,
+  hasLostData,
+  makeVolume,
+  markVolumes,
+  ownStorage,
+  readClaim,
+  releaseClaim,
+  type VolumeState,
+  volumeState,
+} from "../../data";
+import type { LivePod, LiveWorkload } from "../../ports";
+import { letJoin, type Members } from "../resize";
+import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
+import type { ReplacementState } from "./replacement-steps";
+import type { Seat } from "./seat";
+
+/** The controller makes its own claim after each failure, which begins a step with a new deadline. */
+const MOST_LOST_CLAIMS = 10;
+
+/** A pod, and its PersistentVolumeClaim. */
+export class PodSeat implements Seat {
+  private readonly ordinal: number;
+  /** Why the last claim could not be made, until the one in its place is deleted. */
+  private refusal: string | undefined;
+  private lostClaims = 0;
+
+  constructor(
+    private readonly cluster: KubeCluster,
+    private readonly replacement: Replacement,
+  ) {
+    this.ordinal = namedOrdinal(cluster.spec, replacement);
+  }
+
+  async describe({ workload, pods }: Observation): ReturnType<Seat["describe"]> {
+    const claim = await readClaim(this.cluster, this.ordinal);
+    // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
+    const isEmpty = !claim || claim.status?.phase === "Pending" || hasLostData(this.podIn(pods)?.trouble ?? "");
+    const storage = ownStorage(workload!, this.cluster.spec);
+    return { formerClaim: claim?.metadata.uid, storage, proof: isEmpty ? undefined : "due" };
+  }
+
+  async isStale(): Promise<boolean> {
+    return false;
+  }
+
+  volume(entry: ReplacementState["entry"]): Promise<VolumeState> {
+    // Once the new member has joined, it needs its volume, whatever that is.
+    const { storage, formerClaim }: Partial<Replacement> = entry === "joined" ? {} : this.replacement;
+    return volumeState(this.cluster, this.ordinal, { formerClaim, storage, isInUse: entry === "joined" });
+  }
+
+  async formerPod(pods: LivePod[]): Promise<LivePod | undefined> {
+    return this.podIn(pods);
+  }
+
+  prove(workload: LiveWorkload, journal: Journal): Promise<void> {
+    return proveReplacement(this.cluster, workload, this.replacement, journal);
+  }
+
+  drop(): Promise<void> {
+    return dropReplacement(this.cluster);
+  }
+
+  close(): Promise<void> {
+    return closeBootstrap(this.cluster);
+  }
+
+  /** Kubernetes deletes a claim when no pod uses it any more, and the controller then makes both again. */
+  async deleteVolume({ pods }: Members): Promise<string> {
+    const { ports, spec } = this.cluster;
+    if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
+      throw new FatalError(`PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`);
+    this.refusal = undefined;
+    await deleteVolume(this.cluster, this.ordinal, this.replacement);
+    const pod = this.podIn(pods);
+    if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
+    const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
+    if (!pod?.terminating || !pod.node) return waiting;
+    return `${waiting}, because its pod has not ended. If the node is gone for good: kubectl delete node ${pod.node}`;
+  }
+
+  async createVolume({ workload, members }: Members, admitted: () => void): Promise<string> {
+    const claim = await makeVolume(this.cluster, this.ordinal, workload, this.replacement.storage!).catch(
+      (error: Error) => {
+        this.refusal = error.message;
+        throw error;
+      },
+    );
+    // Not earlier: the member must not join on a claim that the controller has made.
+    if ((await volumeState(this.cluster, this.ordinal, this.replacement)) === "new") {
+      admitted();
+      await admitMember(this.cluster, this.ordinal, members);
+    }
+    // While there was no volume, the workload's controller has waited longer and longer. It looks again if the workload changes.
+    await recordReplacement(this.cluster, { replacing: { ...this.replacement, proof: undefined, claim } });
+    return "it was created a moment ago";
+  }
+
+  letJoin(look: Members): Promise<string> {
+    return letJoin(this.cluster, this.ordinal, look);
+  }
+
+  async settle(): Promise<void> {
+    const claim = await readClaim(this.cluster, this.ordinal);
+    if (claim) await releaseClaim(this.cluster, claim);
+    await markVolumes(this.cluster);
+  }
+
+  private podIn(pods: LivePod[]): LivePod | undefined {
+    return pods.find(({ ordinal }) => ordinal === this.ordinal);
+  }
+}

@@ -83,7 +83,9 @@ function* moveProblems(old: EtcdSpec, next: EtcdSpec, { name, address }: HostSpe
   if (isRestore(old, next) && withoutToken(recover) !== name) return;
   const back = JSON.stringify(named(old.hosts!.members, name)!.address);
   const rule = "cannot be changed by itself once the cluster runs: the member is registered with its address";
-  const fix = `Set it back to ${back}. To move the member to this machine, also name ${name} in etcd:rollout.replace, with a value that is new; one member in each update`;
+  const other =
+    replace !== undefined && withoutToken(replace) !== name ? ` (it names ${withoutToken(replace)} now)` : "";
+  const fix = `Set it back to ${back}. To move the member to this machine, name ${name} in etcd:rollout.replace${other}, with a value that is new; one member in each update`;
   yield problem(`hosts[${name}].address`, address, rule, fix);
 }
 

@@ -26,6 +26,8 @@ export interface PlanStep {
   voters?: number;
   /** Whether the result of the step may call for restarts that are not in the plan. */
   mayRestart?: boolean;
+  /** Whether the volumes that it deletes are data directories. */
+  onHosts?: true;
 }
 
 export function textsOf(steps: PlanStep[]): string[] {

@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
 import { type Cluster, FatalError, lastingProblem } from "../cluster";
-import type { HostFacts } from "../ports";
+import type { HostFacts, HostsPorts } from "../ports";
 import { type Request, unused } from "../requests";
 import { isForming, isJoining } from "./bootstrap";
 
@@ -40,6 +40,15 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
   return [
     `${namesOf(lost)}: no data in ${spec.hosts!.dataDir}, so the cluster has no quorum. The data is on ${namesOf(left)}: if no disk comes back, set etcd:rollout.recover to ${values} (${GUIDE})`,
   ];
+}
+
+/** `hasRun`: whether the stack's state has the cluster. */
+export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): Promise<void> {
+  await members.ping().catch((error: Error) => {
+    if (hasRun && error.message.includes("SSH: "))
+      error.message += `\nIf a machine is gone for good, remove it from etcd:hosts, or give its host another address and name it in etcd:rollout.replace (${GUIDE})`;
+    throw error;
+  });
 }
 
 /** Waiting brings no data back. */

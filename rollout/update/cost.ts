@@ -48,10 +48,11 @@ export function costLine(steps: PlanStep[]): string | undefined {
   const { restarts, passes, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const order = steps.some(stopsCluster) ? "" : ", one at a time";
+  const [volume, volumes] = volumeWords(steps);
   const parts = [
     ...counted(restarts, "restart", `restarts of members${order}${passes > 1 ? `, in ${passes} passes` : ""}`),
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
-    ...counted(deletedVolumes, "volume is deleted", "volumes are deleted"),
+    ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
   return parts.length > 0 ? `costs: ${[...parts, writesText(steps)].join("; ")}` : undefined;
 }
@@ -59,13 +60,19 @@ export function costLine(steps: PlanStep[]): string | undefined {
 /** What the steps destroy, the worst first. */
 export function lossWarnings(steps: PlanStep[]): string[] {
   const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
-  const volumes = members.length === 1 ? "volume" : "volumes";
+  const volumes = volumeWords(steps)[members.length === 1 ? 0 : 1];
+  const isCopied = having(steps, "replace-data").some(({ onHosts }) => onHosts);
+  const when = isCopied ? ", once a copy of the data to go on with has passed its trial" : "";
   return [
     ...having(steps, "replace-data").map(
       ({ text }) => `this update replaces the data of the cluster, which loses all newer writes (${text})`,
     ),
-    ...(members.length > 0 ? [`this update deletes the ${volumes} of ${members.join(", ")}`] : []),
+    ...(members.length > 0 ? [`this update deletes the ${volumes} of ${members.join(", ")}${when}`] : []),
   ];
+}
+
+function volumeWords(steps: PlanStep[]): [one: string, several: string] {
+  return steps.some(({ onHosts }) => onHosts) ? ["data directory", "data directories"] : ["volume", "volumes"];
 }
 
 function writesText(steps: PlanStep[]): string {

@@ -6,6 +6,7 @@ import {
   checkHosts,
   claim,
   close,
+  demandAnswers,
   endAfterGathering,
   equip,
   type HostsRequest,
@@ -85,7 +86,7 @@ export async function previewHosts(
   if (!isEarly) refuse(await handedProblems(ports, request));
   const { spec } = isEarly ? request : withCas(request);
   const cluster = new Cluster(ports, spec);
-  await ports.members.ping();
+  await demandAnswers(ports, earlier !== undefined);
   const notes = await checkHosts(ports, spec);
   refuse(await toolProblems(cluster));
   const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);

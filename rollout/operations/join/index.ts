@@ -48,8 +48,9 @@ async function waitingHosts(update: Update): Promise<HostSpec[]> {
   const isAmong = (some: Pick<HostSpec, "name" | "address">[], host: HostSpec): boolean =>
     some.some((each) => isSamePlace(each, host));
   const expected = hosts.filter((host) => isAmong([...added, ...unsettled], host));
-  return update.whileAnswering(async ({ members, pods }: Observation) => {
-    if (!members) return expected.filter((host) => !pods.some(({ name }) => name === host.name));
+  return update.whileAnswering(async ({ members }: Observation) => {
+    // The ledger may name a host whose member has joined long ago, and is lost now.
+    if (!members) return added;
     const entryOf = (host: HostSpec) => memberAt(cluster, hosts.indexOf(host), members);
     return [...expected.filter((host) => entryOf(host)?.isLearner), ...expected.filter((host) => !entryOf(host))];
   });

@@ -86,7 +86,8 @@ const EFFECTS: Record<ReplacementStep["kind"], Effect> = {
 /** The member has no vote while it is away, so the others keep their quorum however few they are. */
 export function replacementPlanStep(step: ReplacementStep, spec: EtcdSpec, { reason }: Replacement): PlanStep {
   if (reason === "new") return joiningStep(step);
-  return { ...step, pass: "replace", effect: EFFECTS[step.kind], text: replacementStepText(step, spec) };
+  const text = replacementStepText(step, spec);
+  return { ...step, pass: "replace", effect: EFFECTS[step.kind], text, ...(spec.hosts && { onHosts: true }) };
 }
 
 /** The same steps, on a host that has had no member. */

@@ -36,7 +36,8 @@ export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[]
     const members = membersOf(kind, state, spec);
     // A new cluster has no clients to keep waiting, and no data to lose.
     const effect = restore.members === 0 ? "none" : EFFECTS[kind];
-    return { kind, members, pass, effect, text: `${pass}: ${textOf(kind, goal, members.join(", "), spec)}` };
+    const text = `${pass}: ${textOf(kind, goal, members.join(", "), spec)}`;
+    return { kind, members, pass, effect, text, ...(spec.hosts && { onHosts: true }) };
   });
 }
 

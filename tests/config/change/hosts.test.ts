@@ -23,7 +23,7 @@ test.each([
     { hosts: MOVED },
     /^etcd:hosts\[db-1\].address = "10.0.0.8": .* Set it back to "10.0.0.2".* etcd:rollout.replace/,
   ],
-  [{}, { hosts: MOVED, rollout: { replace: "db-2" } }, /^etcd:hosts\[db-1\].address/],
+  [{}, { hosts: MOVED, rollout: { replace: "db-2" } }, /\(it names db-2 now\)/],
   [{ rollout: { replace: "db-1" } }, { hosts: MOVED, rollout: { replace: "db-1" } }, /with a value that is new/],
   [{}, { hosts: MOVED, rollout: { recover: "db-1" } }, /^etcd:hosts\[db-1\].address/],
   [{}, { hosts: [host(0), host(1), host(5, 2)] }, /is the machine of the member db-2/],

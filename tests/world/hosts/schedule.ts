@@ -37,7 +37,10 @@ const CHANGES: Record<HostChange, [before: HostGoal | undefined, after: HostGoal
   grow: [{ ca: "a", hosts: [1] }, { ca: "a" }],
   shrink: [{ ca: "a" }, { ca: "a", hosts: [1] }],
   replace: [{ ca: "a" }, { ca: "a" }],
-  "most disks lost": [{ ca: "a" }, { ca: "a", snapshotCount: 5000 }],
+  "most disks lost": [
+    { ca: "a", hosts: [1] },
+    { ca: "a", snapshotCount: 5000 },
+  ],
 };
 
 const KINDS: Record<HostFaultKind, number> = {
@@ -101,6 +104,8 @@ function loseOne(scenario: HostsScenario, choice: number): void {
 async function loseMost(scenario: HostsScenario, goal: HostGoal, faults: HostFault[]) {
   const { world, invariants } = scenario;
   const choice = faults[0]?.choice ?? 0;
+  // The ledger still names the hosts that the last update has added.
+  await scenario.until({ ca: "a" });
   world.timeline.advance(10_000);
   const lost = world.machines.filter(({ ordinal }) => ordinal !== choice % 3);
   for (const machine of lost) world.loseDisk(machine, (choice + machine.ordinal) % 4 < 2);

@@ -13,6 +13,25 @@ export type Kept = Schedule & { ending?: Ending; failures?: number };
  * went wrong. A fault whose moment never comes fails the test: find the moment that shows the same again.
  */
 export const REGRESSIONS: Record<string, Kept> = {
+  "a rotation is asked for again after TLS was removed in between: the advice to leave it out leads on": {
+    replicas: 3,
+    change: "own-issuer: rotate",
+    revert: true,
+    wavering: true,
+    elsewhere: 0,
+    learner: 0,
+    budget: false,
+    faults: [
+      { kind: "kill-after", after: "update 1", choice: 0 },
+      { kind: "container-crash", after: "update 2", choice: 0 },
+      {
+        kind: "time-passes",
+        after: ["apply StatefulSet db", "apply StatefulSet db"],
+        at: "apply StatefulSet db",
+        choice: 0,
+      },
+    ],
+  },
   "an eviction was blocked, and went on although another member had failed in the meantime": {
     replicas: 3,
     change: "add",

@@ -189,7 +189,9 @@ export class Scenario {
         this.failures.push(error instanceof EngineKilled ? "killed" : `${error.name}: ${error.message}`);
         if (error.message.includes(WRONG_CLOCK)) this.world.clockOffset = 0;
         if (error.message.includes(EDITED_IMAGE)) this.world.people.restoreImage();
-        const advised = deleteVolumes(this.world, error.message);
+        const isTooEarly = error.message.includes("Leave it out while TLS is added");
+        if (isTooEarly) asked = JSON.parse(JSON.stringify({ ...asked, tls: { ...asked.tls, rotate: undefined } }));
+        const advised = isTooEarly || deleteVolumes(this.world, error.message);
         if (this.faults.killsAlone && !(error instanceof EngineKilled) && !advised)
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
         if (revert && error instanceof EngineKilled) {

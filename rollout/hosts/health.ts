@@ -45,7 +45,7 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
 /** `hasRun`: whether the stack's state has the cluster. */
 export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): Promise<void> {
   await members.ping().catch((error: Error) => {
-    if (hasRun && error.message.includes("SSH: "))
+    if (hasRun && /\bSSH(:| connection)/.test(error.message))
       error.message += `\nIf a machine is gone for good, remove it from etcd:hosts, or give its host another address and name it in etcd:rollout.replace (${GUIDE})`;
     throw error;
   });

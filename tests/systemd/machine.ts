@@ -110,6 +110,8 @@ export class Machine {
   }
 
   async start(): Promise<void> {
+    // The interface of a machine that was killed lives as long as its connections.
+    spawnSync(join(image!, "bin/ip"), ["link", "delete", `vb-${this.name}-${process.env.JEST_WORKER_ID ?? 1}`]);
     const ends = ["--pdeathsig", "KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
     const run = ["sh", join(__dirname, "machine.sh"), image!, this.folder, this.name];
     const child = spawn("setpriv", [...ends, ...run], { stdio: ["ignore", "pipe", "pipe"] });

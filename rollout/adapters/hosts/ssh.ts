@@ -124,12 +124,18 @@ export class Ssh {
   ): Promise<string> {
     return new Promise((resolve, reject) => {
       const again = () => this.#perform(client, command, input, timeoutMs, tries - 1).then(resolve, reject);
-      client.exec(command, (error, channel) => {
+      const begun: Parameters<Client["exec"]>[1] = (error, channel) => {
         if (error && isBusy(error) && tries > 1) setTimeout(again, SESSION_PAUSE_MS);
         else if (error) reject(this.#execError(error));
         // Listen immediately: the exit code of a short command may arrive together with its channel.
         else this.#await(channel, input, timeoutMs).then(resolve, reject);
-      });
+      };
+      try {
+        client.exec(command, begun);
+      } catch {
+        // ssh2 throws if the connection has ended a moment ago.
+        reject(this.#error("Unreachable", "the SSH connection broke before a command ran"));
+      }
     });
   }
 

@@ -33,8 +33,8 @@ export interface HostsWork {
   standing: Standing;
   /** Only in a preview: whether the update creates the certificates. The restarts are then not known yet. */
   isEarly?: boolean;
-  /** Only in a preview: whether new members have got their certificates by now. */
-  isGathered?: boolean;
+  /** Only in a preview: the hosts that have got their certificates by now. */
+  equipped?: string[];
 }
 
 /** Note for a cluster with members that are not installed. These come first. */
@@ -100,11 +100,11 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 
 /** Writes the certificates that have changed. The result: whether there are any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
-  async plan(_, { cluster, request, isGathered }) {
+  async plan(_, { cluster, request, equipped }) {
     const lost = await cluster.ports.hosts.lostFolders();
     const isRestored = (folder: string): boolean =>
       lost.some(({ path, source }) => source !== undefined && path.endsWith(`/${folder}`));
-    const leaves = await leavesToInstall(cluster, request, (folder) => isGathered || isRestored(folder));
+    const leaves = await leavesToInstall(cluster, request, isRestored, equipped);
     return { steps: leaves.map(leafStep), result: leaves.length > 0 };
   },
 

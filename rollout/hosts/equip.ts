@@ -54,10 +54,12 @@ export const equip: Action<HostsWork> = {
   },
 };
 
-function needyHosts({ cluster, standing }: HostsWork): string[] {
-  const { members } = cluster.spec.hosts!;
-  const isNeedy = ({ hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean =>
-    !hasData || !hasTemplate || place.address !== members[ordinal]!.address;
+/** The hosts whose files may be missing, or be those of an earlier member. */
+export function needyHosts({ cluster, standing }: HostsWork, { members }: Observation): string[] {
+  const isNeedy = ({ name, hasData, hasTemplate, place }: HostFacts, ordinal: number): boolean => {
+    const isMember = members?.some((member) => member.name === name) ?? true;
+    return !isMember || !hasData || !hasTemplate || place.address !== cluster.spec.hosts!.members[ordinal]!.address;
+  };
   return standing.facts.filter(isNeedy).map(({ name }) => name);
 }
 
@@ -80,7 +82,8 @@ async function firstTemplate({ cluster, request }: HostsWork): Promise<Template>
 }
 
 /** New members start like the others, also in the middle of a change of TLS. */
-async function presentTemplate({ workload, liveTls: tls }: Observation, work: HostsWork): Promise<Template> {
+async function presentTemplate(observation: Observation, work: HostsWork): Promise<Template> {
+  const { workload, liveTls: tls } = observation;
   const { cluster, request } = work;
   const { templateAnnotations } = workload!;
   const trusted = await trustedNow(cluster, workload!.templateAnnotations);
@@ -88,7 +91,11 @@ async function presentTemplate({ workload, liveTls: tls }: Observation, work: Ho
     const handed = request.leaves[folder];
     const material = handed && chainsTo(handed.certificate, trusted) ? handed : await cluster.secret(folder);
     if (material)
-      await cluster.ports.certificates.writeLeafOn(needyHosts(work), { secretName: folder, madeFor: folder, material });
+      await cluster.ports.certificates.writeLeafOn(needyHosts(work, observation), {
+        secretName: folder,
+        madeFor: folder,
+        material,
+      });
   }
   // `setTemplate` writes only the revision that members read.
   const files = tls && (await readRevisions(cluster));

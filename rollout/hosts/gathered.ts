@@ -3,6 +3,7 @@ import type { Planning } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { type HostsCluster, type PlanStep, refuse } from "../cluster";
 import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
+import { needyHosts } from "./equip";
 import type { Standing } from "./standing";
 
 const FURTHER_STEP: PlanStep = {
@@ -27,7 +28,8 @@ export async function endAfterGathering(planning: Planning, work: HostsWork): Pr
   const { observation } = await planning.live();
   if (observation.members) refuse(await lowerQuotaProblems(observation, request.spec));
   if (work.isEarly) planning.add({ steps: [EARLY_STEP] });
-  else if (work.standing.start !== "restore") await planning.do(handOverLeaves, { ...work, isGathered: true });
+  else if (work.standing.start !== "restore")
+    await planning.do(handOverLeaves, { ...work, equipped: needyHosts(work, observation) });
   // An early preview does not know the CAs.
   const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
   if (templateChanged || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))

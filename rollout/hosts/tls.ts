@@ -69,10 +69,13 @@ export async function leavesToInstall(
   cluster: Cluster<HostsPorts>,
   { leaves }: HandedTls,
   isCopied: (folder: string) => boolean = () => false,
+  equipped: string[] = [],
 ): Promise<string[]> {
   const changed: string[] = [];
   for (const folder of foldersOf(cluster.spec)) {
-    const live = await (isCopied(folder) ? cluster.secret(folder) : cluster.ports.certificates.leafOnAll(folder));
+    const live = await (isCopied(folder)
+      ? cluster.secret(folder)
+      : cluster.ports.certificates.leafOnAll(folder, equipped));
     const { certificate, key } = leaves[folder]!;
     if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
   }

@@ -100,8 +100,8 @@ export interface HostsPort {
 
 /** On hosts the update itself installs and removes the certificates. */
 export interface HostsCertificates extends CertificateStore {
-  /** Undefined unless all hosts have the same. */
-  leafOnAll(name: string): Promise<SecretMaterial | undefined>;
+  /** Undefined unless all other hosts have the same. */
+  leafOnAll(name: string, except?: string[]): Promise<SecretMaterial | undefined>;
   writeLeafOn(hosts: string[], leaf: LeafSecret): Promise<void>;
   removeLeaf(name: string): Promise<void>;
   removeBundle(): Promise<void>;

@@ -27,8 +27,9 @@ export class CertificateFiles implements HostsCertificates {
     return (await this.#each((host) => this.#readLeaf(host, name))).find((leaf) => leaf !== undefined);
   }
 
-  async leafOnAll(name: string): Promise<SecretMaterial | undefined> {
-    const [first, ...others] = await this.#each((host) => this.#readLeaf(host, name));
+  async leafOnAll(name: string, except: string[] = []): Promise<SecretMaterial | undefined> {
+    const hosts = this.#hosts.filter((host) => !except.includes(host.name));
+    const [first, ...others] = await Promise.all(hosts.map((host) => this.#readLeaf(host, name)));
     const isSame = (leaf: SecretMaterial | undefined) =>
       leaf?.certificate === first?.certificate && leaf?.key === first?.key;
     return others.every(isSame) ? first : undefined;

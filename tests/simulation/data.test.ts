@@ -15,3 +15,17 @@ test("whatever people ask for and whatever breaks, no update destroys data, and 
   tally.write();
   if (details.failed) throw new Error(report("data", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);
+
+test("a member that was still joining when its replacement was given up is promoted, as the preview says", () =>
+  liveStory({
+    replicas: 3,
+    tls: false,
+    migrates: false,
+    durations: [],
+    episodes: [
+      { edit: ["restore", 0], kill: 36 },
+      { edit: ["replace", 11], kill: 0 },
+      { edit: ["scheduled update", 0], kill: 5 },
+      { accident: ["member stalled", 0], edit: ["replace", 0], kill: 1 },
+    ],
+  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));

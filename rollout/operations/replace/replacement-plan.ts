@@ -11,6 +11,7 @@ import {
   Refusal,
   type Replacement,
   readReplacement,
+  readSize,
   writeReplacement,
 } from "../../cluster";
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
@@ -165,7 +166,7 @@ export async function planReplacements(before: Observation, replacements: Replac
 async function planReplacement(observation: Observation, replacement: Replacement): Promise<ReplacementPlan> {
   const { cluster, workload, pods, leader, members, blamed } = observation;
   const proof = replacement.proof ? [proofStep(replacement)] : [];
-  if (replacement.proof === "dropped") return { steps: proof, notes: [], after: observation };
+  if (replacement.proof === "dropped") return { steps: proof, notes: [], after: await afterDrop(observation) };
   if (!members) throw new Refusal([silentProblem(observation, replacement)]);
   const steps = replacementSteps(await readState(cluster, replacement, { pods, members, leader, blamed }));
   if (steps.length === 0) return { steps: proof, notes: [], after: observation };
@@ -180,6 +181,14 @@ async function planReplacement(observation: Observation, replacement: Replacemen
     notes: notesFor(observation, replacement, steps),
     after: afterReplacement(observation, replacement),
   };
+}
+
+/** The record has made its member count. Without it, that may be one that is still joining. */
+async function afterDrop(observation: Observation): Promise<Observation> {
+  const { cluster, workload, pods, members } = observation;
+  const size = await readSize(cluster.ports, cluster.spec, { ...workload!, annotations: {} }, members);
+  const counted = pods.filter(({ ordinal }) => ordinal < size.members);
+  return { ...observation, cluster: cluster.ofSize(size.members), size, pods: counted };
 }
 
 function notesFor({ cluster, pods }: Observation, replacement: Replacement, steps: ReplacementStep[]): string[] {

@@ -64,6 +64,8 @@ describeWithHosts(
       expect(await cluster.plan(request())).toEqual([]);
       const [host] = cluster.hosts;
       host!.inside(`sh ${host!.folder}/install.sh`);
+      // The script restarts the only member, and does not wait for it.
+      await verifyMembership(new Cluster(cluster.ports(request().spec), request().spec));
       expect(await cluster.plan(request())).toEqual([]);
       expect(host!.inside("cat /etc/etcd/pulumi-etcd/bootstrap.env")).toContain('STATE="existing"');
     });

@@ -5,6 +5,7 @@ export {
   changeLines,
   classify,
   diffSpecs,
+  droppedHosts,
   fixedProblems,
   hostChanges,
   isRestore,

@@ -1,4 +1,4 @@
-import { problem } from "../../config";
+import { droppedHosts, problem } from "../../config";
 import {
   Cluster,
   type Cost,
@@ -151,11 +151,9 @@ function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined
 
 /** Machines that the config has dropped are reached with the settings of the last update. */
 function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Ports {
-  const { members } = news.spec.hosts!;
-  const former = (olds.spec?.hosts?.members ?? []).flatMap((place) => {
-    const isListed = members.some(({ name, address }) => name === place.name && address === place.address);
+  const former = droppedHosts(olds.spec, news.spec).flatMap((place) => {
     const ssh = olds.access?.hosts.find(({ name, gone }) => name === place.name && !gone);
-    return isListed || !ssh ? [] : [{ ...ssh, place }];
+    return ssh ? [{ ...ssh, place }] : [];
   });
   return former.length === 0 ? ports : portsOf({ ...news, access: { ...news.access, former } });
 }

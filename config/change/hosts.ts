@@ -21,6 +21,13 @@ export function hostChanges(old: EtcdSpec | undefined, next: EtcdSpec): HostChan
   };
 }
 
+/** The machines that have no member any more: those of removed hosts, and the former ones of moved hosts. */
+export function droppedHosts(old: EtcdSpec | undefined, next: EtcdSpec): HostSpec[] {
+  return (old?.hosts?.members ?? []).filter(
+    ({ name, address }) => named(next.hosts!.members, name)?.address !== address,
+  );
+}
+
 function named(hosts: HostSpec[], name: string): HostSpec | undefined {
   return hosts.find((host) => host.name === name);
 }

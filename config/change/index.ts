@@ -1,7 +1,7 @@
 export { type Access, accessAfter } from "./access";
 export { classify } from "./classify";
 export { diffSpecs } from "./diff";
-export { hostChanges } from "./hosts";
+export { droppedHosts, hostChanges } from "./hosts";
 export { changedCaProblems } from "./issuer";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";

@@ -1,4 +1,4 @@
-import { type EtcdSpec, type HostSpec, hostChanges } from "../../config";
+import { droppedHosts, type HostSpec, hostChanges } from "../../config";
 import type { Action } from "../action";
 import { type PlanStep, untilAnswered } from "../cluster";
 import { changeLedger, withUnsettled } from "../requests";
@@ -33,13 +33,6 @@ export const settleHosts: Action = {
     await changeLedger(cluster, (ledger) => withUnsettled({ ...ledger, unsettled: undefined }, changed));
   },
 };
-
-function droppedHosts(previous: EtcdSpec | undefined, spec: EtcdSpec): HostSpec[] {
-  const { removed, moved } = hostChanges(previous, spec);
-  return (previous?.hosts?.members ?? []).filter(({ name }) =>
-    [...removed, ...moved].some((host) => host.name === name),
-  );
-}
 
 function releaseStep({ name, address }: HostSpec): PlanStep {
   const text = `uninstall ${name} on ${address} if that answers, and set its data aside`;

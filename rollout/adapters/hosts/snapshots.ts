@@ -14,7 +14,7 @@ import {
   trialScript,
   writeDataScript,
 } from "./data-scripts";
-import type { Host } from "./host";
+import { type Host, linesOf } from "./host";
 import { HostError } from "./host-error";
 import { sectionsOf } from "./scripts";
 
@@ -94,10 +94,6 @@ export class HostSnapshots implements SnapshotsPort {
   private local(tool: Tool): string {
     return join(dirname(expandHome(this.upload!.file)), tool);
   }
-}
-
-function linesOf(output: string): string[] {
-  return output.split("\n").filter(Boolean);
 }
 
 function exitIn(output: string): ProgramExit | undefined {

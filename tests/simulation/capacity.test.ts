@@ -45,12 +45,10 @@ describe("a quota that is too small for the data is refused", () => {
     scenario.world.databases.write(100);
     const spec = { ...scenario.world.spec, ...quota("32Mi") };
     const request = (scenario as unknown as { request(goal: object): HostsRequest }).request({});
-    await expect(scenario.faults.run((ports) => previewHosts(ports, { ...request, spec }))).rejects.toThrow(/"32Mi"/);
-    await expect(
-      scenario.faults.run((ports) =>
-        previewHosts(ports, { spec, owner: "organization/etcd/test", leaves: {} }, undefined, true),
-      ),
-    ).rejects.toThrow(/"32Mi"/);
+    const check = (asked: HostsRequest, isEarly: boolean) =>
+      scenario.faults.run(spec, undefined, (ports) => previewHosts(ports, asked, undefined, isEarly));
+    await expect(check({ ...request, spec }, false)).rejects.toThrow(/"32Mi"/);
+    await expect(check({ spec, owner: "organization/etcd/test", leaves: {} }, true)).rejects.toThrow(/"32Mi"/);
   });
 });
 

@@ -282,7 +282,7 @@ export interface HostRestoreArgs {
 }
 
 export interface HostRetentionArgs {
-  /** How many snapshots are kept. Default: 7; with `s3` or `remote`, all. */
+  /** How many snapshots are kept. Default: 7 on a volume or in a folder; in object storage, all. */
   count?: pulumi.Input<number> | undefined;
   /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
   age?: pulumi.Input<string> | undefined;

@@ -71,7 +71,7 @@ export const backup = section({
     count: wholeNumber(COUNT)
       .optional()
       .meta({
-        description: "How many snapshots are kept. Default: 7; with `s3` or `remote`, all.",
+        description: "How many snapshots are kept. Default: 7 on a volume or in a folder; in object storage, all.",
         type: ["integer", "string"],
         minimum: 1,
       }),

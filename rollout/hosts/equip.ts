@@ -66,7 +66,8 @@ export function needyHosts({ cluster, standing }: HostsWork, { members }: Observ
 /** Whether the config and the member list disagree on a host. */
 function isOutOfPlace({ cluster, members = [] }: Observation, host: { name: string; address: string }): boolean {
   const isListed = cluster.spec.hosts!.members.some((each) => isSamePlace(each, host));
-  return isListed !== members.some((member) => isRegisteredAt(member, host) && member.isLearner !== isListed);
+  const entry = members.find((member) => isRegisteredAt(member, host));
+  return isListed ? !entry || entry.isLearner : entry !== undefined;
 }
 
 interface Template {

@@ -1,9 +1,18 @@
 import { createHash } from "node:crypto";
-import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { type ConfigProblem, dataSource, type EtcdSpec, problem } from "../../config";
 import type { Claim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
-import { DESTRUCTIVE, entryFor, isPastReturn, type Request, readLedger, requestOf, withConfigs } from "../requests";
+import {
+  DESTRUCTIVE,
+  dataRequest,
+  entryFor,
+  isPastReturn,
+  type Request,
+  readLedger,
+  requestOf,
+  withConfigs,
+} from "../requests";
 import { isClosed, isForming } from "./bootstrap";
 import { GUIDE, namesOf, splitProblems } from "./health";
 import { keptProblems } from "./kept";
@@ -48,7 +57,9 @@ export async function readStanding(
   const facts = await ports.hosts.survey();
   refuse(ownerProblems(claim, facts));
   const ledger = withConfigs(await readLedger(cluster, undefined), DESTRUCTIVE, spec, last);
-  const used = ledger.entries;
+  // This update calls off what the config has dropped, or completes it.
+  const dropped = [ledger.restoring?.token ?? []].flat().filter((token) => token !== dataSource(spec));
+  const used = [...ledger.entries, ...dropped.map(dataRequest)];
   // A takeover has checks of its own.
   if (facts.some(({ isForeign }) => isForeign))
     return { facts, used, start: "continue", isKnown: hasState, discards: false };

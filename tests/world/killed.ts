@@ -8,10 +8,13 @@ export interface Kill {
 
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of
- * changes.
+ * changes. `stride`: only around every so many.
  */
-export async function killEverywhere(live: (kill: Kill) => Promise<{ failures: string[] }>): Promise<number> {
-  for (let change = 0; ; change++) {
+export async function killEverywhere(
+  live: (kill: Kill) => Promise<{ failures: string[] }>,
+  stride = 1,
+): Promise<number> {
+  for (let change = 0; ; change += stride) {
     let killed = false;
     for (const kind of ["kill-before", "kill-after"] as const) {
       const { failures } = await live({ kind, change, call: 0, choice: 0 });

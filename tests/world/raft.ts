@@ -100,11 +100,11 @@ export class Raft {
   }
 
   /** The data of a snapshot names the first member alone. Nothing that was acknowledged later counts any more. */
-  restore(scheme: "http" | "https"): RaftMember {
+  restore(scheme: "http" | "https", ordinal: number): RaftMember {
     this.bootstrap(scheme);
     this.added += 1;
-    const [first] = this.members;
-    this.members = [{ ...first!, id: `r${this.added}`, begun: true, clientUrls: [clientUrl(this.spec, 0, scheme)] }];
+    const clientUrls = [clientUrl(this.spec, ordinal, scheme)];
+    this.members = [{ ...this.members[ordinal]!, id: `r${this.added}`, begun: true, clientUrls }];
     this.committed = 0;
     this.leader = undefined;
     this.changed();

@@ -122,6 +122,12 @@ export class Volumes {
     }
   }
 
+  /** Whether a volume has the data of a cluster that has ended. */
+  isDetached(ordinal: number): boolean {
+    const volume = this.volumes.get(ordinal);
+    return volume?.content !== undefined && !volume.writer;
+  }
+
   harm(ordinal: number, how: "damaged" | "stalled"): void {
     const volume = this.volumes.get(ordinal);
     if (volume?.data !== undefined) volume[how] = true;
@@ -238,7 +244,7 @@ export class Volumes {
     return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, ...(asked !== undefined && { spec, status }) };
   }
 
-  private ordinalOf(claim: string): number {
+  ordinalOf(claim: string): number {
     return this.names.indexOf(claim);
   }
 

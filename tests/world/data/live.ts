@@ -45,16 +45,16 @@ export class LiveData {
   }
 
   /** The first member gets this content as a cluster of its own. The other volumes keep what they have. */
-  begin(content: Content, version: string): void {
+  begin(content: Content, version: string, ordinal = 0): void {
     const { world } = this;
     const { raft, volumes, databases, accounts } = world;
     volumes.detach();
     const stage = stageOf(world.workload?.object.spec.template.metadata.annotations) ?? PLAIN;
-    const first = raft.restore(stage.peer === "tls" ? "https" : "http");
+    const first = raft.restore(stage.peer === "tls" ? "https" : "http", ordinal);
     first.data.storage = content.storage;
     raft.versions.cluster = minorOf(version);
     raft.versions.cancel();
-    volumes.write(0, first.id);
+    volumes.write(ordinal, first.id);
     this.era += 1;
     this.base = content;
     databases.load(first, content);

@@ -117,9 +117,12 @@ export class HostFaults {
           (port, name: keyof EtcdPort) =>
           (address: { pod: string }, ...args: unknown[]) => {
             const [pod] = address.pod.split("@");
-            const machine = world.machines.find((each) => each.name === pod)!;
-            const own = port[name] as (...given: unknown[]) => Promise<unknown>;
-            return call(machine, name, () => own.call(port, { ...address, pod }, ...args));
+            const machine = world.machines.find((each) => each.name === pod.split("/")[0])!;
+            return call(machine, name, () => {
+              const answering = pod === machine.name ? port : machine.data.trial;
+              if (!answering) throw new Error(`${pod}: no connection`);
+              return answering[name]({ ...address, pod }, ...args);
+            });
           },
       }),
       clock: {

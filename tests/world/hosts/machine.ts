@@ -12,6 +12,7 @@ import {
 } from "../../../manifests";
 import { frozen } from "../frozen";
 import type { Pod, PodTemplate } from "../pods";
+import { MachineData } from "./data";
 import type { HostsWorld } from "./world";
 
 /** Hash of a member whose service file somebody has edited, as the adapter for hosts names it. */
@@ -21,7 +22,20 @@ const EDITED = "edited";
 export type Command = [name: string, ...args: unknown[]] | string;
 
 /** Commands that change something on a host. */
-export const CHANGING = ["write", "activate", "prune", "remove", "uninstall", "retire", "wipe", "release"];
+export const CHANGING = [
+  "write",
+  "activate",
+  "prune",
+  "remove",
+  "uninstall",
+  "retire",
+  "wipe",
+  "release",
+  "schedule",
+  "trial",
+  "endTrial",
+  "writeData",
+];
 
 /**
  * One host: its files and its service. To the simulated world the service is a pod, which mounts the host's folders as if
@@ -29,6 +43,7 @@ export const CHANGING = ["write", "activate", "prune", "remove", "uninstall", "r
  */
 export class Machine {
   readonly name: string;
+  readonly data: MachineData;
   private readonly files = new Map<string, string>();
   private readonly layout;
   /** The service file from which the running process was started. */
@@ -49,6 +64,7 @@ export class Machine {
     private readonly deleting: (kind: string, name: string) => void,
   ) {
     this.name = place.name;
+    this.data = new MachineData(world, this);
     this.layout = layoutOf(world.spec.hosts!);
   }
 
@@ -57,9 +73,10 @@ export class Machine {
   }
 
   run(command: Command): unknown {
+    if (typeof command === "string" && command.includes("snapshot save")) return this.data.save(command);
     if (typeof command === "string") return this.read(/^cat (\S+)/.exec(command)![1]!);
     const [name, ...args] = command as [string, ...never[]];
-    const own = this.commands[name];
+    const own = this.commands[name] ?? this.data.commands[name];
     if (!own) throw new Error(`a simulated host does not know the command ${name}`);
     return own(...args);
   }
@@ -94,6 +111,7 @@ export class Machine {
   reimage(): void {
     this.retire();
     this.files.clear();
+    this.data.reimage();
     this.changed();
   }
 
@@ -128,6 +146,7 @@ export class Machine {
       notes: this.read(layout.notes),
       head: this.world.volumes.dataOn(this.ordinal) === undefined ? "" : "00",
       files: [...this.files.keys()].join("\n"),
+      ...this.data.sections,
     };
   }
 

@@ -31,6 +31,11 @@ export interface HostGoal {
   defragment?: string;
   /** The positions of the listed machines. Default: all. */
   hosts?: number[];
+  backup?: boolean;
+  /** Name of a snapshot. */
+  restore?: string;
+  /** The value of `rollout.recover`. */
+  recover?: string;
 }
 
 /** Simulated hosts, and a person who keeps running `pulumi up` until it succeeds. */
@@ -109,12 +114,12 @@ export class HostsScenario {
   async attempts(goal: HostGoal, count: number): Promise<string[]> {
     const endings: string[] = [];
     for (this.updates = 1; this.updates <= count; this.updates++) {
-      endings.push(
-        await this.once(this.request(goal)).then(
-          () => "succeeded",
-          ({ message }) => message,
-        ),
+      const ending = await this.once(this.request(goal)).then(
+        () => "succeeded",
+        (error) => (error instanceof EngineKilled ? "killed" : error.message),
       );
+      endings.push(ending);
+      if (ending !== "succeeded") this.failures.push(ending);
       this.world.timeline.advance(60_000);
     }
     return endings;
@@ -143,6 +148,7 @@ export class HostsScenario {
   /** Preview and update, like `pulumi up`. */
   private async once(request: HostsRequest): Promise<void> {
     const holder = `update ${this.updates} of ${this.world.now()}`;
+    this.world.data.update = { spec: request.spec, startedAt: this.world.now() };
     await this.faults.run(request.spec, this.earlier?.spec, async (ports) => {
       await previewHosts(ports, request, this.earlier);
       await carryOutHosts(ports, { ...request, holder }, this.earlier);
@@ -150,7 +156,8 @@ export class HostsScenario {
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
   }
 
-  private request({ ca, serial = 1, snapshotCount, defragment, hosts: listed }: HostGoal): HostsRequest {
+  private request(goal: HostGoal): HostsRequest {
+    const { ca, serial = 1, snapshotCount, defragment, hosts: listed, backup, restore, recover } = goal;
     const all = Array.from({ length: this.replicas }, (_, i) => ({ name: `db-${i}`, address: `10.0.0.${10 + i}` }));
     const hosts = listed?.map((i) => all[i]) ?? all;
     const config = {
@@ -158,9 +165,13 @@ export class HostsScenario {
       hosts,
       rollout: {
         stepTimeout: "2m",
+        recover,
         replace: hosts.some(({ name }) => this.replace?.startsWith(name)) ? this.replace : undefined,
       },
       ...(ca && { tls: {} }),
+      ...(backup && {
+        backup: { schedule: "@daily", directory: "/backups", before: true, restore: restore && { snapshot: restore } },
+      }),
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),
     };

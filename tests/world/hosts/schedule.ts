@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { durations } from "../schedule";
 import type { HostFault, HostFaultKind } from "./faults";
+import { BACKED_UP, recoverOnHosts, restoreOnHosts } from "./restoring";
 import { type HostGoal, HostsScenario } from "./scenario";
 
 export type HostChange =
@@ -14,7 +15,9 @@ export type HostChange =
   | "grow"
   | "shrink"
   | "replace"
-  | "most disks lost";
+  | "most disks lost"
+  | "recover"
+  | "restore";
 
 /** Everything that chance decides in one run. */
 export interface HostSchedule {
@@ -41,6 +44,8 @@ const CHANGES: Record<HostChange, [before: HostGoal | undefined, after: HostGoal
     { ca: "a", hosts: [1] },
     { ca: "a", snapshotCount: 5000 },
   ],
+  recover: [BACKED_UP, BACKED_UP],
+  restore: [BACKED_UP, BACKED_UP],
 };
 
 const KINDS: Record<HostFaultKind, number> = {
@@ -80,11 +85,13 @@ export const hostSchedule: fc.Arbitrary<HostSchedule> = fc.record({
 /** Lives one schedule: a settled cluster, one change of it, and faults until it is carried out or reverted. */
 export async function liveOnHosts({ replicas, change, revert, durations = [], faults }: HostSchedule) {
   const [before, after] = CHANGES[change];
-  const isOfMachines = ["grow", "shrink", "replace", "most disks lost"].includes(change);
+  const isOfMachines = ["grow", "shrink", "replace", "most disks lost", "recover"].includes(change);
   const scenario = new HostsScenario(isOfMachines ? Math.max(replicas, 3) : replicas, durations);
   if (before?.hosts) await scenario.until({ ca: "a" });
   if (before) await scenario.until(before);
   if (change === "most disks lost") return loseMost(scenario, after, faults);
+  if (change === "recover") return recoverOnHosts(scenario, faults, revert);
+  if (change === "restore") return restoreOnHosts(scenario, faults, revert);
   if (change === "replace") loseOne(scenario, faults[0]?.choice ?? 0);
   const shrinks = change === "shrink" || (change === "grow" && revert);
   scenario.disturb(faults, before !== undefined && !shrinks);

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { EtcdSpec } from "../../../config";
 import { trustBundleName } from "../../../config";
 import { PLAIN, stageOf, TRUST_BUNDLE_KEY } from "../../../manifests";
+import { claimName } from "../../../rollout/data";
 import { frozen } from "../frozen";
 import { type Pod, type PodTemplate, Workload } from "../pods";
 import { World, type WorldOptions } from "../world";
@@ -19,7 +20,11 @@ interface HostEvents {
 export class HostsWorld extends World {
   readonly machines: Machine[];
 
-  constructor(spec: EtcdSpec, options: WorldOptions, events: HostEvents) {
+  constructor(
+    spec: EtcdSpec,
+    options: WorldOptions,
+    private readonly watcher: HostEvents,
+  ) {
     super(spec, options);
     this.machines = spec.hosts!.members.map(
       (place, ordinal) =>
@@ -27,8 +32,8 @@ export class HostsWorld extends World {
           this,
           place,
           ordinal,
-          (name) => events.evicting(name),
-          (kind, name) => events.deleting(kind, name),
+          (name) => watcher.evicting(name),
+          (kind, name) => watcher.deleting(kind, name),
         ),
     );
   }
@@ -38,10 +43,17 @@ export class HostsWorld extends World {
     return createHash("sha256").update(content).digest("hex");
   }
 
+  /** A member that is stopped has no service. */
+  override get replicas(): number {
+    return this.pods.length;
+  }
+
   protected override createMissingPods(): void {}
 
   protected override start(pod: Pod): void {
     if (pod.phase === "waiting") this.machines[pod.ordinal]!.load(pod);
+    if (pod.phase === "waiting" && this.volumes.isDetached(pod.ordinal))
+      this.onEmptyStart(`there are two clusters: ${pod.name} starts on the data that was replaced`);
     super.start(pod);
   }
 
@@ -64,8 +76,17 @@ export class HostsWorld extends World {
 
   /** On the engine's behalf. */
   deleteData({ name, ordinal }: Machine): void {
-    if (this.member({ ordinal })?.begun) this.onEmptyStart(`the data of the member ${name} is deleted`);
+    const member = this.member({ ordinal });
+    if (this.data.matters) this.watcher.deleting("PersistentVolumeClaim", claimName(this.spec, ordinal));
+    else if (member?.begun) this.onEmptyStart(`the data of the member ${name} is deleted`);
+    if (member?.begun) this.raft.lose(member);
     this.dropVolume(ordinal);
+  }
+
+  /** What a trial has left. */
+  deleteCopy(name: string): void {
+    this.watcher.deleting("PersistentVolumeClaim", name);
+    this.dropVolume(this.volumes.ordinalOf(name));
   }
 
   /** `whole`: the machine is reimaged. Otherwise systemd tries to start the member on an empty disk. */
@@ -99,6 +120,7 @@ export class HostsWorld extends World {
   /** The machine is off, and then starts its services. */
   reboot(machine: Machine, offMs: number): void {
     machine.awayUntil = this.now() + offMs;
+    machine.data.trial = undefined;
     const { pod } = machine;
     if (!pod) return;
     this.stop(pod);

@@ -1,0 +1,87 @@
+import "../world/hosts/commands";
+import "../world/quick";
+import { BACKED_UP } from "../world/hosts/restoring";
+import { HostsScenario } from "../world/hosts/scenario";
+import { liveOnHosts } from "../world/hosts/schedule";
+import { killEverywhere } from "../world/killed";
+
+/** The long search kills at every step. */
+const STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : 6;
+
+test.each([
+  ["recover", false],
+  ["recover", true],
+  ["restore", false],
+  ["restore", true],
+])(
+  "%s on hosts, killed on the way; reverted: %s",
+  async (change, revert) => {
+    const steps = await killEverywhere(async (kill) => {
+      const scenario = await liveOnHosts({ replicas: 3, change, revert, faults: [{ ...kill, choice: 1 }] });
+      scenario.verify();
+      return scenario;
+    }, STRIDE);
+    expect(steps).toBeGreaterThan(20);
+  },
+  1_200_000,
+);
+
+async function backedUp() {
+  const scenario = new HostsScenario(3, [20]);
+  await scenario.until(BACKED_UP);
+  scenario.world.data.matters = true;
+  scenario.world.timeline.advance(10_000);
+  const ending = async (goal) => (await scenario.attempts({ ...BACKED_UP, ...goal }, 1))[0];
+  return { scenario, world: scenario.world, ending };
+}
+
+test("a snapshot that no host has is refused, and the others are named", async () => {
+  const { world, ending } = await backedUp();
+  const restore = "db-20260101T030000Z.db";
+  expect(await ending({ restore })).toMatch(/no host has this snapshot in \/backups\. Copy it there on one host\.?$/);
+  const other = world.machines[2].data.save("");
+  expect(await ending({ restore })).toContain(`name another one: ${other} on db-2`);
+  expect(world.data.era).toBe(0);
+});
+
+test("a damaged snapshot stops no member", async () => {
+  const { world, ending } = await backedUp();
+  const restore = world.machines[0].data.save("");
+  world.snapshots.files.get(restore).damaged = true;
+  const pods = [...world.pods];
+  expect(await ending({ restore })).toMatch(/its checksum is wrong\. No member was touched/);
+  expect(world.pods.filter((pod) => pods.includes(pod))).toHaveLength(3);
+});
+
+test("a host without etcd's tools is named", async () => {
+  const { world, ending } = await backedUp();
+  world.machines[1].data.hasTools = false;
+  expect(await ending({})).toMatch(/etcd:backup.* needs etcdctl and etcdutl, but db-1 has no \/usr\/bin\/etcdctl/);
+  for (const machine of world.machines.slice(1)) world.loseDisk(machine, false);
+  expect(await ending({ backup: false, recover: "db-0" })).toMatch(/needs etcdutl, but db-1 has no/);
+});
+
+test("the timers go with the key `backup`", async () => {
+  const { scenario, world } = await backedUp();
+  const timers = () => world.machines.filter(({ data }) => data.sections.timer).length;
+  expect(timers()).toBe(3);
+  await scenario.until({ ca: "a" });
+  expect(timers()).toBe(0);
+  expect(scenario.invariants.evictions).toEqual([]);
+});
+
+test("a snapshot is taken before members are restarted for another CA", async () => {
+  const { scenario, world } = await backedUp();
+  await scenario.until({ ...BACKED_UP, ca: "b" });
+  expect(world.snapshots.ordinary).toHaveLength(1);
+  scenario.verify();
+});
+
+test("the update that calls a recovery off advises a value that is not used up", async () => {
+  const { scenario, world, ending } = await backedUp();
+  for (const machine of world.machines.slice(1)) world.loseDisk(machine, false);
+  scenario.disturb([{ kind: "kill-before", change: 20, call: 0, choice: 0 }]);
+  expect(await ending({ recover: "db-0" })).toBe("killed");
+  expect(await ending({})).toContain("set etcd:rollout.recover to db-0/2 ");
+  expect(await ending({ recover: "db-0/2" })).toBe("succeeded");
+});

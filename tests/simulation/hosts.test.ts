@@ -33,6 +33,10 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
     revert: true,
     faults: [at(1, "unit-edited"), at(13, "kill-after")],
   },
+  "a certificate is deleted on the host from which the cluster is recovered": {
+    change: "recover",
+    faults: [at(20, "folder-deleted")],
+  },
 };
 
 test.each(Object.entries(REGRESSIONS))("%s", (_, schedule) => liveThroughOnHosts({ replicas: 3, ...schedule }));

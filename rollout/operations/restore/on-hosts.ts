@@ -98,6 +98,8 @@ export const ON_HOSTS: Site<HostsPorts> = {
     return cluster.retry("the members to start", async () => {
       await ports.hosts.writeBootstrap(names, closedBootstrap(spec));
       await ports.hosts.start(names);
+      // The update mends lost files only after the restore, which waits for these members.
+      await ports.hosts.restoreFolders(await ports.hosts.lostFolders());
     });
   },
 };

@@ -22,6 +22,7 @@ import { declareObject, kubernetesResource } from "../resources/kubernetes-resou
 import { onceThere } from "../resources/once-there";
 import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
+import { withShortStacks } from "../resources/short-stacks";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
@@ -127,6 +128,33 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       pulumi.log.warn(describeProblem(problem), this),
     );
     void pulumi.output(given.from(declareOnce));
+    const { cluster, namespace, services, bundle, rollout, workload, membership } = withShortStacks(() =>
+      this.declareChildren(name, args, given),
+    );
+    const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
+    this.namespace = onceThere(spec.namespace, namespace);
+    this.serviceName = onceThere(spec.name, services);
+    this.workloadName = onceThere(spec.name, [workload]);
+    this.trustBundleName = (
+      bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
+    ) as TlsOutput<Given>;
+    this.endpoints = membership.endpoints;
+    this.members = membership.members;
+    const { tls, backup } = cluster.shape;
+    this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
+    this.clientSecretNames = tls?.clients
+      ? onceThere(cluster.from(applicationSecrets), [rollout])
+      : pulumi.output<Record<string, string>>({});
+    this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
+    this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
+    this.trust = membership.trust.apply((lines) => lines ?? []);
+    this.lastBackup = onlyWith(backup, membership.lastBackup);
+    this.conditions = rollout.conditions;
+    this.lastOperation = lastOperation(rollout);
+    this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
+  }
+
+  private declareChildren(name: string, args: EtcdClusterArgs, given: ClusterArgs) {
     const place = { name, parent: this, connection: connectionOf(this, name) };
     const identity = this.declareIdentity(place, given, offeredVersion(args));
     const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
@@ -149,27 +177,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
     this.declareFollowers(place, cluster, membership);
-    const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
-    this.namespace = onceThere(spec.namespace, namespace);
-    this.serviceName = onceThere(spec.name, services);
-    this.workloadName = onceThere(spec.name, [workload]);
-    this.trustBundleName = (
-      bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
-    ) as TlsOutput<Given>;
-    this.endpoints = membership.endpoints;
-    this.members = membership.members;
-    const { tls, backup } = cluster.shape;
-    this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
-    this.clientSecretNames = tls?.clients
-      ? onceThere(cluster.from(applicationSecrets), [rollout])
-      : pulumi.output<Record<string, string>>({});
-    this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
-    this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
-    this.trust = membership.trust.apply((lines) => lines ?? []);
-    this.lastBackup = onlyWith(backup, membership.lastBackup);
-    this.conditions = rollout.conditions;
-    this.lastOperation = lastOperation(rollout);
-    this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
+    return { cluster, namespace, services, bundle, rollout, workload, membership };
   }
 
   private declareIdentity(

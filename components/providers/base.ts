@@ -4,6 +4,7 @@ import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Por
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
+import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them needs no update. */
@@ -64,7 +65,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
       const result = await check(inputs, async () => {
         const ports = await open(inputs);
-        return methods.check(ports, before, inputs).finally(() => demandReached(ports ?? {}));
+        return methods.check(ports, before, inputs).finally(() => endCheck(ports ?? {}));
       });
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       return { ...result, inputs: write(result.inputs) };
@@ -105,6 +106,11 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
+
+function endCheck(ports: Pick<ProviderPorts, "checked" | "cutOff">): void {
+  ports.checked?.();
+  demandReached(ports);
+}
 
 /** A member that could not be asked looks like one that is down: nothing that was found then counts. */
 export function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {

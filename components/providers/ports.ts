@@ -30,12 +30,17 @@ interface Opened {
 /** The checks of an update that read ahead. That of Identity opens the connections, while Pulumi starts its other providers. */
 const READING = /(Identity|TrustBundle|Rollout)::/;
 
+/** Pulumi asks for the diff right after the check. */
+const UNTIL_DIFF_MS = 30;
+
 const opened = new Map<string, Promise<Opened>>();
 
 export type ProviderPorts = KubePorts & {
   report: Pick<EngineReport, keyof EngineReport>;
   /** Only in a check: the reads that have failed on the way to a member. */
   cutOff?: Error[];
+  /** To be called when the check has its result. */
+  checked?(): void;
 };
 
 interface Resource {
@@ -72,10 +77,12 @@ export async function portsFor({
   const all = { ...own, report: new EngineReport(resourceUrn) };
   const place = `${spec?.namespace}/${spec?.name}`;
   const isFirst = dryRun ? !begun.has(place) : dryRun === false && READING.test(resourceUrn);
-  if (spec && isFirst && !isUnknown(spec)) {
-    begun.add(place);
-    void readAhead(new Cluster(all, spec));
-  }
+  if (!spec || !isFirst || isUnknown(spec)) return all;
+  begun.add(place);
+  const read = (): void => void readAhead(new Cluster(all, spec));
+  // Pulumi starts the Kubernetes provider only when it has the answers about Identity, and reading would hold them up.
+  if (coming) return { ...all, checked: () => setTimeout(read, UNTIL_DIFF_MS).unref() };
+  read();
   return all;
 }
 

@@ -2,9 +2,10 @@ import { certificateName, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { hasUnusedSecrets } from "../certificates";
 import { demandRights, lastBackup, readTerms, spreadNotes } from "../checks";
-import { CALL_DEADLINE_MS, type KubeCluster, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
+import { findRepair } from "../repair";
 import { readLedger } from "../requests";
 import { hasProbes, sourceOf } from "../sources";
 import { readVersions } from "../walk";
@@ -18,6 +19,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
   const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
   await Promise.allSettled([
     askMembers(cluster),
+    observe(cluster).then((observation) => findRepair(observation, undefined)),
     ports.kube.ping(),
     demandRights(cluster),
     readBundle(cluster),

@@ -1,6 +1,7 @@
 import "../world/hosts/commands";
 import "../world/quick";
 import type { HostFault, HostFaultKind } from "../world/hosts/faults";
+import { HostsScenario } from "../world/hosts/scenario";
 import { type HostSchedule, liveOnHosts } from "../world/hosts/schedule";
 import { liveThroughOnHosts, searchOnHosts } from "../world/hosts/search";
 import { killEverywhere } from "../world/killed";
@@ -58,3 +59,12 @@ test.each([
     }),
   600_000,
 );
+
+test("new hosts and another CA are refused together", async () => {
+  const scenario = new HostsScenario(3, [20]);
+  await scenario.until({ ca: "a" });
+  await scenario.until({ ca: "a", hosts: [1] });
+  const [ending] = await scenario.attempts({ ca: "b" }, 1);
+  expect(ending).toMatch(/^etcd:hosts: cannot get new addresses together with another CA/);
+  expect(scenario.world.raft.members).toHaveLength(1);
+});

@@ -85,3 +85,64 @@ test("the update that calls a recovery off advises a value that is not used up",
   expect(await ending({})).toContain("set etcd:rollout.recover to db-0/2 ");
   expect(await ending({ recover: "db-0/2" })).toBe("succeeded");
 });
+
+test("all hosts are reimaged, and get the data of a snapshot that is copied to one", async () => {
+  const { scenario, world, ending } = await backedUp();
+  const restore = world.machines[1].data.save("");
+  for (const machine of world.machines) world.loseDisk(machine, true);
+  expect(await ending({})).toMatch(/no host has data in \/var\/lib\/etcd.*To restore a snapshot/);
+  await scenario.until({ ...BACKED_UP, restore });
+  expect(world.data.base.origin).toBe(restore);
+  scenario.verify();
+});
+
+test("a recovery reads the data of hosts whose members are down, and refuses the older", async () => {
+  const { scenario, world, ending } = await backedUp();
+  for (const ordinal of [2, 1]) {
+    world.volumes.harm(ordinal, "stalled");
+    world.crash(world.machines[ordinal].pod);
+    world.timeline.advance(20_000);
+  }
+  world.loseDisk(world.machines[0], false);
+  expect(await ending({ recover: "db-2" })).toMatch(/db-1 has newer data than db-2/);
+  world.volumes.revive();
+  world.volumes.harm(2, "damaged");
+  expect(await ending({ recover: "db-2/2" })).toMatch(/Write db-1 instead/);
+  expect(await ending({ recover: "db-1" })).toBe("succeeded");
+  scenario.verify();
+});
+
+describe("a trial on a host", () => {
+  /** Restores a snapshot of db-0, whose command of that name is replaced. */
+  async function restoring(name, command) {
+    const { world, ending } = await backedUp();
+    const { data } = world.machines[0];
+    const restore = data.save("");
+    const own = data.commands[name];
+    data.commands[name] = (...args) => command(data, () => own(...args));
+    const message = await ending({ restore });
+    expect([world.data.era, world.pods.length]).toEqual([0, 3]);
+    return message;
+  }
+
+  test("whose etcd ends is quoted", async () => {
+    const message = await restoring("trialExit", () => ({ code: "1", reason: 'version "3.9.0" is not supported' }));
+    expect(message).toMatch(/does not start on this data \(version "3.9.0" is not supported\)/);
+  });
+
+  test("whose etcd never answers is given up", async () => {
+    const message = await restoring("trialExit", (data) => {
+      data.trial = undefined;
+      return {};
+    });
+    expect(message).toMatch(/its etcd has not started.*No member was touched/);
+  });
+
+  test("whose snapshot is deleted after the preview names it", async () => {
+    const message = await restoring("endTrial", (data, own) => {
+      data.snapshots.clear();
+      return own();
+    });
+    expect(message).toMatch(/\.db: no host has this snapshot.*No member was touched/);
+  });
+});

@@ -157,3 +157,12 @@ test("a preview names a member that is down and that the rest of a pass would wa
   });
   expect(warnings).toEqual([expect.stringMatching(/^db-1 is down \(Unschedulable\), and no other member restarts/)]);
 });
+
+test.each([
+  ["exceeded quota: team, requested: limits.memory=1Gi", /quota raised, or lower what it names in etcd:jobs.resources/],
+  ["exceeded quota: team, requested: pods=1", /Have the quota raised\.?$/],
+])("a quota without room for a Job: %s", async (text, advice) => {
+  const admit = (pod) => (pod.spec.restartPolicy === "Never" ? always(text)() : pod);
+  const said = await warnings(plainSpec(), plainSpec(3, { backup }), admit).then((all) => all.join(), String);
+  expect(said).toMatch(advice);
+});

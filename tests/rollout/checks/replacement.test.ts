@@ -106,3 +106,14 @@ describe("the last check", () => {
     expect(checkReplacement(tlsSpec(), scenario.world.workload!.live(), undefined)).toEqual([]);
   });
 });
+
+test.each([
+  [undefined, /volumes of the default StorageClass.*Leave it out/],
+  ["slow", /volumes of the StorageClass "slow".*Set it to "slow"/],
+])("a stack without state first takes the class %s that the workload has", async (name, text) => {
+  const { world } = new Scenario(plainSpec());
+  const made = plainSpec(3, { storage: { class: name } });
+  world.applyWorkload(renderWorkload(made, { stage: finalStage(made) }));
+  const [{ rule, fix }] = checkReplacement(plainSpec(3, { storage: { class: "fast" } }), world.workload.live());
+  expect(`${rule}. ${fix}`).toMatch(text);
+});

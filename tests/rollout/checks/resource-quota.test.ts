@@ -60,3 +60,10 @@ test("a new volume for snapshots counts although no member gets a new pod", asyn
     /^[^\n]*need 16 GiB more of requests.storage.*backup.volume.size[^\n]*$/,
   );
 });
+
+test("a container without resources, and a quota without a status yet, need nothing", async () => {
+  const pod = { containers: [{}, { resources: {} }] };
+  expect(await said({ hard: { cpu: "0", "limits.memory": "0" }, pod })).toBe("");
+  expect(await said({ hard: undefined, pod: {} })).toBe("");
+  expect(await said({ hard: { cpu: "0" }, pod: {} })).toBe("");
+});

@@ -78,3 +78,14 @@ test("a Secret for a bucket with nothing that rclone reads gets a warning", asyn
     "lacks AWS_ACCESS_KEY_ID",
   );
 });
+
+test.each([
+  [{ data: { "ca.crt": CA } }, /^$/],
+  [{ binaryData: { "ca.crt": btoa(CA) } }, /^$/],
+  [{ data: { "other.crt": CA } }, /s3.ca.configMap.key = "ca.crt": ConfigMap trust has no such key/],
+])("a CA in a ConfigMap: %#", async (fields, expected) => {
+  const s3 = { bucket: "snapshots", endpoint: "https://s3.example.com", ca: { configMap: { name: "trust" } } };
+  const { spec } = parseSpec({ backup: { schedule: "@daily", s3 } });
+  const problems = await checkBackupPlace({ spec, get: async () => ({ kind: "ConfigMap", ...fields }) });
+  expect(problems.map(describeProblem).join()).toMatch(expected);
+});

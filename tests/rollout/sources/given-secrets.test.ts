@@ -1,7 +1,7 @@
 import { memberHost } from "../../../config";
 import { previewTrust } from "../../../rollout";
 import { Cluster } from "../../../rollout/cluster/cluster";
-import { checkGivenSecrets, copyGiven, wantedCopy } from "../../../rollout/sources/given-secrets";
+import { checkGivenSecrets, copyGiven, readGiven, wantedCopy } from "../../../rollout/sources/given-secrets";
 import { givenSpec, giveSecret, OWNER, Scenario, tlsSpec } from "../../world";
 import { authority } from "../../world/leaves";
 import { Authority, type IssueOptions } from "../../world/pki";
@@ -248,4 +248,20 @@ describe("copies", () => {
     await expect(copy).rejects.toThrow(/was not copied: etcd refuses the certificate's chain: CN=none .* is no CA/);
     expect(scenario.world.certManager.secrets.get("db-peer-copied-cert")).toBe(before);
   });
+});
+
+test("a Secret that is deleted after the check is named when it is to be copied", async () => {
+  const scenario = world();
+  scenario.world.certManager.secrets.delete(peer);
+  await expect(scenario.faults.run((ports) => readGiven(new Cluster(ports, spec), "peer"))).rejects.toThrow(
+    `etcd:tls.secrets.peer: Secret data/${peer} does not exist`,
+  );
+});
+
+test("a client certificate without an allowed name is refused", async () => {
+  const strict = tlsSpec(3, { tls: { secrets: spec.tls.secrets, client: { allowedNames: ["app.example.com"] } } });
+  const scenario = world();
+  holds(client, leaf({ names: { dnsNames: ["other.example.com"] } }))(scenario);
+  const found = await scenario.faults.run((ports) => checkGivenSecrets(new Cluster(ports, strict)));
+  expect(found.find(({ path }) => path.endsWith("client")).rule).toContain("none of the names in etcd:tls.client");
 });

@@ -157,6 +157,11 @@ from volumes, snapshots and messages, not from the ledger:
 Not drawn: more than four members, retention by age, and accidents during a migration.
 \`data-checks-can-fail.test.ts\` breaks the first three promises on purpose.
 
+## Hosts
+
+The search on hosts also draws lost disks, hosts that come and go, recoveries and restores. There must never be two
+clusters, and the data is judged as above. The scripts on the hosts are not run: each is a command of the model.
+
 ## How the schedules ended
 
 Each of them in the state that was asked for last, with nothing left to do: otherwise a promise is broken.

@@ -15,9 +15,12 @@ export interface Words {
   lostMajority: string;
 }
 
+export function volumeWords(onHosts: boolean): Pick<Words, "volume" | "volumes"> {
+  return onHosts ? { volume: "data directory", volumes: "data directories" } : { volume: "volume", volumes: "volumes" };
+}
+
 const ON_KUBERNETES: Words = {
-  volume: "volume",
-  volumes: "volumes",
+  ...volumeWords(false),
   pod: "pod",
   overview: "kubectl get pods",
   inspection: "kubectl describe pod, kubectl logs",
@@ -28,8 +31,7 @@ const ON_KUBERNETES: Words = {
 export function wordsFor({ hosts }: Pick<EtcdSpec, "hosts">): Words {
   if (!hosts) return ON_KUBERNETES;
   return {
-    volume: "data directory",
-    volumes: "data directories",
+    ...volumeWords(true),
     pod: "host",
     overview: `systemctl status ${hosts.service}`,
     inspection: `systemctl status ${hosts.service}, journalctl -u ${hosts.service}`,

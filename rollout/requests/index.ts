@@ -3,6 +3,7 @@ export {
   isPastReturn,
   isSamePlace,
   type Ledger,
+  type Place,
   type Restore,
   type Staged,
   withCalledOff,

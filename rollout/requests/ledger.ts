@@ -65,7 +65,7 @@ export interface Ledger {
   unsettled?: Place[] | undefined;
 }
 
-type Place = Pick<HostSpec, "name" | "address">;
+export type Place = Pick<HostSpec, "name" | "address">;
 
 export function isSamePlace(a: Place, b: Place): boolean {
   return a.name === b.name && a.address === b.address;

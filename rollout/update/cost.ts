@@ -1,4 +1,4 @@
-import { type Effect, needsEveryVoter, type PlanStep } from "../cluster";
+import { type Effect, needsEveryVoter, type PlanStep, volumeWords } from "../cluster";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
@@ -48,7 +48,7 @@ export function costLine(steps: PlanStep[]): string | undefined {
   const { restarts, passes, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const order = steps.some(stopsCluster) ? "" : ", one at a time";
-  const [volume, volumes] = volumeWords(steps);
+  const { volume, volumes } = volumeWords(areOnHosts(steps));
   const parts = [
     ...counted(restarts, "restart", `restarts of members${order}${passes > 1 ? `, in ${passes} passes` : ""}`),
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
@@ -60,8 +60,8 @@ export function costLine(steps: PlanStep[]): string | undefined {
 /** What the steps destroy, the worst first. */
 export function lossWarnings(steps: PlanStep[]): string[] {
   const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
-  const volumes = volumeWords(steps)[members.length === 1 ? 0 : 1];
-  const isCopied = having(steps, "replace-data").some(({ onHosts }) => onHosts);
+  const volumes = volumeWords(areOnHosts(steps))[members.length === 1 ? "volume" : "volumes"];
+  const isCopied = areOnHosts(having(steps, "replace-data"));
   const when = isCopied ? ", once a copy of the data to go on with has passed its trial" : "";
   return [
     ...having(steps, "replace-data").map(
@@ -71,8 +71,8 @@ export function lossWarnings(steps: PlanStep[]): string[] {
   ];
 }
 
-function volumeWords(steps: PlanStep[]): [one: string, several: string] {
-  return steps.some(({ onHosts }) => onHosts) ? ["data directory", "data directories"] : ["volume", "volumes"];
+function areOnHosts(steps: PlanStep[]): boolean {
+  return steps.some(({ onHosts }) => onHosts);
 }
 
 function writesText(steps: PlanStep[]): string {

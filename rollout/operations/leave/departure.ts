@@ -1,4 +1,3 @@
-import type { HostSpec } from "../../../config";
 import {
   CALL_DEADLINE_MS,
   type HostsCluster,
@@ -8,9 +7,8 @@ import {
   type StepwiseChange,
 } from "../../cluster";
 import type { ConditionType, LivePod, Member } from "../../ports";
+import type { Place } from "../../requests";
 import { handOver, type Members, memberAt, readMembers, type SizeStep, shutGate, sizePlanStep } from "../resize";
-
-export type Place = Pick<HostSpec, "name" | "address">;
 
 /** A member whose host is not in the config any more. */
 export interface Leaver {

@@ -1,10 +1,10 @@
 import { hostChanges, problem } from "../../../config";
 import type { HostsOperation } from "../../action";
 import { carryOutSteps, isRegisteredAt, lastingProblem, ordinalOf, Refusal, wordsFor } from "../../cluster";
-import { readLedger } from "../../requests";
+import { type Place, readLedger } from "../../requests";
 import { allSteps } from "../../walk";
 import { sizePlanStep, TWO_MEMBERS } from "../resize";
-import { afterDeparture, Departure, nextDeparture, type Place, readDeparture, shutForDeparture } from "./departure";
+import { afterDeparture, Departure, nextDeparture, readDeparture, shutForDeparture } from "./departure";
 
 /** Removes the members of hosts that have left the config, through the members that stay. The work: these hosts. */
 export const leave: HostsOperation<Place[]> = {

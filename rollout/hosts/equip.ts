@@ -1,22 +1,15 @@
 import { type ConfigProblem, hostChanges, problem, withoutToken } from "../../config";
-import {
-  finalStage,
-  type MemberTls,
-  memberBundleKey,
-  PLAIN,
-  type Stage,
-  stageOf,
-  TRUST_BUNDLE_KEY,
-  TRUST_REVISION,
-} from "../../manifests";
+import { finalStage, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
 import type { Action, Update } from "../action";
 import {
   type HostsCluster,
   isRegisteredAt,
   type Observation,
+  readBundle,
   readReplacement,
   readRevisions,
   refuse,
+  startedBundles,
 } from "../cluster";
 import type { HostFacts } from "../ports";
 import { changeLedger, dueSource, isSamePlace, unused, withUnsettled } from "../requests";
@@ -87,10 +80,10 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
   const { workload, liveTls: tls } = observation;
   const { cluster, request } = work;
   const { templateAnnotations } = workload!;
-  const trusted = await trustedNow(cluster, workload!.templateAnnotations);
+  const trusted = await trustedNow(cluster, observation);
   for (const folder of tls ? foldersOf({ tls }) : []) {
     const handed = request.leaves[folder];
-    const material = handed && chainsTo(handed.certificate, trusted) ? handed : await cluster.secret(folder);
+    const material = handed && isTrustedByAll(handed, trusted) ? handed : await cluster.secret(folder);
     if (material)
       await cluster.ports.certificates.writeLeafOn(needyHosts(work, observation), {
         secretName: folder,
@@ -105,10 +98,14 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
   return { stage: stageOf(templateAnnotations) ?? PLAIN, tls, trustRevision };
 }
 
-/** The CAs of the members' template, PEM. */
-async function trustedNow(cluster: HostsCluster, annotations: Record<string, string>): Promise<string> {
-  const files = await readRevisions(cluster);
-  return files?.[memberBundleKey(annotations[TRUST_REVISION] ?? "")] ?? files?.[TRUST_BUNDLE_KEY] ?? "";
+/** The bundles of the template and of each member, PEM. In the middle of a pass, some members lack the template's new CA. */
+async function trustedNow(cluster: HostsCluster, observation: Observation): Promise<string[]> {
+  const known = (await startedBundles(cluster, observation)).filter((bundle) => bundle !== "");
+  return known.length > 0 ? known : [(await readBundle(cluster)) ?? ""];
+}
+
+function isTrustedByAll({ certificate }: { certificate: string }, bundles: string[]): boolean {
+  return bundles.every((bundle) => chainsTo(certificate, bundle));
 }
 
 async function equipProblems(update: Update, work: HostsWork): Promise<ConfigProblem[]> {
@@ -139,16 +136,13 @@ function* unaskedMoves(
 }
 
 /** Only the certificates of this update have the new addresses. */
-async function untrustedLeaves(
-  update: Update,
-  { workload, liveTls }: Observation,
-  work: HostsWork,
-): Promise<ConfigProblem[]> {
+async function untrustedLeaves(update: Update, observation: Observation, work: HostsWork): Promise<ConfigProblem[]> {
+  const { workload, liveTls } = observation;
   const { cluster, request, standing, isEarly } = work;
   const { added, moved } = hostChanges(update.previous, cluster.spec);
   if (isEarly || standing.start === "restore" || !workload || !liveTls || added.length + moved.length === 0) return [];
-  const trusted = await trustedNow(cluster, workload.templateAnnotations);
-  if (Object.values(request.leaves).every(({ certificate }) => chainsTo(certificate, trusted))) return [];
+  const trusted = await trustedNow(cluster, observation);
+  if (Object.values(request.leaves).every((leaf) => isTrustedByAll(leaf, trusted))) return [];
   const rule = "cannot get new addresses together with another CA: the members would refuse the new ones";
   return [problem("hosts", undefined, rule, "Keep the present CA in this update, and change it in the next one")];
 }

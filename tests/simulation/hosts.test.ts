@@ -34,11 +34,28 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
     revert: true,
     faults: [at(1, "unit-edited"), at(13, "kill-after")],
   },
+  "the member that stays crashes while another one is removed": {
+    change: "shrink",
+    durations: [13, 46],
+    faults: [{ kind: "service-crash", change: 3, call: 6, choice: 52 }],
+  },
+  "a member is down for a deleted certificate when another one is to be replaced": {
+    change: "replace",
+    faults: [at(0, "disk-lost"), at(0, "folder-deleted", 1), at(0, "power-cut")],
+  },
   "a certificate is deleted on the host from which the cluster is recovered": {
     change: "recover",
     faults: [at(20, "folder-deleted")],
   },
 };
+
+test("a host that is replaced in the middle of a change of the CA gets certificates that all members trust", () =>
+  liveThroughOnHosts({
+    replicas: 5,
+    change: "another CA",
+    durations: [23, 77, 46, 18, 35, 63],
+    faults: [at(17, "disk-lost", 6)],
+  }));
 
 test.each(Object.entries(REGRESSIONS))("%s", (_, schedule) => liveThroughOnHosts({ replicas: 3, ...schedule }));
 

@@ -197,7 +197,8 @@ export class Invariants {
     const without = voters.filter((voter) => !voter.lost && voter.stored < committed).length;
     // In a story about data, an accident may take every volume that has a write.
     const isNowhere = without + lost === voters.length && !this.world.data.matters;
-    if (without > voters.length - majority || isNowhere) this.fail("an acknowledged write is lost");
+    // Only a majority that lacks a write can elect a leader without it. After a removal, half of the voters may lack one.
+    if (without >= majority || isNowhere) this.fail("an acknowledged write is lost");
     if (leader?.process && leader.stored < committed) this.fail(`${leader.name} leads without an acknowledged write`);
   }
 

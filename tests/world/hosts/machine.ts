@@ -183,6 +183,7 @@ export class Machine {
     const hash = hashOf(pod?.phase === "running" ? this.started : (unit ?? ""));
     const now = unit === undefined ? "absent" : hash === hashOf(next) && unit !== next ? EDITED : hash;
     if (now !== expected) return "gone";
+    if (next === "") throw new Error(`${this.name}: cannot open ${layout.nextUnit}: No such file`);
     this.write([{ path: layout.unit, content: next } as HostFile]);
     if (pod) {
       this.evicting(this.name);

@@ -93,7 +93,7 @@ export class HostsScenario {
         this.failures.push(error instanceof EngineKilled ? "killed" : `${error.name}: ${error.message}`);
         if (this.faults.killsAlone && !(error instanceof EngineKilled))
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
-        if (/rollout\.replace/.test(error.message)) this.nameLostMember();
+        this.followAdvice(error.message);
         if (back && error instanceof EngineKilled) asked = back;
         // Somebody reads the error and runs the update again, in half a minute.
         this.world.timeline.advance(error instanceof DeadlineError ? 60_000 : 30_000);
@@ -101,6 +101,16 @@ export class HostsScenario {
     }
     this.invariants.fail(`the asked state was not reached: ${this.failures.at(-1)}`);
     return asked;
+  }
+
+  /** A value that was declined stays for one update, which mends what stood against it. */
+  private followAdvice(message: string): void {
+    const { raft } = this.world;
+    const learner = raft.members.find(
+      ({ id, process }) => process && message.includes(`etcdctl member promote ${id})`),
+    );
+    if (learner?.isLearner && learner.stored >= raft.committed) raft.promote(learner.id);
+    if (/rollout\.replace/.test(message) && (learner || !message.includes("is not carried out"))) this.nameLostMember();
   }
 
   /** As the messages say. */

@@ -61,8 +61,8 @@ test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA c
 test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.
 	@node tools/test.ts monitoring
 
-simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md.
-	@node tools/simulate.ts
+simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; repeat files with FILE="tests/simulation/NAME.test.ts ...".
+	@node tools/simulate.ts $(FILE)
 
 test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.
 	@node tools/test.ts e2e $(FILE)

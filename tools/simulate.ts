@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import istanbul, { type CoverageSummary } from "istanbul-lib-coverage";
+import type { CoverageSummary } from "istanbul-lib-coverage";
+import { cachedFolder, hash } from "./cache.ts";
 import { repository } from "./cluster/clone.ts";
 import { measuredCommit } from "./commit.ts";
 import { elapsed, report } from "./progress.ts";
+import { type Run, SimulationResults } from "./simulation-results.ts";
 import { testEnvironment } from "./test-environment.ts";
 import { ensureTools } from "./tools.ts";
 
@@ -22,11 +23,22 @@ interface Counts {
 
 type Branches = CoverageSummary["branches"];
 
-const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-simulation-"));
+const HOSTS = /tests\/rollout\/adapters\/hosts\//;
+const WORLD = /tests\/(simulation\/|rollout\/(?!adapters)|components\/(border|instances)\.test|synth\/walk\.test)/;
+
+/** `node tools/simulate.ts [FILE...]`: repeats these test files, and keeps the other results of the last search. */
+const named = process.argv.slice(2);
+const results = new SimulationResults(cachedFolder("simulation", hash(repository)), repository);
+if (named.length === 0) results.clear();
+else if (results.runs.length < 2) {
+  report("there is no complete search to add to: run make simulate without FILE");
+  process.exit(1);
+}
 const started = Date.now();
-const passed = await runTests();
-report(`simulation: ${passed ? "passed" : "FAILED"} (${elapsed(started)})`);
-if (passed) {
+await runTests();
+const { failed } = results;
+report(`simulation: ${failed.length === 0 ? "passed" : "FAILED"} (${elapsed(started)})`);
+if (failed.length === 0) {
   const coverage = readCoverage();
   const counts = readCounts();
   writeFileSync(join(repository, "docs/reports/simulation.md"), document(counts, coverage));
@@ -36,50 +48,44 @@ if (passed) {
   );
   if (pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
   process.exitCode = pct < LEAST_BRANCHES ? 1 : 0;
-} else process.exitCode = 1;
-rmSync(folder, { recursive: true });
+} else {
+  report(`after the fix: make simulate FILE="${failed.join(" ")}", and add the files that the fix may affect`);
+  process.exitCode = 1;
+}
 
 /**
  * The engine's unit tests, the simulation among them, what the providers do with it over the simulated world, the updates that
  * it writes as YAML, and its walks over hosts. Its adapters have tests of their own.
  */
-async function runTests(): Promise<boolean> {
+async function runTests(): Promise<void> {
   await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
   // Members on hosts are processes, and times are looked at: nothing runs beside them. They come first, since they are short.
-  return (
-    jest("hosts", "--runInBand", "--testPathPatterns=tests/rollout/adapters/hosts/") &&
-    jest(
-      "world",
-      "--maxWorkers=100%",
-      "--env=./tests/processor-limit.js",
-      "--testTimeout=1800000",
-      "--testPathPatterns=tests/(simulation/|rollout/(?!adapters)|components/(border|instances)\\.test|synth/walk\\.test)",
-    )
-  );
+  jest(HOSTS, "--runInBand");
+  jest(WORLD, "--maxWorkers=100%", "--env=./tests/processor-limit.js", "--testTimeout=1800000");
 }
 
-function jest(part: string, ...args: string[]): boolean {
+function jest(part: RegExp, ...options: string[]): void {
+  const files = named.filter((file) => part.test(file));
+  if (named.length > 0 && files.length === 0) return;
+  const patterns = (files.length > 0 ? files : [part.source]).map((pattern) => `--testPathPatterns=${pattern}`);
+  const args = [...options, ...patterns, "--json", `--outputFile=${join(results.next, "result.json")}`];
+  const commit = measuredCommit(repository);
   const node = ["--experimental-vm-modules", "--no-warnings=ExperimentalWarning", "node_modules/jest/bin/jest.js"];
   const coverage = [
     "--coverage",
-    `--coverageDirectory=${join(folder, part)}`,
+    `--coverageDirectory=${results.next}`,
     "--coverageReporters=json",
     "--collectCoverageFrom=rollout/!(adapters)/**/*.ts",
   ];
   const { ROLLOUT_SCHEDULES = String(SCHEDULES) } = process.env;
-  const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_TALLY: join(folder, "tally") };
-  return (
-    spawnSync(process.execPath, [...node, ...coverage, ...args], { cwd: repository, env, stdio: "inherit" }).status ===
-    0
-  );
+  const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_TALLY: results.tally };
+  spawnSync(process.execPath, [...node, ...coverage, ...args], { cwd: repository, env, stdio: "inherit" });
+  results.add({ commit, named: files });
 }
 
 /** What the parts go through together. */
 function readCoverage(): { total: Branches; files: [string, Branches][] } {
-  const map = istanbul.createCoverageMap();
-  for (const part of ["world", "hosts"]) {
-    map.merge(JSON.parse(readFileSync(join(folder, part, "coverage-final.json"), "utf8")));
-  }
+  const map = results.coverage();
   const files = map
     .files()
     .map((file): [string, Branches] => [
@@ -93,9 +99,7 @@ function readCoverage(): { total: Branches; files: [string, Branches][] } {
 }
 
 function readCounts(): Counts {
-  const parts = readdirSync(join(folder, "tally")).map((file) =>
-    JSON.parse(readFileSync(join(folder, "tally", file), "utf8")),
-  );
+  const parts = readdirSync(results.tally).map((file) => JSON.parse(readFileSync(join(results.tally, file), "utf8")));
   return parts.reduce(sum, {} as Counts);
 }
 
@@ -121,7 +125,7 @@ The dynamic providers and the engine run in virtual time while things go wrong. 
 
 [Stand-ins](../reference/support.md#stand-ins): Kubernetes, cert-manager, etcd, hosts and Pulumi are our own models (\`tests/world\`).
 
-Code of all figures: ${measuredCommit(repository)}.
+${codeOf(results.runs)}
 
 ${table(
   ["what", "how many"],
@@ -185,6 +189,14 @@ ${table(
   files.map(([file, { total: all, pct }]) => [file, String(all), `${pct} %`]),
 )}
 `;
+}
+
+function codeOf([first, ...others]: Run[]): string {
+  const repeats = others.filter((run) => run.named.length > 0);
+  const lines = repeats.map(
+    (run) => `Repeated with ${run.commit}: ${run.named.map((file) => `\`${file}\``).join(", ")}.`,
+  );
+  return [`Code: ${first?.commit}.`, ...lines].join("\n");
 }
 
 function rows(counts: Record<string, number>): string[][] {

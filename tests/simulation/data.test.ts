@@ -29,3 +29,17 @@ test("a member that was still joining when its replacement was given up is promo
       { accident: ["member stalled", 0], edit: ["replace", 0], kill: 1 },
     ],
   }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+
+test("a recovery is declined in the preview too, if a restore that clients have used is completed first", () =>
+  liveStory({
+    replicas: 3,
+    tls: false,
+    migrates: false,
+    durations: [],
+    episodes: [
+      { edit: ["restore with discard", 0], kill: 10 },
+      { edit: ["scheduled update", 0], kill: 13 },
+      { accident: ["workload deleted", 0], edit: ["restore with discard", 10], kill: 8, cron: 0 },
+      { accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 },
+    ],
+  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));

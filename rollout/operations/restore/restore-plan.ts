@@ -2,7 +2,7 @@ import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../co
 import { PLAIN, stageOf } from "../../../manifests";
 import { type Observation, type PlanStep, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
-import type { Ledger } from "../../requests";
+import { dataRequest, declineStep, type Ledger } from "../../requests";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
@@ -31,9 +31,12 @@ export async function planRestore(
   const state = await readRestoreState(observation, spec, ledger, asked);
   if (!state) return undefined;
   refuse(restoreProblems(state, spec, ledger));
+  const next = asked === state.goal ? undefined : asked;
   const states =
-    asked === undefined || asked === state.goal ? [state] : [state, await following(observation, spec, state, asked)];
-  const steps = states.flatMap((each) => restoreSteps(each, spec));
+    next !== undefined && isSnapshot(next) ? [state, await following(observation, spec, state, next)] : [state];
+  // The unfinished one leaves a cluster with a quorum, which no recovery is for.
+  const declined = next !== undefined && !isSnapshot(next) ? [declineStep(dataRequest(next))] : [];
+  const steps = [...states.flatMap((each) => restoreSteps(each, spec)), ...declined];
   const replaces = state.goal !== undefined;
   const members = replaces ? 1 : state.restore.members;
   const first = steps.findLast(({ kind }) => kind === "start") ?? { members: [memberName(spec, state.first)] };

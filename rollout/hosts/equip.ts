@@ -57,7 +57,7 @@ export function needyHosts({ cluster, standing }: HostsWork, { members }: Observ
 }
 
 /** Whether the config and the member list disagree on a host. */
-function isOutOfPlace({ cluster, members = [] }: Observation, host: { name: string; address: string }): boolean {
+export function isOutOfPlace({ cluster, members = [] }: Observation, host: { name: string; address: string }): boolean {
   const isListed = cluster.spec.hosts!.members.some((each) => isSamePlace(each, host));
   const entry = members.find((member) => isRegisteredAt(member, host));
   return isListed ? !entry || entry.isLearner : entry !== undefined;

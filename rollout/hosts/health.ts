@@ -1,5 +1,5 @@
 import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
-import { type Cluster, FatalError, lastingProblem } from "../cluster";
+import { type Cluster, DeadlineError, FatalError, type HostsCluster, lastingProblem } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
 import { type Request, unused } from "../requests";
 import { isForming, isJoining } from "./bootstrap";
@@ -55,6 +55,15 @@ export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): P
 export function demandData(spec: EtcdSpec, seen: Seen): void {
   const lines = lossLines(spec, seen);
   if (lines.length > 0) throw new FatalError(lines.join("\n"));
+}
+
+/** Any wait can end at a member without data, and most cannot tell that from one that is slow. */
+export async function blameLostData({ ports, spec }: HostsCluster, seen: Seen, error: Error): Promise<never> {
+  if (error instanceof DeadlineError && !error.message.includes("rollout.replace")) {
+    const facts = await ports.hosts.survey().catch(() => []);
+    error.message = [error.message, ...lossLines(spec, { ...seen, facts })].join("\n");
+  }
+  throw error;
 }
 
 /** A line for each member that has no data, or is down for more than some seconds. */

@@ -10,7 +10,7 @@ export { isForming } from "./bootstrap";
 export { destroyHosts } from "./destroy";
 export { equip } from "./equip";
 export { afterGathering, endAfterGathering } from "./gathered";
-export { demandAnswers, memberTroubles } from "./health";
+export { blameLostData, demandAnswers, memberTroubles } from "./health";
 export { release, settleHosts } from "./release";
 export { schedule, toolProblems } from "./schedule";
 export { readStanding, type Standing } from "./standing";

@@ -1,8 +1,10 @@
 import { droppedHosts, type HostSpec, hostChanges } from "../../config";
 import type { Action } from "../action";
-import { type PlanStep, untilAnswered } from "../cluster";
+import { FatalError, type PlanStep, untilAnswered } from "../cluster";
 import { changeLedger, withUnsettled } from "../requests";
 import type { HostsWork } from "./actions";
+import { isOutOfPlace } from "./equip";
+import { namesOf } from "./health";
 
 /** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
 export const release: Action<HostsWork> = {
@@ -27,8 +29,15 @@ export const settleHosts: Action = {
   keepsState: true,
   plan: async () => ({}),
 
-  async run({ cluster, previous, review }) {
+  async run(running) {
+    const { cluster, previous, review } = running;
     if (!review.ledger.unsettled) return;
+    // No member may have answered when this update looked for those that have to leave.
+    const strays = await running.whileAnswering(async (observation) =>
+      review.ledger.unsettled!.filter((host) => isOutOfPlace(observation, host)),
+    );
+    if (strays.length > 0)
+      throw new FatalError(`the member list and etcd:hosts disagree on ${namesOf(strays)}. Run the update again`);
     const changed = Object.values(hostChanges(previous, cluster.spec)).flat();
     await changeLedger(cluster, (ledger) => withUnsettled({ ...ledger, unsettled: undefined }, changed));
   },

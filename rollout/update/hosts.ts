@@ -3,6 +3,7 @@ import type { Update } from "../action";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterGathering,
+  blameLostData,
   checkHosts,
   claim,
   close,
@@ -137,7 +138,7 @@ export async function carryOutHosts(
     );
     await gatherMembers(execution, { cluster, request, standing });
     const work = { cluster, request, standing: await afterGathering(cluster, standing) };
-    const kind = await updateHosts(execution, work);
+    const kind = await updateHosts(execution, work).catch((error) => blameLostData(cluster, work.standing, error));
     await execution.do(schedule, work);
     return outcomeOf(execution, kind);
   });

@@ -39,6 +39,27 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
     durations: [13, 46],
     faults: [{ kind: "service-crash", change: 3, call: 6, choice: 52 }],
   },
+  "a disk is lost in a change of the CA, which is then reverted": {
+    change: "another CA",
+    revert: true,
+    durations: [59, 87],
+    faults: [
+      at(3, "lost-answer", 32),
+      { ...at(6, "disk-lost", 44), call: 54 },
+      { ...at(11, "kill-after", 35), call: 17 },
+    ],
+  },
+  "no member answers when a reverted update looks for the hosts that have to leave": {
+    change: "grow",
+    revert: true,
+    durations: [15, 87, 12, 62, 74],
+    faults: [
+      { ...at(37, "kill-before"), call: 23 },
+      at(39, "kill-before"),
+      at(41, "service-crash", 43),
+      at(49, "lost-answer"),
+    ],
+  },
   "a member is down for a deleted certificate when another one is to be replaced": {
     change: "replace",
     faults: [at(0, "disk-lost"), at(0, "folder-deleted", 1), at(0, "power-cut")],
@@ -48,6 +69,19 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
     faults: [at(20, "folder-deleted")],
   },
 };
+
+test("a second disk is lost during a replacement, and the advice leads on", () =>
+  liveThroughOnHosts({
+    replicas: 5,
+    change: "add",
+    durations: [98],
+    faults: [
+      at(13, "lost-answer"),
+      at(16, "disk-lost", 13),
+      at(36, "power-cut", 7),
+      { ...at(38, "disk-lost", 59), call: 26 },
+    ],
+  }));
 
 test("a host that is replaced in the middle of a change of the CA gets certificates that all members trust", () =>
   liveThroughOnHosts({

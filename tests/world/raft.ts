@@ -198,6 +198,9 @@ export class Raft {
     if (!member) throw new Error("etcdserver: member not found");
     const others = this.voters.filter((voter) => voter !== member);
     if (!member.isLearner && member.process) this.demandHealthy(others, Math.floor(others.length / 2) + 1);
+    // The removal is an entry of the log: the majority that commits it has all earlier ones.
+    for (const voter of this.voters.toSorted((a, b) => b.stored - a.stored).slice(0, this.majority))
+      if (voter.process) voter.stored = Math.max(voter.stored, this.committed);
     this.members = this.members.filter((each) => each !== member);
     if (this.leader === member) this.leader = undefined;
     this.changed();

@@ -110,12 +110,17 @@ export class HostsScenario {
       ({ id, process }) => process && message.includes(`etcdctl member promote ${id})`),
     );
     if (learner?.isLearner && learner.stored >= raft.committed) raft.promote(learner.id);
-    if (/rollout\.replace/.test(message) && (learner || !message.includes("is not carried out"))) this.nameLostMember();
+    const lost = raft.members.find(({ id, lost }) => lost && message.includes(`etcdctl member remove ${id},`));
+    if (lost && raft.hasQuorum()) raft.remove(lost.id);
+    if (message.startsWith("etcd:rollout.replace") && message.includes("Leave it out until")) this.replace = undefined;
+    else if (/rollout\.replace/.test(message) && (learner || !message.includes("is not carried out")))
+      this.nameLostMember();
   }
 
   /** As the messages say. */
   nameLostMember(): void {
-    const lost = this.world.raft.members.find((member) => member.lost);
+    const { raft, pods } = this.world;
+    const lost = raft.members.find((member) => member.lost) ?? pods.find((pod) => !this.world.member(pod));
     this.requests += 1;
     if (lost) this.replace = `${lost.name}/${this.requests}`;
   }

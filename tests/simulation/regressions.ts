@@ -229,5 +229,20 @@ export const REGRESSIONS: Record<string, Kept> = {
       { kind: "object-deleted", at: "delete Secret db-probe", choice: 25 },
     ],
   },
+  "a kubelet brings the peer certificate of a change that was reverted, after its CA was dropped": {
+    replicas: 3,
+    change: "secrets: another CA",
+    revert: true,
+    budget: false,
+    faults: [
+      {
+        kind: "kubelet-lags",
+        after: "apply Secret db-peer-copied-cert",
+        at: "apply Secret db-peer-copied-cert",
+        choice: 50,
+      },
+      { kind: "kill-before" },
+    ],
+  },
   ...BY_PEOPLE,
 };

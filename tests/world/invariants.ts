@@ -237,7 +237,8 @@ export class Invariants {
         if (a === b) continue;
         if (a.name < b.name && !adjacent(a.process!.stage, b.process!.stage))
           this.fail(`${a.name} and ${b.name} are on stages that cannot talk`);
-        const refused = this.podsReplaced || this.isRefused(a) || this.isRefused(b);
+        const isLate = [a, b].some((member) => this.world.kubelet.showsReverted(member));
+        const refused = this.podsReplaced || isLate || this.isRefused(a) || this.isRefused(b);
         if (!refused && !this.world.raft.canDial(a, b)) this.fail(`${a.name} cannot reach ${b.name}`);
       }
     }

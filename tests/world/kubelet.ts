@@ -18,6 +18,8 @@ export class Kubelet {
   /** What a kubelet that lags still believes. */
   private stale: KubeletView | undefined;
   private staleUntil = 0;
+  /** The peer certificates in the pods when it began to lag. */
+  private shownBefore: (string | undefined)[] = [];
 
   constructor(private readonly world: World) {}
 
@@ -59,6 +61,7 @@ export class Kubelet {
     const secrets = [...this.world.certManager.secrets].filter(([name]) => watched.has(name));
     this.stale = { secrets: new Map(secrets), configMaps: new Map(this.world.configMaps) };
     this.staleUntil = this.world.now() + ms;
+    this.shownBefore = this.world.pods.map(({ files }) => files.peer);
     this.world.timeline.after(ms, () => {
       if (this.world.now() < this.staleUntil) return;
       this.stale = undefined;
@@ -68,6 +71,17 @@ export class Kubelet {
 
   refreshAll(): void {
     for (const pod of this.world.pods) this.refreshFiles(pod);
+  }
+
+  /**
+   * Whether a Secret has got another peer certificate and then the former one again, and the kubelet has brought the one in
+   * between only afterwards. Until then, the member showed what the Secret holds.
+   */
+  showsReverted(member: RaftMember): boolean {
+    const pod = this.stale && this.world.pods.find(({ ordinal }) => ordinal === member.ordinal);
+    const name = pod && secretsOf(pod.template).find((each) => each.includes("peer"));
+    const held = name && this.world.certManager.secrets.get(name)?.certificate;
+    return Boolean(held) && this.shownBefore.includes(held) && pod.files.peer !== held;
   }
 
   /** Whether the kubelet has brought a member something that its Secret no longer holds: nobody can see it coming. */

@@ -96,14 +96,16 @@ export class Scenario {
     this.world.certManager.updatedAt = this.world.now();
     this.world.data.update = { spec, startedAt: this.world.now() };
     const before = this.untouched();
-    const { deletedByHand } = this.world.people;
+    const { deletedByHand, rolledByHand } = this.world.people;
     const evictions = this.invariants.evictions.length;
     try {
       return await this.faults.run((ports) => up(ports, spec, this.state));
     } catch (error) {
       const evicted = this.invariants.evictions.length !== evictions;
-      const isDeleted = deletedByHand !== this.world.people.deletedByHand;
-      const touched = !isDeleted && this.untouched().some((part, index) => part !== before[index]);
+      // What somebody does during an update can only be refused after its first steps.
+      const { people } = this.world;
+      const isMeddled = deletedByHand !== people.deletedByHand || rolledByHand !== people.rolledByHand;
+      const touched = !isMeddled && this.untouched().some((part, index) => part !== before[index]);
       if (error instanceof Refusal && (evicted || touched)) this.invariants.fail("a refusal changed something");
       throw error;
     }

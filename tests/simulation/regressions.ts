@@ -244,5 +244,15 @@ export const REGRESSIONS: Record<string, Kept> = {
       { kind: "kill-before" },
     ],
   },
+  "pods are still being replaced by hand when the next preview looks": {
+    replicas: 3,
+    change: "remove",
+    budget: false,
+    durations: [0, 88],
+    faults: [
+      { kind: "kill-before", after: "update 1" },
+      { kind: "template-rolled", after: "delete Secret db-client-cert", choice: 30 },
+    ],
+  },
   ...BY_PEOPLE,
 };

@@ -137,6 +137,8 @@ export class Scenario {
     const latest = world.workload?.observed.revision;
     const settled = world.pods.filter(({ ready, revision }) => ready && revision === latest);
     if (world.workload?.edited || settled.length < spec.replicas) return;
+    // A pod that somebody has just replaced may be ready before its member answers.
+    if (world.raft.members.some(({ process }) => process && process.servingFrom > world.now())) return;
     this.faults.end();
     const started = world.now();
     const { planned, changed } = await this.faults.run((ports) => preview(ports, spec, state));

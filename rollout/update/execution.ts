@@ -53,6 +53,7 @@ export class Execution implements Running {
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     const configs = { spec: this.request.spec, previous: this.previous };
     const review = async () => reviewRequests(rulesOf(this.cluster), (await this.look()).observation, configs, kinds);
+    const others = Object.entries(this.review.due).filter(([kind]) => !kinds.includes(kind as RequestKind));
     // An election must not cost the user a request.
     await lastingProblem(this.cluster.ports.clock, async () => {
       this.review = await this.cluster.retry("the ledger to be read", review);
@@ -60,6 +61,8 @@ export class Execution implements Running {
       this.forget();
       return this.review;
     });
+    // Requests of other kinds stay due.
+    this.review = { ...this.review, due: { ...Object.fromEntries(others), ...this.review.due } };
     await recordReview(this.cluster, this.review, configs, kinds, this.journal);
     return this.review;
   }

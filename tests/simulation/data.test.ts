@@ -43,3 +43,16 @@ test("a recovery is declined in the preview too, if a restore that clients have 
       { accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 },
     ],
   }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+
+test("a defragmentation is not forgotten when a restore follows an unfinished recovery", () =>
+  liveStory({
+    replicas: 3,
+    tls: false,
+    migrates: false,
+    durations: [],
+    episodes: [
+      { accident: ["quorum lost", 10], edit: ["recover", 4], kill: 12, cron: 0 },
+      { accident: ["volume lost", 0], edit: ["defragment", 0], kill: 11, cron: 0 },
+      { accident: ["quorum lost", 0], edit: ["restore with discard", 0] },
+    ],
+  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));

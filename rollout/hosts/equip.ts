@@ -98,14 +98,14 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
   return { stage: stageOf(templateAnnotations) ?? PLAIN, tls, trustRevision };
 }
 
-/** The bundles of the template and of each member, PEM. In the middle of a pass, some members lack the template's new CA. */
+/** The bundles of clients, of the template and of each member, PEM. They differ in the middle of a change of the CA. */
 async function trustedNow(cluster: HostsCluster, observation: Observation): Promise<string[]> {
-  const known = (await startedBundles(cluster, observation)).filter((bundle) => bundle !== "");
-  return known.length > 0 ? known : [(await readBundle(cluster)) ?? ""];
+  const all = [await readBundle(cluster), ...(await startedBundles(cluster, observation))];
+  return all.flatMap((bundle) => bundle || []);
 }
 
 function isTrustedByAll({ certificate }: { certificate: string }, bundles: string[]): boolean {
-  return bundles.every((bundle) => chainsTo(certificate, bundle));
+  return bundles.length > 0 && bundles.every((bundle) => chainsTo(certificate, bundle));
 }
 
 async function equipProblems(update: Update, work: HostsWork): Promise<ConfigProblem[]> {

@@ -60,6 +60,11 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
       at(49, "lost-answer"),
     ],
   },
+  "a host is replaced in a reverted change of the CA, when clients no longer trust the former CA": {
+    change: "another CA",
+    revert: true,
+    faults: [at(1, "disk-full", 3), at(31, "kill-before"), at(31, "disk-lost")],
+  },
   "a member is down for a deleted certificate when another one is to be replaced": {
     change: "replace",
     faults: [at(0, "disk-lost"), at(0, "folder-deleted", 1), at(0, "power-cut")],

@@ -58,7 +58,10 @@ export async function installMembers(
 }
 
 /** A host that has lost its files starts like the others, also in the middle of a change of TLS. */
-async function spreadTemplate(cluster: Cluster, { owner, running: spec }: Equipment): Promise<void> {
+async function spreadTemplate(cluster: Cluster, { owner, running }: Equipment): Promise<void> {
+  // This update may have added hosts already.
+  const { replicas, hosts } = cluster.spec;
+  const spec = { ...running, replicas, hosts: { ...running.hosts!, members: hosts!.members } };
   const { workload, liveTls: tls } = await observe(cluster);
   const { templateAnnotations } = workload!;
   const rendering = { spec, owner, tls, trustRevision: templateAnnotations[TRUST_REVISION] };

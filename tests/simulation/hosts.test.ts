@@ -65,6 +65,10 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
     revert: true,
     faults: [at(1, "disk-full", 3), at(31, "kill-before"), at(31, "disk-lost")],
   },
+  "the first host is reimaged right after others have joined it": {
+    change: "grow",
+    faults: [at(0, "unit-edited"), { ...at(29, "disk-lost", 4), call: 16 }],
+  },
   "a member is down for a deleted certificate when another one is to be replaced": {
     change: "replace",
     faults: [at(0, "disk-lost"), at(0, "folder-deleted", 1), at(0, "power-cut")],

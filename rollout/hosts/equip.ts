@@ -39,9 +39,9 @@ export const equip: Action<HostsWork> = {
     if (changed.length === 0 && !isUnsettled && !isOpen && !dueSource({ due }) && !due.replace) return;
     await changeLedger(cluster, (stored) => withUnsettled(stored, changed));
     const { spec, ports } = cluster;
-    const { stage, ...tls } = await (standing.start === "restore"
-      ? firstTemplate(work)
-      : presentTemplate(observation, work));
+    const stopsAll = ledger.restoring !== undefined || dueSource({ due }) !== undefined;
+    const isBare = standing.start === "restore" || (stopsAll && (await hasLostTls(observation, cluster)));
+    const { stage, ...tls } = await (isBare ? firstTemplate(work) : presentTemplate(observation, work));
     await ports.members.setTemplate(renderStage({ spec, owner: request.owner, ...tls }, stage, true));
     await closeHosts(ports.hosts, spec, hostsToClose(spec, standing.facts, true));
   },
@@ -69,7 +69,14 @@ interface Template {
   trustRevision: string | undefined;
 }
 
-/** No member has data, so the TLS of the config applies at once. */
+/** Whether members need files for TLS that no host has any more, and the config has others. */
+async function hasLostTls({ liveTls: tls }: Observation, cluster: HostsCluster): Promise<boolean> {
+  if (!tls || !cluster.spec.tls) return false;
+  const files = await Promise.all([readBundle(cluster), ...foldersOf({ tls }).map((folder) => cluster.secret(folder))]);
+  return files.includes(undefined);
+}
+
+/** No member has data, or none could start again as it is, so the TLS of the config applies at once. */
 async function firstTemplate({ cluster, request }: HostsWork): Promise<Template> {
   const { tls } = cluster.spec;
   return { stage: finalStage(cluster.spec), tls, trustRevision: await writeFirstTls(cluster, request) };

@@ -146,3 +146,13 @@ describe("a trial on a host", () => {
     expect(message).toMatch(/\.db: no host has this snapshot.*No member was touched/);
   });
 });
+
+test.each([0, 4, 8, 12])(
+  "a single host is restored although somebody deletes its certificate or CAs: %i",
+  async (choice) => {
+    for (const change of [0, 12, 18]) {
+      const faults = [{ kind: "folder-deleted", change, call: 0, choice }];
+      (await liveOnHosts({ replicas: 1, change: "restore", faults })).verify();
+    }
+  },
+);

@@ -11,7 +11,7 @@ test("changes of hosts under faults", () => searchOnHosts(), 3_600_000);
 const at = (change: number, kind: HostFaultKind, choice = 0): HostFault => ({ kind, change, call: 0, choice });
 
 /** Schedules that once broke a promise. */
-const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
+const REGRESSIONS: Record<string, Partial<HostSchedule>> = {
   "the leader crashes right before a restart, whose member must be registered before": {
     change: "remove",
     durations: [32, 0],
@@ -68,6 +68,17 @@ const REGRESSIONS: Record<string, Omit<HostSchedule, "replicas">> = {
   "the first host is reimaged right after others have joined it": {
     change: "grow",
     faults: [at(0, "unit-edited"), { ...at(29, "disk-lost", 4), call: 16 }],
+  },
+  "the only member is down for a deleted certificate when hosts are to be added": {
+    change: "grow",
+    revert: true,
+    durations: [32, 10, 3, 95, 71],
+    faults: [at(10, "host-away", 23), { ...at(17, "service-crash", 16), call: 52 }, at(21, "folder-deleted", 52)],
+  },
+  "the only host has lost its certificate when TLS is to be removed": {
+    replicas: 1,
+    change: "remove",
+    faults: [at(0, "folder-deleted"), at(0, "disk-full")],
   },
   "a member is down for a deleted certificate when another one is to be replaced": {
     change: "replace",

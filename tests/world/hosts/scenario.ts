@@ -19,6 +19,9 @@ import { HostsWorld } from "./world";
 /** More attempts than faults in any schedule: the last ones run undisturbed. */
 const ATTEMPTS = 15;
 
+/** Advice to run one update with the config from before. */
+const FORMER_CONFIG = /Update with etcd:tls as before|^etcd:hosts\[.*Leave it out until/;
+
 /** The state that an update asks for. */
 export interface HostGoal {
   /** Name of the CA; absent: no TLS. */
@@ -52,6 +55,7 @@ export class HostsScenario {
   /** The value of `rollout.replace`, which stays in the config. */
   private replace: string | undefined;
   private requests = 0;
+  private reached: HostGoal | undefined;
 
   constructor(
     private readonly replicas: number,
@@ -87,6 +91,7 @@ export class HostsScenario {
         const killed = this.failures.includes("killed");
         if (this.updates > 1) this.ending = killed ? "resumed after a kill" : "run again";
         if (asked !== goal) this.ending = "reverted after a kill";
+        this.reached = asked;
         return asked;
       } catch (error) {
         if (!(error instanceof Error)) throw error;
@@ -94,6 +99,8 @@ export class HostsScenario {
         if (this.faults.killsAlone && !(error instanceof EngineKilled))
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);
         this.followAdvice(error.message);
+        if (this.reached && FORMER_CONFIG.test(error.message))
+          await this.once(this.request(this.reached)).catch(({ message }) => this.failures.push(message));
         if (back && error instanceof EngineKilled) asked = back;
         // Somebody reads the error and runs the update again, in half a minute.
         this.world.timeline.advance(error instanceof DeadlineError ? 60_000 : 30_000);

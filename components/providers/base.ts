@@ -4,7 +4,6 @@ import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Por
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
-import type { ProviderPorts } from "./ports";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them needs no update. */
@@ -107,7 +106,7 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
 
-function endCheck(ports: Pick<ProviderPorts, "checked" | "cutOff">): void {
+function endCheck(ports: { checked?(): void; cutOff?: Error[] }): void {
   ports.checked?.();
   demandReached(ports);
 }

@@ -1,5 +1,13 @@
 export { learnCas, restoreBundle, setBundle } from "./bundle";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
-export { findDistrust, makeLeavesUsable, mendTrust, renewExpired, repairTrust, withUnknown } from "./repair";
+export {
+  findDistrust,
+  makeLeavesUsable,
+  mendTrust,
+  readTrustAhead,
+  renewExpired,
+  repairTrust,
+  withUnknown,
+} from "./repair";
 export { SERVE_STEP } from "./steps";
 export { planFinal, walkOntoBundle, walkOntoSecrets, walkToSpec } from "./walks";

@@ -1,7 +1,7 @@
 import type { ConfigProblem, EtcdSpec } from "../../config";
 import type { Action, KubeAction, Planning, Update } from "../action";
 import { refreshMounts } from "../certificates";
-import { Refusal, refuse } from "../cluster";
+import { type Observation, Refusal, refuse } from "../cluster";
 import {
   awaitReissued,
   carryOutRepair,
@@ -56,6 +56,11 @@ export const findDistrust: Action<{ wanted: Trust | undefined; phase: RenewalPha
     return found;
   },
 };
+
+/** Reads and parses the certificates that `findDistrust` will look at. */
+export async function readTrustAhead(observation: Observation): Promise<void> {
+  await findRepair(observation, undefined);
+}
 
 /** What is left of a finding in the live cluster, once the certificates of the plan so far are issued. */
 async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): Promise<Finding> {

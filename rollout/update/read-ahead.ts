@@ -5,9 +5,9 @@ import { demandRights, lastBackup, readTerms, spreadNotes } from "../checks";
 import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
-import { findRepair } from "../repair";
 import { readLedger } from "../requests";
 import { hasProbes, sourceOf } from "../sources";
+import { readTrustAhead } from "../tls";
 import { readVersions } from "../walk";
 
 /**
@@ -19,7 +19,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
   const issued = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
   await Promise.allSettled([
     askMembers(cluster),
-    observe(cluster).then((observation) => findRepair(observation, undefined)),
+    observe(cluster).then(readTrustAhead),
     ports.kube.ping(),
     demandRights(cluster),
     readBundle(cluster),

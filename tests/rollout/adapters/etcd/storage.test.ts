@@ -50,7 +50,9 @@ describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
         // A member writes into its file some time after it has applied an entry.
         const before = await eventually(async () => {
           const all = await storage();
-          for (const { size } of all) expect(size).toBeGreaterThan(0.8 * QUOTA);
+          // One full member raises the alarm, and the files of the others may be smaller.
+          expect(Math.max(...all.map(({ size }) => size))).toBeGreaterThan(0.8 * QUOTA);
+          for (const { size } of all) expect(size).toBeGreaterThan(QUOTA / 2);
           return all;
         });
         for (const { size, sizeInUse, quota, defragmentations } of before) {

@@ -80,7 +80,7 @@ function jest(part: RegExp, ...options: string[]): void {
   const { ROLLOUT_SCHEDULES = String(SCHEDULES) } = process.env;
   const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_TALLY: results.tally };
   spawnSync(process.execPath, [...node, ...coverage, ...args], { cwd: repository, env, stdio: "inherit" });
-  results.add({ commit, named: files });
+  results.add({ commit });
 }
 
 /** What the parts go through together. */
@@ -191,12 +191,9 @@ ${table(
 `;
 }
 
-function codeOf([first, ...others]: Run[]): string {
-  const repeats = others.filter((run) => run.named.length > 0);
-  const lines = repeats.map(
-    (run) => `Repeated with ${run.commit}: ${run.named.map((file) => `\`${file}\``).join(", ")}.`,
-  );
-  return [`Code: ${first?.commit}.`, ...lines].join("\n");
+function codeOf(runs: Run[]): string {
+  const [first, last] = [runs[0]?.commit, runs.at(-1)?.commit];
+  return first === last ? `Code: ${first}.` : `Code: ${first}; for files that were repeated, commits up to ${last}.`;
 }
 
 function rows(counts: Record<string, number>): string[][] {

@@ -5,8 +5,6 @@ import istanbul, { type CoverageMap, type CoverageMapData } from "istanbul-lib-c
 /** One run of Jest. */
 export interface Run {
   commit: string;
-  /** The test files that were named; empty if all of a part have run. */
-  named: string[];
 }
 
 interface State {

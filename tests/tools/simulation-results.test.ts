@@ -23,7 +23,7 @@ function run(statuses, coverage = {}) {
   mkdirSync(results.next);
   writeFileSync(join(results.next, "result.json"), JSON.stringify({ testResults }));
   writeFileSync(join(results.next, "coverage-final.json"), JSON.stringify(coverage));
-  results.add({ commit: "abc", named: [] });
+  results.add({ commit: "abc" });
   return results;
 }
 

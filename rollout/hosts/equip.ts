@@ -12,7 +12,7 @@ import {
   startedBundles,
 } from "../cluster";
 import type { HostFacts } from "../ports";
-import { changeLedger, dueSource, isSamePlace, unused, withUnsettled } from "../requests";
+import { changeLedger, dueSource, isSamePlace, type Place, unused, withUnsettled } from "../requests";
 import { renderStage } from "../walk";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
@@ -57,7 +57,7 @@ export function needyHosts({ cluster, standing }: HostsWork, { members }: Observ
 }
 
 /** Whether the config and the member list disagree on a host. */
-export function isOutOfPlace({ cluster, members = [] }: Observation, host: { name: string; address: string }): boolean {
+export function isOutOfPlace({ cluster, members = [] }: Observation, host: Place): boolean {
   const isListed = cluster.spec.hosts!.members.some((each) => isSamePlace(each, host));
   const entry = members.find((member) => isRegisteredAt(member, host));
   return isListed ? !entry || entry.isLearner : entry !== undefined;

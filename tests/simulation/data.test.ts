@@ -16,43 +16,30 @@ test("whatever people ask for and whatever breaks, no update destroys data, and 
   if (details.failed) throw new Error(report("data", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);
 
+async function expectPromisesKept(episodes) {
+  const { scenario } = await liveStory({ replicas: 3, tls: false, migrates: false, durations: [], episodes });
+  expect(scenario.invariants.broken).toEqual([]);
+}
+
 test("a member that was still joining when its replacement was given up is promoted, as the preview says", () =>
-  liveStory({
-    replicas: 3,
-    tls: false,
-    migrates: false,
-    durations: [],
-    episodes: [
-      { edit: ["restore", 0], kill: 36 },
-      { edit: ["replace", 11], kill: 0 },
-      { edit: ["scheduled update", 0], kill: 5 },
-      { accident: ["member stalled", 0], edit: ["replace", 0], kill: 1 },
-    ],
-  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+  expectPromisesKept([
+    { edit: ["restore", 0], kill: 36 },
+    { edit: ["replace", 11], kill: 0 },
+    { edit: ["scheduled update", 0], kill: 5 },
+    { accident: ["member stalled", 0], edit: ["replace", 0], kill: 1 },
+  ]));
 
 test("a recovery is declined in the preview too, if a restore that clients have used is completed first", () =>
-  liveStory({
-    replicas: 3,
-    tls: false,
-    migrates: false,
-    durations: [],
-    episodes: [
-      { edit: ["restore with discard", 0], kill: 10 },
-      { edit: ["scheduled update", 0], kill: 13 },
-      { accident: ["workload deleted", 0], edit: ["restore with discard", 10], kill: 8, cron: 0 },
-      { accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 },
-    ],
-  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+  expectPromisesKept([
+    { edit: ["restore with discard", 0], kill: 10 },
+    { edit: ["scheduled update", 0], kill: 13 },
+    { accident: ["workload deleted", 0], edit: ["restore with discard", 10], kill: 8, cron: 0 },
+    { accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 },
+  ]));
 
 test("a defragmentation is not forgotten when a restore follows an unfinished recovery", () =>
-  liveStory({
-    replicas: 3,
-    tls: false,
-    migrates: false,
-    durations: [],
-    episodes: [
-      { accident: ["quorum lost", 10], edit: ["recover", 4], kill: 12, cron: 0 },
-      { accident: ["volume lost", 0], edit: ["defragment", 0], kill: 11, cron: 0 },
-      { accident: ["quorum lost", 0], edit: ["restore with discard", 0] },
-    ],
-  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+  expectPromisesKept([
+    { accident: ["quorum lost", 10], edit: ["recover", 4], kill: 12, cron: 0 },
+    { accident: ["volume lost", 0], edit: ["defragment", 0], kill: 11, cron: 0 },
+    { accident: ["quorum lost", 0], edit: ["restore with discard", 0] },
+  ]));

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseSpec } from "../../config";
 import { renderBackup, renderTrialJob } from "../../manifests";
-import { eventually, freePort, kill } from "../rollout/adapters/etcd/etcd-process";
+import { eventually, kill } from "../rollout/adapters/etcd/etcd-process";
+import { freePort } from "../rollout/adapters/etcd/free-port";
 import { TestAuthority } from "../rollout/adapters/etcd/tls-material";
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests read rendered JSON of many shapes

@@ -3,7 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { KubeObject } from "../../manifests";
-import { freePort, kill } from "../rollout/adapters/etcd/etcd-process";
+import { kill } from "../rollout/adapters/etcd/etcd-process";
+import { freePort } from "../rollout/adapters/etcd/free-port";
 
 // biome-ignore lint/suspicious/noExplicitAny: rendered JSON of many shapes
 type Json = any;

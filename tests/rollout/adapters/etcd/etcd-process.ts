@@ -1,10 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { PodAddress } from "../../../../rollout/ports";
+import { freePort } from "./free-port";
 
 /** The etcd of the default release, and of the releases before it. */
 export type EtcdBinary = "etcd" | "etcd-3.6" | "etcd-3.5";
@@ -24,27 +23,6 @@ export function findEtcd(name: EtcdBinary = "etcd"): string | undefined {
 export function describeWithEtcd(name: string, body: () => void, binary: EtcdBinary = "etcd"): void {
   if (findEtcd(binary)) describe(name, body);
   else describe.skip(`${name} [skipped: no binary ${binary} on PATH or in ETCD_BINARY]`, body);
-}
-
-/** Ports below those that Linux gives to outgoing connections, and below the NodePorts of a local cluster. */
-const PORTS = { first: 10_000, end: 30_000 };
-
-/**
- * A port that a process can listen on later. If the kernel chose it, an outgoing connection could get the same port
- * before that process starts.
- */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = randomInt(PORTS.first, PORTS.end);
-    const server = createServer();
-    const free = await new Promise<boolean>((resolve) => {
-      server.once("error", () => resolve(false));
-      server.listen(port, "127.0.0.1", () => resolve(true));
-    });
-    if (!free) continue;
-    await new Promise((resolve) => server.close(resolve));
-    return port;
-  }
 }
 
 export interface TestMember extends PodAddress {
@@ -68,7 +46,7 @@ export async function testMembers(count: number): Promise<TestMember[]> {
 
 /** Kills a process that this one has started, and waits for its end. */
 export async function kill(child: ChildProcess | undefined): Promise<void> {
-  if (!child || child.exitCode !== null) return;
+  if (!child || child.exitCode !== null || child.signalCode !== null) return;
   child.kill("SIGKILL");
   await new Promise((resolve) => child.once("exit", resolve));
 }
@@ -77,6 +55,11 @@ export async function kill(child: ChildProcess | undefined): Promise<void> {
 export class TestCluster {
   readonly #folder = mkdtempSync(join(tmpdir(), "etcd-adapter-"));
   readonly #processes: ChildProcess[] = [];
+  #reportEnd!: (error: Error) => void;
+  /** Gets the last words of the first member that ends. */
+  readonly ended = new Promise<Error>((resolve) => {
+    this.#reportEnd = resolve;
+  });
 
   constructor(
     readonly members: TestMember[],
@@ -111,7 +94,13 @@ export class TestCluster {
       ...["--listen-metrics-urls", `http://127.0.0.1:${member.metricsPort}`],
       ...["--log-level", "error", "--heartbeat-interval", "50", "--election-timeout", "500", ...this.flags],
     ];
-    this.#processes.push(spawn(findEtcd(this.binary)!, args, { stdio: "ignore" }));
+    const child = spawn(findEtcd(this.binary)!, args, { stdio: ["ignore", "ignore", "pipe"] });
+    let log = "";
+    child.stderr.on("data", (chunk) => {
+      log = (log + chunk).slice(-20_000);
+    });
+    child.on("close", () => this.#reportEnd(new Error(`${member.pod} has ended:\n${log}`)));
+    this.#processes.push(child);
   }
 
   async stop(): Promise<void> {

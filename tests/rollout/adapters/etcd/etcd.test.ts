@@ -2,7 +2,8 @@ import { createServer, type Server, type Socket } from "node:net";
 import { AlarmAction, AlarmType, Etcd3 } from "etcd3";
 import { EtcdAdapter, EtcdError } from "../../../../rollout/adapters";
 import type { MemberAddress } from "../../../../rollout/ports";
-import { describeWithEtcd, eventually, freePort, TestCluster, type TestMember, testMembers } from "./etcd-process";
+import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
+import { freePort } from "./free-port";
 import { loopback } from "./plain-members";
 import { type Leaf, TestAuthority } from "./tls-material";
 

@@ -37,7 +37,9 @@ export class PlainMembers {
     const started = new PlainMembers(await testMembers(3), flags, binary);
     started.#cluster.start();
     try {
-      await eventually(() => started.#all((address) => started.etcd.memberList(address, ANSWER_MS)));
+      const ask = () => started.#all((address) => started.etcd.memberList(address, ANSWER_MS));
+      const answer = await eventually(() => Promise.race([started.#cluster.ended, ask()]));
+      if (answer instanceof Error) throw answer;
       return started;
     } catch (error) {
       await started.stop();

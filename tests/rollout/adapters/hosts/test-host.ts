@@ -6,7 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { utils } from "ssh2";
 import type { HostAccess } from "../../../../config/types";
-import { eventually, findEtcd, freePort, kill } from "../etcd/etcd-process";
+import { eventually, findEtcd, kill } from "../etcd/etcd-process";
+import { freePort } from "../etcd/free-port";
 
 const HERE = __dirname;
 

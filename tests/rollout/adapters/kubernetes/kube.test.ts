@@ -1,5 +1,5 @@
 import { KubeAdapter, KubeError } from "../../../../rollout/adapters";
-import { freePort } from "../etcd/etcd-process";
+import { freePort } from "../etcd/free-port";
 import { FakeApiServer, failure } from "./fake-api-server";
 
 let api: FakeApiServer;

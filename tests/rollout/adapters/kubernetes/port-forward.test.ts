@@ -2,7 +2,8 @@ import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
 import { DirectTransport, EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
 import type { MemberAddress } from "../../../../rollout/ports";
-import { describeWithEtcd, eventually, freePort, TestCluster, testMembers } from "../etcd/etcd-process";
+import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";
+import { freePort } from "../etcd/free-port";
 import { FakeApiServer } from "./fake-api-server";
 import { FakePortForward } from "./fake-port-forward";
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { spawnInBackground } from "./background.ts";
@@ -15,24 +15,16 @@ import { machineImageFolder } from "./machine-image.ts";
 import { elapsed, report } from "./progress.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
 import { systemdAnalyze } from "./systemd-analyze.ts";
+import { failure, none, sum, summary, type Tally, tallyOfJest } from "./tally.ts";
 import { testEnvironment } from "./test-environment.ts";
 import { clusterTools, ensureTools, pulumiTools, testTools } from "./tools.ts";
-
-/** Result of a part of the tests. */
-interface Tally {
-  passed: number;
-  failed: number;
-  skipped: number;
-}
-
-const none: Tally = { passed: 0, failed: 0, skipped: 0 };
 
 /** Runs a command that counts as one test. */
 async function check(title: string, command: string[]): Promise<Tally> {
   const started = Date.now();
   const status = await untilEnd(spawn(command[0] as string, command.slice(1), { cwd: repository, stdio: "inherit" }));
   report(`${title}: ${status === 0 ? "passed" : "FAILED"} (${elapsed(started)})`);
-  return { ...none, [status === 0 ? "passed" : "failed"]: 1 };
+  return status === 0 ? { ...none, passed: 1 } : failure(title);
 }
 
 /** Waits for the exit code. After Ctrl-C it throws, so that what the tests needed is removed before this process ends. */
@@ -58,7 +50,7 @@ interface JestOptions {
   behind?: Promise<unknown> | undefined;
 }
 
-/** Runs Jest and counts its tests. A test file that could not run counts as a failure. */
+/** Runs Jest and counts its tests. */
 async function jest(
   title: string,
   args: string[],
@@ -78,28 +70,11 @@ async function jest(
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk: Buffer) => printed.push(chunk));
   const status: number | null = behind ? (await once(child, "close"))[0] : await untilEnd(child);
   process.stderr.write(Buffer.concat(printed));
-  const tally = count(result, status);
+  const tally = tallyOfJest(title, result, status);
   rmSync(folder, { recursive: true });
-  report(`${title}: ${tally.passed} passed, ${tally.failed} failed, ${tally.skipped} skipped (${elapsed(started)})`);
+  const { passed, failures, skipped } = tally;
+  report(`${title}: ${passed} passed, ${failures.length} failed, ${skipped} skipped (${elapsed(started)})`);
   return tally;
-}
-
-function count(file: string, status: number | null): Tally {
-  try {
-    const json = JSON.parse(readFileSync(file, "utf8"));
-    const tally = {
-      passed: json.numPassedTests,
-      failed: json.numFailedTests + json.numRuntimeErrorTestSuites,
-      skipped: json.numPendingTests + json.numTodoTests,
-    };
-    return status !== 0 && tally.failed === 0 ? { ...tally, failed: 1 } : tally;
-  } catch {
-    return { ...none, failed: 1 };
-  }
-}
-
-function sum(a: Tally, b: Tally): Tally {
-  return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
 }
 
 /** Tests with SSH servers and members as processes. */
@@ -191,7 +166,7 @@ async function attempt(name: string, run: () => Promise<Tally>): Promise<Tally> 
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     report(`${name}: FAILED: ${error.message}`);
-    return { ...none, failed: 1 };
+    return failure(name);
   }
 }
 
@@ -254,9 +229,7 @@ async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
   report(`end-to-end tests skipped: ${reason}`);
   const env = { ...process.env, PULUMI_ETCD_E2E: `skip: ${reason}` };
   const skipped = await jest("end-to-end tests", endToEndArgs(paths), env);
-  if (!process.env.CI) return skipped;
-  report("in CI the end-to-end tests must not be skipped");
-  return { ...skipped, failed: skipped.failed + 1 };
+  return process.env.CI ? sum(skipped, failure("in CI the end-to-end tests must not be skipped")) : skipped;
 }
 
 /** `node tools/test.ts [PART...] [FILE...]`: files of the end-to-end part, or of the faults on hosts. */
@@ -305,11 +278,8 @@ const isChosen = (name: string): boolean => (names.length > 0 ? names.includes(n
 const chosen = Object.entries({ ...parts, ...onDemand }).filter(([name]) => isChosen(name));
 const others = inTurn(chosen);
 const simulated = isChosen("simulation") ? simulation(chosen.length > 0 ? others : undefined) : none;
-const total = sum(...(await Promise.all([others, simulated])));
-if (process.env.CI && names.length === 0 && total.skipped > 0) {
-  report("in CI no test may be skipped");
-  total.failed += 1;
-}
-const skipped = total.skipped > 0 ? `, ${total.skipped} skipped` : "";
-process.stdout.write(`${total.passed} passed, ${total.failed} failed${skipped}\n`);
-process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
+const ran = sum(...(await Promise.all([others, simulated])));
+const mustNotSkip = process.env.CI && names.length === 0;
+const total = mustNotSkip && ran.skipped > 0 ? sum(ran, failure("in CI no test may be skipped")) : ran;
+process.stdout.write(summary(total));
+process.exitCode = total.failures.length > 0 || total.passed === 0 ? 1 : 0;

@@ -13,7 +13,7 @@ test("a tool that cannot be made fails the tests that need it", () => {
   writeFileSync(join(folder, "apt-get"), "#!/bin/sh\necho no such package >&2\nexit 1\n", { mode: 0o755 });
   const env = { ...process.env, XDG_CACHE_HOME: folder, PATH: [folder, process.env.PATH].join(delimiter) };
   const run = spawnSync(process.execPath, [join(tools, "test.ts"), "hosts"], { env, encoding: "utf8" });
-  expect(run).toMatchObject({ status: 1, stdout: "0 passed, 1 failed\n" });
+  expect(run).toMatchObject({ status: 1, stdout: "FAILED hosts\n0 passed, 1 failed\n" });
   expect(run.stderr).toMatch(/hosts: FAILED.*no such package/s);
 });
 

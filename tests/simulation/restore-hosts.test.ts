@@ -130,6 +130,11 @@ describe("a trial on a host", () => {
     expect(message).toMatch(/does not start on this data \(version "3.9.0" is not supported\)/);
   });
 
+  test("that ends without a word, as in a power cut, is not blamed on the data", async () => {
+    const message = await restoring("trialExit", () => ({ code: "128" }));
+    expect(message).toContain("the trial restore has failed: it was killed, or could not start (exit code 128). No");
+  });
+
   test("whose etcd never answers is given up", async () => {
     const message = await restoring("trialExit", (data) => {
       data.trial = undefined;
@@ -155,4 +160,27 @@ test.each([0, 4, 8, 12])(
       (await liveOnHosts({ replicas: 1, change: "restore", faults })).verify();
     }
   },
+);
+
+test.each([1, 3])(
+  "%i hosts have lost their certificates, and are restored with another CA",
+  async (replicas) => {
+    for (const lost of [[0], [1], [2], [3], [0, 1, 2, 3]]) {
+      const scenario = new HostsScenario(replicas, [20]);
+      await scenario.until(BACKED_UP);
+      const { world, invariants } = scenario;
+      world.data.matters = true;
+      world.timeline.advance(10_000);
+      const restore = world.machines[0].data.save("");
+      invariants.ranOut = true;
+      for (const machine of world.machines) for (const folder of lost) machine.deleteFolder(folder);
+      const goal = { ...BACKED_UP, ca: "b", restore, discard: true };
+      await scenario.until(goal);
+      expect(scenario.failures).toEqual([]);
+      expect(world.data.base.origin).toBe(restore);
+      await scenario.checkQuiet(goal);
+      scenario.verify();
+    }
+  },
+  120_000,
 );

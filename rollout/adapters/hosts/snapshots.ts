@@ -98,7 +98,7 @@ export class HostSnapshots implements SnapshotsPort {
 
 function exitIn(output: string): ProgramExit | undefined {
   const { code, reason = "" } = sectionsOf(output);
-  return code === undefined
-    ? undefined
-    : { code: Number(code), reason: lastError(reason) ?? linesOf(reason).at(-1) ?? "" };
+  if (code === undefined) return undefined;
+  const silent = `${Number(code) >= 126 ? "it was killed, or could not start" : "it gave no reason"} (exit code ${Number(code)})`;
+  return { code: Number(code), reason: lastError(reason) ?? linesOf(reason).at(-1) ?? silent };
 }

@@ -8,7 +8,7 @@ const advised = (key: string, message: string) => new RegExp(`${key} to ([\\w./-
 
 /**
  * Updates until one succeeds, and sets what the messages advise. `revert`: the first update that is killed is followed by one
- * of the former config.
+ * of the former config. Returns the config of the last update.
  */
 async function follow(scenario: HostsScenario, goal: HostGoal, faults: HostFault[], revert: boolean) {
   scenario.disturb(faults);
@@ -20,7 +20,8 @@ async function follow(scenario: HostsScenario, goal: HostGoal, faults: HostFault
     if (ending === "succeeded" && edits === scenario.faults.edits) {
       scenario.faults.end();
       await scenario.until(asked);
-      return scenario.checkQuiet(asked);
+      await scenario.checkQuiet(asked);
+      return asked;
     }
     const recover = advised("rollout.recover", ending);
     if (ending === "killed" && reverts) [asked, reverts] = [BACKED_UP, false];
@@ -54,8 +55,9 @@ export async function restoreOnHosts(scenario: HostsScenario, faults: HostFault[
   world.timeline.advance(10_000);
   const restore = world.machines[(faults[0]?.choice ?? 0) % world.machines.length].data.save("");
   world.timeline.advance(10_000);
-  await follow(scenario, { ...BACKED_UP, restore }, faults, revert);
-  const isCalledOff = (revert && scenario.failures.includes("killed")) || !scenario.faults.killsAlone;
-  if (world.data.base.origin !== restore && !isCalledOff) invariants.fail(`the cluster has other data than ${restore}`);
+  const last = await follow(scenario, { ...BACKED_UP, restore }, faults, revert);
+  const isDeclined = scenario.failures.some((failure) => failure.includes("No later update acts on this value"));
+  if (last?.restore && !isDeclined && world.data.base.origin !== restore)
+    invariants.fail(`the cluster has other data than ${restore}`);
   return scenario;
 }

@@ -37,6 +37,8 @@ export interface HostGoal {
   backup?: boolean;
   /** Name of a snapshot. */
   restore?: string;
+  /** Whether the restore may give the present data up. */
+  discard?: boolean;
   /** The value of `rollout.recover`. */
   recover?: string;
 }
@@ -179,7 +181,7 @@ export class HostsScenario {
   }
 
   private request(goal: HostGoal): HostsRequest {
-    const { ca, serial = 1, snapshotCount, defragment, hosts: listed, backup, restore, recover } = goal;
+    const { ca, serial = 1, snapshotCount, defragment, hosts: listed, backup, restore, discard, recover } = goal;
     const all = Array.from({ length: this.replicas }, (_, i) => ({ name: `db-${i}`, address: `10.0.0.${10 + i}` }));
     const hosts = listed?.map((i) => all[i]) ?? all;
     const config = {
@@ -192,7 +194,12 @@ export class HostsScenario {
       },
       ...(ca && { tls: {} }),
       ...(backup && {
-        backup: { schedule: "@daily", directory: "/backups", before: true, restore: restore && { snapshot: restore } },
+        backup: {
+          schedule: "@daily",
+          directory: "/backups",
+          before: true,
+          restore: restore && { snapshot: restore, discard },
+        },
       }),
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),

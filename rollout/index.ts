@@ -27,7 +27,7 @@ export {
   trustOutputs,
 } from "./checks";
 export type { Effect, KubeCluster, PlanStep, RestartRecord, Timeline } from "./cluster";
-export { Cluster, DeadlineError, leaseName, markInstance, Refusal, readBundle, textsOf } from "./cluster";
+export { Cluster, DeadlineError, early, leaseName, markInstance, Refusal, readBundle, textsOf } from "./cluster";
 export {
   bootstrapDrift,
   checkVolumes,

@@ -6,6 +6,7 @@ import {
   Cluster,
   claimDrift,
   closeBootstrap,
+  early,
   guardBootstrap,
   horizonNote,
   inspectMembership,
@@ -59,9 +60,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec));
+    const dated = early(datedOutputs(cluster));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
-    const outputs = { drift: [], ...facts, ...(await datedOutputs(cluster)) };
+    const outputs = { drift: [], ...facts, ...(await dated) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;
@@ -84,7 +86,8 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 
 /** What changes between updates. */
 async function datedOutputs(cluster: KubeCluster): Promise<object> {
-  return { ...(await trustOutputs(cluster)), lastBackup: await lastBackup(cluster) };
+  const [trust, last] = await Promise.all([trustOutputs(cluster), lastBackup(cluster)]);
+  return { ...trust, lastBackup: last };
 }
 
 /** Warns if snapshots are missing: that matters most before an update. */

@@ -1,7 +1,7 @@
 import { certificateName, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { ISSUED_FOR } from "../certificates";
-import { type KubeCluster, readBundle } from "../cluster";
+import { early, type KubeCluster, readBundle } from "../cluster";
 import type { KubePorts } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
 import { certificatesOf, chainsTo, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
@@ -55,6 +55,7 @@ async function readLeaf(
   caOf: (ref: IssuerRef) => Promise<CaTerm>,
 ): Promise<LeafTerm | undefined> {
   const { spec } = cluster;
+  const signer = issuerRef && early(caOf(issuerRef));
   const material = await cluster.secret(secretName);
   const [leaf] = certificatesOf(material?.certificate ?? "");
   if (!material || !leaf) return undefined;
@@ -65,7 +66,7 @@ async function readLeaf(
     alias,
     ends: Date.parse(leaf.validTo),
     ...(anchors.length > 0 && { caEnds }),
-    ...(issuerRef && renewal && { renewal: { ...renewal, by: await caOf(issuerRef) } }),
+    ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
   };
 }
 
@@ -85,9 +86,10 @@ function renewalTime(certificate: KubeObject | undefined): number | undefined {
 
 async function readCa(ports: KubePorts, namespace: string, ref: IssuerRef, bundle: string): Promise<CaTerm> {
   const label = ref.kind === "ClusterIssuer" ? `ClusterIssuer ${ref.name}` : `${ref.kind} ${namespace}/${ref.name}`;
+  const home = early(caSecretOf(ports, namespace, ref));
   const anchor = await peekCa(ports, namespace, ref);
   if (anchor === undefined) return { label };
-  const renewal = await caRenewal(ports, namespace, ref, anchor);
+  const renewal = await caRenewal(ports, await home, anchor);
   const now = ports.clock.now();
   const trusted = refusedCas(anchor, bundle, now).length === 0;
   const exchange = trusted ? exchangeOf(anchor, bundle, now) : undefined;
@@ -110,11 +112,9 @@ function exchangeOf(anchor: string, bundle: string, now: number): number | undef
  */
 async function caRenewal(
   ports: KubePorts,
-  namespace: string,
-  ref: IssuerRef,
+  home: { namespace: string; name: string } | undefined,
   anchor: string,
 ): Promise<CaTerm["renewal"]> {
-  const home = await caSecretOf(ports, namespace, ref);
   const secret = home && (await ports.kube.get("v1", "Secret", home.namespace, home.name));
   const name = secret?.metadata.annotations?.[ISSUED_FOR];
   if (!home || !secret || !name) return undefined;

@@ -19,11 +19,11 @@ import type {
   Vitals,
 } from "../ports";
 import { withTemplateStorage } from "./claim-template";
-import { readCredentials, tlsOf } from "./credentials";
+import { readCredentials, secretsShown, tlsOf } from "./credentials";
 import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
 import { platformOf } from "./platform";
-import { type Look, type WaitOptions, waitFor } from "./wait";
+import { early, type Look, type WaitOptions, waitFor } from "./wait";
 
 /** Deadline of one call to one member, in milliseconds. */
 export const CALL_DEADLINE_MS = 3000;
@@ -162,6 +162,17 @@ export class Cluster<P extends Ports = Ports> {
       this.forgetCredentials();
       throw error;
     });
+  }
+
+  /** Begins to read the credentials, which saves a round trip if the members turn out to need them. */
+  expectCalls(): void {
+    if (this.tls && isOnKubernetes(this)) void early(this.loadCredentials());
+  }
+
+  /** This cluster, or `other` if that has begun to read the same credentials. */
+  orExpecting(other: Cluster<P>): Cluster<P> {
+    const isSame = this.bundle === other.bundle && secretsShown(this.tls).join() === secretsShown(other.tls).join();
+    return isSame && other.credentials ? other : this;
   }
 
   /** Makes the next call read the credentials again, for example after certificates were reissued. */

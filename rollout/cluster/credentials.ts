@@ -17,10 +17,9 @@ export async function readCredentials(
   const { namespace, name } = cluster.spec;
   const secretName = certificateOf(tls, "client")?.secretName;
   if (!secretName) throw new Error(`${namespace}/${name}: members serve TLS, but no client certificate is known`);
-  const names = (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
   const [live, ...found] = await Promise.all([
     trusted ?? readBundle(cluster),
-    ...names.map((each) => platformOf(cluster.ports).certificates.leaf(cluster.spec, each)),
+    ...secretsShown(tls).map((each) => platformOf(cluster.ports).certificates.leaf(cluster.spec, each)),
   ]);
   const bundle = live ?? (await readDeletedBundle(cluster, tls));
   const material = usableMaterial(cluster, found, bundle);
@@ -33,6 +32,11 @@ export async function readCredentials(
     throw new Error(`ConfigMap ${namespace}/${trustBundleName(cluster.spec)} with the trusted CAs is missing`);
   }
   return { caBundle: bundle, certificate: material.certificate, key: material.key };
+}
+
+/** The Secrets whose certificates a call may show, the best first. */
+export function secretsShown(tls: MemberTls | undefined): string[] {
+  return (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
 }
 
 /**

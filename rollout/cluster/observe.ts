@@ -43,12 +43,15 @@ export function hasKubernetes(observation: Observation): observation is KubeObse
  */
 export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Observation<P>> {
   const listed = early(asked.allPods());
+  // Members usually run with the Secrets of the spec.
+  const likely = asked.withSpec(asked.spec);
+  likely.expectCalls();
   const workload = await readWorkload(asked);
   const liveTls = workload && tlsOf(workload);
   const cluster = asked.asRenderedIn(workload);
   if (!workload) return { cluster, pods: [] };
   const all = await listed;
-  const answer = await askMembers(cluster, workload, all);
+  const answer = await askMembers(cluster.orExpecting(likely), workload, all);
   const size = await readSize(cluster.ports, cluster.spec, workload, answer.members);
   const pods = all.filter(({ ordinal }) => ordinal < size.members).map((pod) => despiteAlarm(pod, answer));
   return { cluster: cluster.ofSize(size.members), workload, size, pods, ...(liveTls && { liveTls }), ...answer };
@@ -57,6 +60,8 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
 type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;
 
 async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<Answer> {
+  // New credentials need new connections, and later questions go to every member.
+  for (const pod of pods) if (pod.ready) void early(cluster.expect(pod));
   try {
     const asked = early(cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
     const members = await cluster.members(pods);

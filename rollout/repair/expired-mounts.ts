@@ -41,15 +41,15 @@ export interface ExpiredMount {
  */
 export type RenewalPhase = "before certificates" | "after certificates";
 
-/** Finds such Secrets. */
-export async function expiredMounts(observation: KubeObservation): Promise<ExpiredMount[]> {
+/** Finds such Secrets. `known`: the result of `mountedSecrets`. */
+export async function expiredMounts(observation: KubeObservation, known?: Map<string, Alias>): Promise<ExpiredMount[]> {
   const { cluster, lastTls } = observation;
   if (!cluster.spec.tls) return [];
-  const mounted = await mountedSecrets(observation);
+  const mounted = known ?? (await mountedSecrets(observation));
   const inspect = async ([secretName, alias]: [string, Alias]): Promise<ExpiredMount[]> => {
     const sameAlias = [...mounted].filter(([, other]) => other === alias).map(([name]) => name);
-    const known = [...secretsFor(cluster.spec.tls, alias), ...sameAlias, ...secretsFor(lastTls, alias)];
-    const others = known.filter((each) => each !== secretName);
+    const all = [...secretsFor(cluster.spec.tls, alias), ...sameAlias, ...secretsFor(lastTls, alias)];
+    const others = all.filter((each) => each !== secretName);
     if (others.length === 0) return [];
     const exists = (await cluster.secret(secretName)) !== undefined;
     if (exists && !(await hasExpired(cluster, secretName))) return [];

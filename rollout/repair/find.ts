@@ -63,8 +63,7 @@ export async function findRepair(
   const lost = lostMember(observation.pods, cluster.spec.replicas);
   const pods = observation.pods.filter((pod) => speaksTls(stageOf(pod.annotations)) && pod.name !== lost);
   if (!observation.workload || !liveTls || pods.length === 0) return undefined;
-  const data = await readRevisions(cluster);
-  const mounted = await mountedLeaves(observation, awaitSecret);
+  const [data, mounted] = await Promise.all([readRevisions(cluster), mountedLeaves(observation, awaitSecret)]);
   const leaves: Leaves = new Map(
     liveTls.certificates.map(({ alias, secretName }) => [alias, mounted.get(secretName)?.material]),
   );
@@ -123,12 +122,15 @@ async function mountedLeaves(
 ): Promise<Map<string, Shown>> {
   const { cluster } = observation;
   const leaves = new Map<string, Shown>();
-  const mounted = [...(await mountedSecrets(observation))];
+  const aliases = await mountedSecrets(observation);
+  const mounted = [...aliases];
   const found = await Promise.all(mounted.map(([name, alias]) => readLeaf(cluster, name, alias, awaitSecret)));
   for (const [index, [secretName, alias]] of mounted.entries())
     leaves.set(secretName, { alias, material: found[index] });
   // The update replaces expired certificates before it restarts a member.
-  for (const { alias, secretName, ready } of hasKubernetes(observation) ? await expiredMounts(observation) : [])
+  for (const { alias, secretName, ready } of hasKubernetes(observation)
+    ? await expiredMounts(observation, aliases)
+    : [])
     if (ready) leaves.set(secretName, { alias, material: ready });
   return leaves;
 }

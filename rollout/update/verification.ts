@@ -70,13 +70,13 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
  */
 export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
   const { spec } = cluster;
+  cluster.expectCalls();
   const verdict = await evaluateGate(cluster);
   if (!verdict.open) return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
-  const pods = await cluster.pods();
-  const workload = await cluster.workload();
-  const old = pods.filter(({ revision }) => workload && revision !== workload.updateRevision);
-  const reasons = old.map((pod) => outdated(pod, workload!));
-  const changed = old.find((pod) => isChangedAfterWalk(pod, workload!));
+  const { workload, pods } = verdict.seen!;
+  const old = pods.filter(({ revision }) => revision !== workload.updateRevision);
+  const reasons = old.map((pod) => outdated(pod, workload));
+  const changed = old.find((pod) => isChangedAfterWalk(pod, workload));
   for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
     const name = memberName(spec, ordinal);
     const member = verdict.members.find((candidate) => candidate.name === name);
@@ -97,7 +97,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
     .map(({ name, id, peerUrls, clientUrls }) => ({ name, id, peerUrls, clientUrls }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const facts = await describe(cluster, members);
-  return { reasons, facts, ...(changed && { changed: outdated(changed, workload!) }) };
+  return { reasons, facts, ...(changed && { changed: outdated(changed, workload) }) };
 }
 
 interface Attempt {

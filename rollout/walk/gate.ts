@@ -1,7 +1,7 @@
 import { memberName, peerUrl } from "../../config";
 import { type Cluster, corruptionText, early, isOnHosts, ordinalOf, readCorruption, wordsFor } from "../cluster";
 import { withAdvice } from "../data";
-import type { LivePod, Member, MemberStatus } from "../ports";
+import type { LivePod, LiveWorkload, Member, MemberStatus } from "../ports";
 import { workloadName } from "./template";
 
 export interface Verdict {
@@ -13,6 +13,14 @@ export interface Verdict {
   leader?: string;
   /** Whether it stays shut until somebody acts. */
   isLasting?: boolean;
+  /** What it is based on, so that callers need not read it again. An open gate has it. */
+  seen?: { workload: LiveWorkload; pods: LivePod[] };
+}
+
+interface Exceptions {
+  exempt: string | undefined;
+  tolerated: string[];
+  removed: string[];
 }
 
 /** The alarm of a member whose database has reached its quota. Until it is disarmed, etcd accepts no writes. */
@@ -35,18 +43,37 @@ export async function evaluateGate(
   removed: string[] = [],
 ): Promise<Verdict> {
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+  return judge(cluster, workload, pods, () => checkMembers(cluster, pods, { exempt, tolerated, removed }));
+}
+
+/** The same without exceptions, for pods that have just been read: it takes one round trip less. */
+export async function evaluateGateFor(cluster: Cluster, pods: LivePod[]): Promise<Verdict> {
+  const checked = early(checkMembers(cluster, pods, { exempt: undefined, tolerated: [], removed: [] }));
+  return judge(cluster, await cluster.workload(), pods, () => checked);
+}
+
+async function judge(
+  cluster: Cluster,
+  workload: LiveWorkload | undefined,
+  pods: LivePod[],
+  check: () => Promise<Verdict>,
+): Promise<Verdict> {
   if (!workload) {
     return shut([`${workloadName(cluster)} does not exist`]);
   }
   if (workload.observedGeneration < workload.generation) {
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);
   }
+  return { ...(await check()), seen: { workload, pods } };
+}
+
+async function checkMembers(cluster: Cluster, pods: LivePod[], exceptions: Exceptions): Promise<Verdict> {
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { ...shut([corruptionText(corruption)]), isLasting: true };
-  const podReasons = checkPods(cluster, pods, [exempt, ...removed]);
+  const podReasons = checkPods(cluster, pods, [exceptions.exempt, ...exceptions.removed]);
   if (podReasons.length > 0) return shut(podReasons);
   try {
-    return await checkVoters(cluster, pods, { exempt, tolerated, removed });
+    return await checkVoters(cluster, pods, exceptions);
   } catch (error) {
     return shut([`the cluster did not answer: ${(error as Error).message}`]);
   }
@@ -84,7 +111,7 @@ function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefine
 async function checkVoters(
   cluster: Cluster,
   pods: LivePod[],
-  { exempt, tolerated, removed }: { exempt: string | undefined; tolerated: string[]; removed: string[] },
+  { exempt, tolerated, removed }: Exceptions,
 ): Promise<Verdict> {
   const reachable = pods.filter((pod) => pod.name !== exempt);
   const old = await cluster.oldPods();

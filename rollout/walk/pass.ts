@@ -13,7 +13,7 @@ import {
 } from "../cluster";
 import { fixedByRestart, guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { ConditionType, LivePod, LiveWorkload, Member } from "../ports";
-import { evaluateGate, type Verdict } from "./gate";
+import { evaluateGate, evaluateGateFor, type Verdict } from "./gate";
 import { type MemberState, memberStates } from "./member-states";
 import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
 import { type Pass, StepWording } from "./plan";
@@ -28,17 +28,23 @@ import { startProblem } from "./versions";
  */
 const GATE_HOLDS_MS = 2000;
 
+/** Reads that begin together count as one moment, unless one takes longer than this. */
+const ONE_MOMENT_MS = 500;
+
 /** A member that takes longer than this to return is not dialled before it is ready: it would save next to nothing. */
 const EXPECTED_MS = 30_000;
 
 /** The members at one moment. */
 interface Look {
+  workload: LiveWorkload | undefined;
   pods: LivePod[];
   members: Member[];
   state: PassState;
   /** Why the member list could not be read, although some members are ready. */
   silence?: string;
 }
+
+type Asked = Partial<Pick<Look, "members" | "silence">>;
 
 /** An answer of the open gate, and its time. */
 interface Opening {
@@ -87,16 +93,18 @@ export class PassWalker {
       this.pass.label,
       restarts.map(({ member }) => member!),
     );
-    for (let turn = await this.next(); turn; turn = await this.next()) await this.perform(turn);
+    let turn = await this.next();
+    while (turn) turn = await this.next(await this.perform(turn));
   }
 
   /**
    * Waits for the next step. The walk continues after a short failure of the API server, and waits for members that are
-   * not healthy yet.
+   * not healthy yet. `last`: the open gate with which the step before has ended; it serves as the first look.
    */
-  private next(): Promise<Turn | undefined> {
+  private next(last?: Verdict): Promise<Turn | undefined> {
+    const known = last?.seen ? [this.lookOf(last.seen, { members: last.members })] : [];
     const find = async (): Promise<{ done: Turn | undefined } | string> => {
-      const look = await this.look();
+      const look = known.pop() ?? (await this.look());
       const step = nextStep(look.state, this.target);
       if (!step) return look.silence ?? { done: undefined };
       if (step.when === "immediately") return this.notShownYet(step) ?? { done: { step, look } };
@@ -115,13 +123,17 @@ export class PassWalker {
 
   private async look(): Promise<Look> {
     const [workload, pods] = await Promise.all([this.cluster.workload(), this.cluster.pods()]);
-    const asked: { members?: Member[]; silence?: string } = await this.cluster.members(pods).then(
+    const asked: Asked = await this.cluster.members(pods).then(
       (members) => ({ members }),
       (error: Error) => (pods.some(({ ready }) => ready) ? { silence: error.message } : {}),
     );
+    return this.lookOf({ workload, pods }, asked);
+  }
+
+  private lookOf({ workload, pods }: Pick<Look, "workload" | "pods">, asked: Asked): Look {
     const states = memberStates(this.cluster.spec, { workload, pods, members: asked.members });
     const state = { members: states, templateSet: this.workload !== undefined };
-    return { pods, members: asked.members ?? [], state, ...(asked.silence && { silence: asked.silence }) };
+    return { workload, pods, members: asked.members ?? [], state, ...(asked.silence && { silence: asked.silence }) };
   }
 
   /**
@@ -141,10 +153,13 @@ export class PassWalker {
     const { clock } = this.cluster.ports;
     const opened = this.opened;
     if (opened && opened.exempt === exempt && clock.monotonic() - opened.at <= GATE_HOLDS_MS) return opened;
-    const verdict = await evaluateGate(this.cluster, exempt);
+    return this.openingOf(await evaluateGate(this.cluster, exempt), exempt);
+  }
+
+  private openingOf(verdict: Verdict, exempt?: string): Opening | string {
     if (!verdict.open) return verdict.reasons.join("; ");
     this.journal.leads(verdict.leader);
-    this.opened = { verdict, exempt, at: clock.monotonic() };
+    this.opened = { verdict, exempt, at: this.cluster.ports.clock.monotonic() };
     return this.opened;
   }
 
@@ -153,29 +168,22 @@ export class PassWalker {
     return this.registered === text ? `the member list does not show it yet: ${text}` : undefined;
   }
 
-  private async perform({ step, look, opening }: Turn): Promise<void> {
+  /** Returns the verdict of the gate if the step ends with one. */
+  private async perform({ step, look, opening }: Turn): Promise<Verdict | undefined> {
     this.registered = undefined;
-    switch (step.kind) {
-      case "template":
-        return this.setTemplate(step);
-      case "move-leader":
-        return this.moveLeader(step, look, opening!.verdict);
-      case "restart":
-        return this.restart(step, look, opening!);
-      default:
-        return this.register(step, look);
-    }
+    if (step.kind === "move-leader") return this.moveLeader(step, look, opening!.verdict);
+    if (step.kind === "restart") return this.restart(step, look, opening!);
+    await (step.kind === "template" ? this.setTemplate(step, look) : this.register(step, look));
+    return undefined;
   }
 
   /** Applies the member template. No pod restarts because of it, since the update strategy is OnDelete. */
-  private async setTemplate(step: NextStep): Promise<void> {
+  private async setTemplate(step: NextStep, { workload: before, pods }: Look): Promise<void> {
     const patientUntil = this.patience();
+    const seen = [pods];
     await this.cluster.wait("the members to accept the template's etcd version", async () => {
-      return (await startProblem(this.cluster, patientUntil)) ?? { done: undefined };
+      return (await startProblem(this.cluster, patientUntil, seen.pop())) ?? { done: undefined };
     });
-    const before = await this.cluster.wait("the workload to be read", async () => ({
-      done: await this.cluster.workload(),
-    }));
     await this.cluster.platform.members.setTemplate(this.manifest);
     this.workload = await awaitTemplate(this.cluster);
     const planned = this.pass.steps.some(({ kind }) => kind === "template");
@@ -208,12 +216,12 @@ export class PassWalker {
     step: NextStep & { kind: "move-leader" },
     { pods }: Look,
     { members }: Verdict,
-  ): Promise<void> {
+  ): Promise<Verdict> {
     const { member: name, heir } = step;
     const heirId = members.find((member) => member.name === heir)?.id;
     const leaderPod = pods.find((pod) => pod.name === name);
     if (!heirId || !leaderPod) throw new FatalError(`${name} leads, and ${heir} cannot take over`);
-    await this.cluster.wait(`leadership to move from ${name} to ${heir}`, async () => {
+    const verdict = await this.cluster.wait(`leadership to move from ${name} to ${heir}`, async () => {
       let opening = await this.openGate(undefined);
       if (typeof opening !== "string" && opening.verdict.leader === name) {
         this.opened = undefined;
@@ -221,15 +229,16 @@ export class PassWalker {
         opening = await this.openGate(undefined);
       }
       if (typeof opening === "string") return opening;
-      if (opening.verdict.leader !== name) return { done: undefined };
+      if (opening.verdict.leader !== name) return { done: opening.verdict };
       this.opened = undefined;
       return `${name} still leads`;
     });
     this.formerLeader = name;
     this.record(step, "", "RestartEtcdPods");
+    return verdict;
   }
 
-  private async restart(step: NextStep & { member: string }, look: Look, opening: Opening): Promise<void> {
+  private async restart(step: NextStep & { member: string }, look: Look, opening: Opening): Promise<Verdict> {
     const { clock } = this.cluster.ports;
     const { member: name } = step;
     const { updateRevision } = this.workload!;
@@ -240,16 +249,18 @@ export class PassWalker {
     const started = clock.monotonic();
     const pod = look.pods.find((candidate) => candidate.name === name);
     if (pod && !pod.terminating) await this.evict(pod, updateRevision, opening.at, look);
-    await this.waitForPod(name, pod?.uid, updateRevision);
+    const seen = [await this.waitForPod(name, pod?.uid, updateRevision)];
     this.opened = undefined;
-    const { at } = await this.cluster.wait("the cluster to be healthy", async () => {
-      const open = await this.openGate(undefined);
+    const { at, verdict } = await this.cluster.wait("the cluster to be healthy", async () => {
+      const pods = seen.pop();
+      const open = pods ? this.openingOf(await evaluateGateFor(this.cluster, pods)) : await this.openGate(undefined);
       return typeof open === "string" ? open : { done: open };
     });
     const durationMs = Math.round(at - started);
     const wasLeader = this.formerLeader === name;
     const restart = { member: name, pass: this.pass.label, durationMs, wasLeader };
     this.record(step, `serving again after ${(durationMs / 1000).toFixed(1)} s`, "RestartEtcdPods", restart);
+    return verdict;
   }
 
   private record(step: NextStep, detail: string, condition: ConditionType, restart?: RestartRecord): void {
@@ -258,18 +269,21 @@ export class PassWalker {
 
   /** Evicts a pod. Every attempt repeats the checks, because an eviction can be blocked for minutes. */
   private async evict(pod: LivePod, revision: string, gatedAt: number, look: Look): Promise<void> {
+    const { clock } = this.cluster.ports;
     let asked = gatedAt;
     const seen = [look.pods];
     const patientUntil = this.patience();
     await this.cluster.wait(`the eviction of ${pod.name}`, async () => {
+      const begun = { at: clock.monotonic(), workload: early(this.cluster.workload()) };
       const newer = await startProblem(this.cluster, patientUntil, seen.pop());
       if (newer) return newer;
-      if (this.cluster.ports.clock.monotonic() - asked > GATE_HOLDS_MS) {
+      if (clock.monotonic() - asked > GATE_HOLDS_MS) {
         const verdict = await evaluateGate(this.cluster, pod.ready ? undefined : pod.name);
         if (!verdict.open) return verdict.reasons.join("; ");
-        asked = this.cluster.ports.clock.monotonic();
+        asked = clock.monotonic();
       }
-      const unseen = refuseForeignTemplate(await this.cluster.workload(), revision);
+      const isFresh = clock.monotonic() - begun.at <= ONE_MOMENT_MS;
+      const unseen = refuseForeignTemplate(await (isFresh ? begun.workload : this.cluster.workload()), revision);
       if (unseen) return unseen;
       const answer = await this.cluster.platform.members.restart(this.cluster.spec, pod);
       return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: undefined };
@@ -280,11 +294,13 @@ export class PassWalker {
     return this.cluster.ports.clock.monotonic() + SILENT_MS;
   }
 
-  private async waitForPod(name: string, oldUid: string | undefined, revision: string): Promise<void> {
+  /** Returns the pods of all members as soon as this one is ready. */
+  private async waitForPod(name: string, oldUid: string | undefined, revision: string): Promise<LivePod[]> {
     const { clock } = this.cluster.ports;
     const expectedUntil = clock.monotonic() + EXPECTED_MS;
-    const look = async (): Promise<{ done: undefined } | string> => {
-      const pod = (await this.cluster.pods()).find((candidate) => candidate.name === name);
+    const look = async (): Promise<{ done: LivePod[] } | string> => {
+      const pods = await this.cluster.pods();
+      const pod = pods.find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
       if (pod.uid === oldUid) return "its old pod is still there";
       if (pod.revision !== revision)
@@ -298,7 +314,7 @@ export class PassWalker {
         await restoreFromCopy(this.cluster);
       }
       if (!pod.ready) return withAdvice(this.cluster.spec, pod.trouble ?? "its pod is not ready");
-      return { done: undefined };
+      return { done: pods };
     };
     return this.cluster
       .wait(`${name} to be ready`, look, followingMembers(this.cluster))

@@ -32,7 +32,7 @@ export async function prepareVersion(
   const live = await awaitVersions(cluster, restarts(plan) ? from : undefined);
   const { before, after } = planVersions(cluster.spec, live, restarts(plan));
   await perform(cluster, before, journal);
-  if (restarts(plan) && live.members.length > 0) await awaitNeighbour(cluster);
+  if (restarts(plan) && live.members.length > 0) await awaitNeighbour(cluster, before.length === 0 ? [live] : []);
   return after;
 }
 
@@ -54,10 +54,15 @@ export async function settleVersion(cluster: Cluster, planned: VersionStep[], jo
   await perform(cluster, [...before, ...after], journal);
 }
 
+async function askVersions(cluster: Cluster): Promise<LiveVersions> {
+  cluster.expectCalls();
+  return readVersions(cluster, await cluster.pods());
+}
+
 /** The members' versions as soon as one reports its own: the only member may be away for a moment. */
 export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | undefined> {
   const look = async () => {
-    const live = await readVersions(cluster, await cluster.pods());
+    const live = await askVersions(cluster);
     return live.members.length > 0 ? { done: live } : "no member answers";
   };
   return cluster.wait("a member to answer", look, { ...POLL, deadlineMs: SILENT_MS }).catch(() => undefined);
@@ -66,7 +71,7 @@ export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | unde
 /** Waits for the members' versions: without an answer, no member may be restarted with another minor release. */
 function awaitVersions(cluster: Cluster, from: string | undefined): Promise<LiveVersions> {
   const look = async () => {
-    const live = await readVersions(cluster, await cluster.pods());
+    const live = await askVersions(cluster);
     const [problem] = silenceProblem(cluster.spec, live, from);
     return problem ? problem.rule : { done: live };
   };
@@ -109,7 +114,7 @@ type ReasonOf = (live: LiveVersions) => Promise<string | undefined>;
 
 function awaitStep(cluster: Cluster, what: string, reasonOf: ReasonOf): Promise<void> {
   const look = async () => {
-    const live = await readVersions(cluster, await cluster.pods());
+    const live = await askVersions(cluster);
     if (live.silent.length > 0) return `${live.silent.join(", ")} does not answer`;
     return (await reasonOf(live)) ?? { done: undefined };
   };
@@ -167,12 +172,13 @@ async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<
 /**
  * Waits until the cluster's version is at most one minor release away from the target, as members require. After an
  * upgrade, the cluster follows within seconds. Members that do not answer are ignored: the walk may be what fixes them.
+ * `known`: answers that are still fresh.
  */
-async function awaitNeighbour(cluster: Cluster): Promise<void> {
+async function awaitNeighbour(cluster: Cluster, known: LiveVersions[]): Promise<void> {
   const target = minorOf(cluster.spec.version);
   const what = `the cluster to speak etcd ${nextMinor(target, -1)} or ${target}`;
   const look = async () => {
-    const now = clusterRelease(await readVersions(cluster, await cluster.pods()));
+    const now = clusterRelease(known.pop() ?? (await askVersions(cluster)));
     return now === undefined || Math.abs(minorsBetween(now, target)) <= 1 ? { done: undefined } : `it speaks ${now}`;
   };
   await cluster.wait(what, look, POLL);

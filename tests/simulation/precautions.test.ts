@@ -85,7 +85,7 @@ describe("the engine with one of its precautions taken out", () => {
     ],
     [
       "no gate",
-      () => jest.spyOn(gates, "evaluateGate").mockImplementation(openGate),
+      () => ["evaluateGate", "evaluateGateFor"].map((name) => jest.spyOn(gates, name).mockImplementation(openGate)),
       drawn(["template"]),
       /is restarted while|was not reached/,
     ],
@@ -143,7 +143,8 @@ describe("the engine with one of its precautions taken out", () => {
 
   /** Lets everything pass that answers. */
   async function openGate(cluster: Cluster): Promise<gates.Verdict> {
-    const members = await cluster.members(await cluster.pods()).catch(() => []);
-    return { open: true, reasons: [], members };
+    const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+    const members = await cluster.members(pods).catch(() => []);
+    return { open: true, reasons: [], members, seen: { workload, pods } };
   }
 });

@@ -60,7 +60,7 @@ export class EtcdAdapter implements EtcdPort {
   #channels: Channels;
   #pages: Pages;
   #view: View | undefined;
-  /** Uids of the pods that `expect` dials, or has reached. */
+  /** Uids of the pods that `expect` dials now. */
   readonly #expected = new Set<string>();
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
@@ -208,12 +208,17 @@ export class EtcdAdapter implements EtcdPort {
     }
   }
 
-  /** Opens the connections to both ports of the member. */
+  /** Opens the missing connections to both ports of the member. A view leaves that to whoever reads ahead. */
   async expect(member: MemberAddress, deadlineMs: number): Promise<void> {
     const { uid } = member;
-    if (!uid || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
+    if (!uid || this.#view || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
     this.#expected.add(uid);
-    await this.versions(member, deadlineMs).catch(() => this.#expected.delete(uid));
+    await Promise.allSettled([
+      this.#channels.has(member) ||
+        this.#channels.read(member, this.#asUser(member, "status", deadlineMs, statusVersions)),
+      this.#pages.has(member) || this.#pages.read(member, "/metrics", this.#allowed(deadlineMs)),
+    ]);
+    this.#expected.delete(uid);
   }
 
   /** See `probeMember`. */

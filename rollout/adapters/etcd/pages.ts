@@ -13,9 +13,13 @@ export class Pages {
 
   constructor(private readonly transport: Transport) {}
 
+  has(pod: PodAddress): boolean {
+    return this.#idle.has(keyOf(pod));
+  }
+
   /** @throws EtcdError with code `UNAVAILABLE` */
   async read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
-    const key = `${pod.namespace}/${pod.pod}/${pod.uid}`;
+    const key = keyOf(pod);
     const ask = async (stream: Duplex): Promise<string> => {
       try {
         if (!stream.writable) throw new Error("the connection was closed");
@@ -49,4 +53,8 @@ export class Pages {
     this.#take(key)?.destroy();
     this.#idle.set(key, { stream, timer: setTimeout(() => this.#take(key)?.destroy(), IDLE_MS).unref() });
   }
+}
+
+function keyOf({ namespace, pod, uid }: PodAddress): string {
+  return `${namespace}/${pod}/${uid}`;
 }

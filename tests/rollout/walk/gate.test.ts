@@ -80,12 +80,11 @@ test.each<[string, (scenario: Scenario) => void, string]>([
   ],
   [
     "a pod that cannot start",
-    (s) =>
-      void Object.assign(pod(s, 1), {
-        ready: false,
-        readyFrom: Number.POSITIVE_INFINITY,
-        trouble: "ImagePullBackOff: no such image",
-      }),
+    (s) => {
+      // A pod without a container is not probed.
+      jest.spyOn(s.world, "probe").mockImplementation(() => {});
+      Object.assign(pod(s, 1), { ready: false, trouble: "ImagePullBackOff: no such image" });
+    },
     "db-1: is not ready (ImagePullBackOff: no such image)",
   ],
   [

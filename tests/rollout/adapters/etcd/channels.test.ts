@@ -62,7 +62,11 @@ describeWithEtcd("connections to a member", () => {
     transport.before = async () => {};
     await Promise.all([etcd.expect(pod, 5000), etcd.expect(pod, 5000)]);
     await Promise.all([etcd.status(pod, 5000), etcd.identity(pod, 5000)]);
+    await etcd.expect(pod, 5000);
     expect(opened).toHaveLength(2);
+    // Other credentials need another handshake, but the metrics port has none.
+    await etcd.expect({ ...pod, credentials: { caBundle: "other" } }, 5000);
+    expect(opened).toHaveLength(3);
   });
 
   test.each([

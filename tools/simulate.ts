@@ -121,7 +121,7 @@ function document(counts: Counts, { total, files }: ReturnType<typeof readCovera
   return `# Simulation
 
 The dynamic providers and the engine run in virtual time while things go wrong. Made by \`make simulate\`;
-\`make test-unit\` runs a part of the schedules.
+\`make test-unit\` runs a part of the schedules, and kills the longer operations at only some of their steps.
 
 [Stand-ins](../reference/support.md#stand-ins): Kubernetes, cert-manager, etcd, hosts and Pulumi are our own models (\`tests/world\`).
 

@@ -1,9 +1,10 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { spawnInBackground } from "./background.ts";
+import { cachedFolder, hash, hashFolder } from "./cache.ts";
 import { missingAbilities } from "./cluster/capabilities.ts";
 import { repository } from "./cluster/clone.ts";
 import { down } from "./cluster/down.ts";
@@ -122,8 +123,17 @@ function simulation(behind?: Promise<unknown>): Promise<Tally> {
   return jest("simulated world", [parallel, ...limit, SIMULATION], process.env, { behind });
 }
 
-function emptyMachine(aside = false): Promise<Tally> {
-  return jest("an empty machine", [EMPTY_MACHINE], process.env, { aside });
+/** `isAside`: as a part of `make test`, which does not fetch again what this machine has fetched with the same code. */
+async function emptyMachine(isAside = false): Promise<Tally> {
+  const files = ["package-lock.json", `${EMPTY_MACHINE}.test.ts`].map((file) => readFileSync(join(repository, file)));
+  const passed = cachedFolder("fetched", hash(hashFolder(join(repository, "tools")), ...files));
+  if (isAside && existsSync(passed)) {
+    report("an empty machine: not repeated, since tools/ and package-lock.json are as in its last run");
+    return none;
+  }
+  const tally = await jest("an empty machine", [EMPTY_MACHINE], process.env, { aside: isAside });
+  if (tally.passed > 0 && tally.failures.length === 0) mkdirSync(passed, { recursive: true });
+  return tally;
 }
 
 /** Runs them at the same time: one waits for the network, the other for members. */

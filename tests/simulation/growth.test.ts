@@ -2,6 +2,7 @@ import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { Cluster, observe } from "../../rollout/cluster";
 import { type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 import { override } from "../world/override";
 import { searchVolumes } from "../world/search";
 
@@ -74,7 +75,7 @@ test.each([3, 5])(
       const scenario = await grow(to, [kill]);
       scenario.verify();
       return scenario;
-    });
+    }, QUICK_STRIDE);
     expect(steps).toBeGreaterThan(3);
   },
   600_000,

@@ -4,7 +4,7 @@ import type { HostFault, HostFaultKind } from "../world/hosts/faults";
 import { HostsScenario } from "../world/hosts/scenario";
 import { type HostSchedule, liveOnHosts } from "../world/hosts/schedule";
 import { liveThroughOnHosts, searchOnHosts } from "../world/hosts/search";
-import { killEverywhere } from "../world/killed";
+import { killEverywhere, QUICK_STRIDE } from "../world/killed";
 
 test("changes of hosts under faults", () => searchOnHosts(), 3_600_000);
 
@@ -127,7 +127,7 @@ test.each([
       scenario.verify();
       expect(scenario.invariants.evictions).toEqual([]);
       return scenario;
-    }),
+    }, QUICK_STRIDE),
   600_000,
 );
 

@@ -2,7 +2,7 @@ import "../world/hosts/commands";
 import "../world/quick";
 import type { HostFault } from "../world/hosts/faults";
 import { HostsScenario } from "../world/hosts/scenario";
-import { killEverywhere } from "../world/killed";
+import { killEverywhere, QUICK_STRIDE } from "../world/killed";
 
 /** Defragments three members on hosts, with these faults. */
 async function defragment(faults: HostFault[], isFull: boolean): Promise<HostsScenario> {
@@ -32,7 +32,7 @@ test("killed at every step, it goes on with the next member", async () => {
     expect(scenario.invariants.defragmentations.length).toBeLessThanOrEqual(4);
     expect(kill.change).toBeLessThan(200);
     return scenario;
-  });
+  }, QUICK_STRIDE);
 }, 600_000);
 
 test("a value that a reverted commit brings back defragments nobody", async () => {

@@ -2,6 +2,7 @@ import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { carryOut, previewRollout } from "../../rollout";
 import { type Fault, killEverywhere, OWNER, plainSpec, Scenario, tlsSpec } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 import { searchVolumes } from "../world/search";
 
 const recovering = (spec: EtcdSpec, recover: string): EtcdSpec => ({ ...spec, rollout: { ...spec.rollout, recover } });
@@ -97,7 +98,7 @@ test.each([0, 1])(
       const scenario = await recover(left, 3, [kill]);
       scenario.verify();
       return scenario;
-    });
+    }, QUICK_STRIDE);
     expect(killed).toBeGreaterThan(10);
   },
   600_000,

@@ -1,6 +1,7 @@
 import "../world/quick";
 import fc from "fast-check";
 import { killEverywhere, type ReplacementSchedule, replaceMember, replacementSchedule } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 
 const BASE: ReplacementSchedule = { replicas: 3, specs: "tls", ordinal: 1, lost: true, faults: [], durations: [20] };
 
@@ -31,7 +32,7 @@ describe("killed at every step", () => {
         const scenario = await replaceMember({ ...BASE, ...drawn, faults: [kill] });
         scenario.verify();
         return scenario;
-      });
+      }, QUICK_STRIDE);
       expect(changes).toBeGreaterThan(8);
     },
     600_000,

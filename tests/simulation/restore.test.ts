@@ -2,6 +2,7 @@ import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { previewRollout } from "../../rollout";
 import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 import { searchVolumes } from "../world/search";
 
 const SNAPSHOT = "db-20260101T030000Z.db";
@@ -95,7 +96,7 @@ test.each([
       next.verify();
       expect(next.world.jobs.restored).toBe(SNAPSHOT);
       return next;
-    });
+    }, QUICK_STRIDE);
     expect(killed).toBeGreaterThan(10);
   },
   600_000,
@@ -163,7 +164,7 @@ test("killed at every step", async () => {
     scenario.verify();
     expect(scenario.world.jobs.restored).toBe(SNAPSHOT);
     return scenario;
-  });
+  }, QUICK_STRIDE);
   expect(killed).toBeGreaterThan(15);
 }, 600_000);
 

@@ -1,6 +1,7 @@
 import "../world/quick";
 import fc from "fast-check";
 import { givenSpec, killEverywhere, ownCaSpec, plainSpec, resize, Scenario, sizeSchedule, tlsSpec } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 import { durations } from "../world/schedule";
 
 const numRuns = 5;
@@ -49,7 +50,7 @@ describe("killed at every step", () => {
           const scenario = await resize({ ...schedule, faults: [kill] });
           scenario.verify();
           return scenario;
-        });
+        }, QUICK_STRIDE);
         expect(steps).toBeGreaterThan(8);
       }
     },

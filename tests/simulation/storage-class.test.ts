@@ -2,6 +2,7 @@ import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { previewRollout } from "../../rollout";
 import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import { QUICK_STRIDE } from "../world/killed";
 import { searchVolumes } from "../world/search";
 
 const inClass = (spec: EtcdSpec, className: string, more: Partial<EtcdSpec["storage"]> = {}): EtcdSpec => ({
@@ -147,7 +148,7 @@ test.each([
       const scenario = await move(3, [kill], revert, [...contested]);
       scenario.verify();
       return scenario;
-    });
+    }, QUICK_STRIDE);
     expect(killed).toBeGreaterThan(10);
   },
   600_000,

@@ -6,20 +6,28 @@ export interface Kill {
   choice: number;
 }
 
+/** For long operations: `make simulate` kills around every change, and other runs around every third. */
+export const QUICK_STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : 3;
+
 /**
  * Kills the engine around its first change, its second, and so on until it ends before the kill comes. Returns the number of
- * changes. `stride`: only around every so many.
+ * changes. `stride`: only around every so many, and around the last.
  */
 export async function killEverywhere(
   live: (kill: Kill) => Promise<{ failures: string[] }>,
   stride = 1,
 ): Promise<number> {
-  for (let change = 0; ; change += stride) {
+  const isKilledAround = async (change: number): Promise<boolean> => {
     let killed = false;
     for (const kind of ["kill-before", "kill-after"] as const) {
       const { failures } = await live({ kind, change, call: 0, choice: 0 });
       killed ||= failures.includes("killed");
     }
-    if (!killed) return change;
-  }
+    return killed;
+  };
+  let end = 0;
+  while (await isKilledAround(end)) end += stride;
+  const skippedFrom = Math.max(0, end - stride + 1);
+  while (end > skippedFrom && !(await isKilledAround(end - 1))) end -= 1;
+  return end;
 }

@@ -6,8 +6,8 @@ import { type Change, type Schedule, schedule } from "./schedule";
 import { SIZE_FAULTS } from "./sizes";
 import { Tally } from "./tally";
 
-/** In each of the five files that search. `make simulate` searches longer. */
-const SCHEDULES = 400;
+/** In each of the files that search. `make simulate` searches longer. */
+const SCHEDULES = 200;
 
 /**
  * Searches for a schedule that breaks a promise. Where, and for how long: ROLLOUT_SCHEDULES=50000; ROLLOUT_SEED and

@@ -10,6 +10,9 @@ export function describeOnCluster(name: string, body: () => void, lack?: () => s
   else describe.skip(`${name} [skipped: ${reason}]`, body);
 }
 
+/** Ends a step that hangs. Most steps run Pulumi, which yields the processor to everything else. */
+const STEP_MS = 300_000;
+
 /** Has the parameters of `test`. */
 export type Step = (name: string, body: () => Promise<void> | void, timeoutMs?: number) => void;
 
@@ -19,7 +22,7 @@ export type Step = (name: string, body: () => Promise<void> | void, timeoutMs?: 
  */
 export function steps(): Step {
   let failed: string | undefined;
-  return (name, body, timeoutMs) => {
+  return (name, body, timeoutMs = STEP_MS) => {
     test(
       name,
       async () => {

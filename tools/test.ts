@@ -125,10 +125,11 @@ function simulation(behind?: Promise<unknown>): Promise<Tally> {
 
 /** `isAside`: as a part of `make test`, which does not fetch again what this machine has fetched with the same code. */
 async function emptyMachine(isAside = false): Promise<Tally> {
-  const files = ["package-lock.json", `${EMPTY_MACHINE}.test.ts`].map((file) => readFileSync(join(repository, file)));
+  const inputs = ["package.json", "package-lock.json", ".npmrc", `${EMPTY_MACHINE}.test.ts`];
+  const files = inputs.map((file) => readFileSync(join(repository, file)));
   const passed = cachedFolder("fetched", hash(hashFolder(join(repository, "tools")), ...files));
   if (isAside && existsSync(passed)) {
-    report("an empty machine: not repeated, since tools/ and package-lock.json are as in its last run");
+    report("an empty machine: not repeated, since tools/ and the files for npm are as in its last run");
     return none;
   }
   const tally = await jest("an empty machine", [EMPTY_MACHINE], process.env, { aside: isAside });

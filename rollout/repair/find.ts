@@ -128,10 +128,8 @@ async function mountedLeaves(
   for (const [index, [secretName, alias]] of mounted.entries())
     leaves.set(secretName, { alias, material: found[index] });
   // The update replaces expired certificates before it restarts a member.
-  for (const { alias, secretName, ready } of hasKubernetes(observation)
-    ? await expiredMounts(observation, aliases)
-    : [])
-    if (ready) leaves.set(secretName, { alias, material: ready });
+  const expired = hasKubernetes(observation) ? await expiredMounts(observation, aliases) : [];
+  for (const { alias, secretName, ready } of expired) if (ready) leaves.set(secretName, { alias, material: ready });
   return leaves;
 }
 

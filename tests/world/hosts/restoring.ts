@@ -57,7 +57,8 @@ export async function restoreOnHosts(scenario: HostsScenario, faults: HostFault[
   world.timeline.advance(10_000);
   const last = await follow(scenario, { ...BACKED_UP, restore }, faults, revert);
   const isDeclined = scenario.failures.some((failure) => failure.includes("No later update acts on this value"));
-  if (last?.restore && !isDeclined && world.data.base.origin !== restore)
-    invariants.fail(`the cluster has other data than ${restore}`);
+  const isReverted = revert && scenario.failures.includes("killed");
+  const isDue = scenario.faults.killsAlone ? !isReverted : last?.restore && !isDeclined;
+  if (isDue && world.data.base.origin !== restore) invariants.fail(`the cluster has other data than ${restore}`);
   return scenario;
 }

@@ -20,6 +20,7 @@ import { apply, kubectl } from "./kubectl.ts";
 import { chooseAddresses, connect, writeInNetwork } from "./network.ts";
 import { certManagerNamespace, storageClass } from "./objects.ts";
 import { APPS_OPENAPI, derivedDefinition, kubeDbDefinition } from "./petset-definition.ts";
+import { weighPods } from "./pod-weight.ts";
 import { apiServerReady, dnsAnswers, everythingWorks, nodeReady } from "./ready.ts";
 import { firstNode, fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
 import { start } from "./supervisor.ts";
@@ -54,6 +55,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
     ]);
     const settings = await runningOrFresh(options);
     await startEverything(settings, petSets);
+    weighPods();
     const workers = (settings.workers ?? []).filter((worker) => isRunning(worker.keeper));
     if (workers.length > 0)
       await step("starting the other nodes", () => Promise.all(workers.map((worker) => startWorker(settings, worker))));

@@ -14,7 +14,8 @@ import { expectWalk } from "./walk";
 /** Lines that one sees at a glance. */
 const PAGE = 45;
 
-const OPERATION_TIMEOUT_MS = 12 * 60_000;
+/** Ends an operation that hangs. It includes the wait for the clients of another file. */
+const OPERATION_TIMEOUT_MS = 20 * 60_000;
 
 /** Carries out a change while clients write, and tests everything that must hold during and after it. */
 export function describeChange(title: string, step: Step, scenario: () => Scenario, change: Change): void {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type RequestOptions, request } from "node:https";
+import { Agent, type RequestOptions, request } from "node:https";
 import { KubeConfig } from "@kubernetes/client-node";
 
 /** A Kubernetes object as the API server returns it. */
@@ -54,6 +54,8 @@ export class ApiError extends Error {
 export class Kube {
   readonly config = new KubeConfig();
   readonly #paths = new Map<string, string>();
+  /** For reads, which tests repeat several times a second: a handshake costs both sides more than the answer. */
+  readonly #kept = new Agent({ keepAlive: true, timeout: 5000 });
 
   constructor(readonly kubeconfig: string) {
     this.config.loadFromFile(kubeconfig);
@@ -198,7 +200,11 @@ export class Kube {
     await this.config.applyToHTTPSOptions(options);
     const contentType = body && { "content-type": type };
     options.headers = { ...options.headers, accept: "application/json", ...contentType };
-    const { status, text } = await send(url, options, body && JSON.stringify(body));
+    const fresh = () => send(url, options, body && JSON.stringify(body));
+    const isDirect = options.agent?.constructor === Agent;
+    // A kept connection may have ended meanwhile.
+    const kept = () => send(url, { ...options, agent: this.#kept }).catch(fresh);
+    const { status, text } = await (method === "GET" && isDirect ? kept() : fresh());
     if (status > 299) throw new ApiError(status, `${method} ${path}: ${status}: ${messageOf(text)}`);
     return JSON.parse(text) as T;
   }

@@ -7,6 +7,7 @@ import { type PodEvent, passes, restarts, type SecretEvent } from "../evidence/t
 import { CredentialMirror } from "../load/credentials";
 import type { Inspection } from "../load/etcd-writer";
 import { type Leadership, leaderships } from "../load/leadership";
+import { inTurn } from "../load/turn";
 import { Clients, RETRIES, type WriterResult } from "../load/writers";
 import { reportRow } from "../reports/report";
 import type { Scenario } from "../scenario";
@@ -33,7 +34,11 @@ export interface Observed {
 }
 
 /** Runs `operate` while clients write, and inspects the cluster afterwards. Logs go to the scenario's folder `name`. */
-export async function underLoad<T>(
+export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promise<T & Observed> {
+  return inTurn(() => withClients(...args));
+}
+
+async function withClients<T>(
   scenario: Scenario,
   name: string,
   { from, to, retry }: Load,

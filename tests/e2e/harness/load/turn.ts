@@ -1,0 +1,28 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { workFolder } from "../cluster/environment";
+
+/** Three members and their clients keep almost one core busy, and the update and the control plane need another. */
+const AT_ONCE = Math.max(1, availableParallelism() >> 1);
+
+/**
+ * Runs `work` when few enough other test files have clients that write. On an overloaded machine writes fail whatever the
+ * product does. The lock ends with this process.
+ */
+export async function inTurn<T>(work: () => Promise<T>, folder = workFolder, atOnce = AT_ONCE): Promise<T> {
+  mkdirSync(folder, { recursive: true });
+  const file = join(folder, `turn-${Number(process.env.JEST_WORKER_ID ?? 0) % atOnce}.lock`);
+  const holder = spawn("flock", [file, "sh", "-c", "echo; exec cat"], { stdio: ["pipe", "pipe", "inherit"] });
+  const ended = once(holder, "exit");
+  const isHeld = await Promise.race([once(holder.stdout, "data").then(() => true), ended.then(() => false)]);
+  if (!isHeld) throw new Error(`${file} could not be locked`);
+  try {
+    return await work();
+  } finally {
+    holder.stdin.end();
+    await ended;
+  }
+}

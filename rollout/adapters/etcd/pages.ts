@@ -46,13 +46,19 @@ export class Pages {
     const kept = this.#idle.get(key);
     this.#idle.delete(key);
     clearTimeout(kept?.timer);
-    return kept?.stream;
+    return kept?.stream.off("end", close);
   }
 
   #keep(key: string, stream: Duplex): void {
     this.#take(key)?.destroy();
+    stream.on("end", close).resume();
     this.#idle.set(key, { stream, timer: setTimeout(() => this.#take(key)?.destroy(), IDLE_MS).unref() });
   }
+}
+
+/** A channel of SSH stays writable after the member has closed it, and a request on it would wait for its deadline. */
+function close(this: Duplex): void {
+  this.destroy();
 }
 
 function keyOf({ namespace, pod, uid }: PodAddress): string {

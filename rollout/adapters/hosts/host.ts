@@ -21,20 +21,19 @@ import {
   type UnitPlace,
 } from "../../../manifests";
 import type { LivePod, Schedule } from "../../ports";
-import { tryGet } from "../etcd";
+import { type HttpAnswer, tryGet } from "../etcd";
 import { lastError } from "../exit-reason";
 import { expandHome } from "../home";
 import { ForeignMember, readRunning, runningScript } from "./adoption";
 import { stampOf } from "./copied-binary";
 import { HostError } from "./host-error";
+import { Readiness } from "./readiness";
 import { activateScript, inspectScript, sectionsOf, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
 import { nameIn } from "./verified-name";
 
 /** Enough for a large binary over a slow connection. */
 const UPLOAD_TIMEOUT_MS = 600_000;
-
-const READYZ_TIMEOUT_MS = 5000;
 
 export interface HostState {
   /** Annotations of the template from which the running process was started; absent if none runs. */
@@ -135,6 +134,7 @@ export function linesOf(text: string): string[] {
 
 /** One host of the cluster. */
 export class Host {
+  readonly #readiness = new Readiness((path, timeoutMs) => this.#page(path, timeoutMs));
   constructor(
     readonly ssh: Ssh,
     readonly place: HostSpec,
@@ -223,7 +223,8 @@ export class Host {
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
     const alias = isUpToDate && hash === installed[TEMPLATE_HASH] && { [TEMPLATE_HASH]: next![TEMPLATE_HASH]! };
-    const serves = () => this.ssh.memory?.recall([this.name], () => this.#serves()) ?? this.#serves();
+    const serves = () =>
+      this.ssh.memory?.recall([this.name], () => this.#readiness.isReady()) ?? this.#readiness.isReady();
     const ready = running !== undefined && !terminating && (await serves());
     return {
       name: this.name,
@@ -294,12 +295,10 @@ export class Host {
     return [];
   }
 
-  /** Whether the member is ready: /readyz needs a leader. */
-  async #serves(): Promise<boolean> {
+  async #page(path: string, timeoutMs: number): Promise<HttpAnswer | undefined> {
     const address = metricsAddress(this.place);
     const connection = await this.ssh.forward(address, METRICS_PORT).catch(() => undefined);
-    const answer = connection && (await tryGet(connection, address, "/readyz", READYZ_TIMEOUT_MS));
-    return answer?.status === 200;
+    return connection && tryGet(connection, address, path, timeoutMs);
   }
 
   #trouble(service: Record<string, string>, log: string): string {

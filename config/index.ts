@@ -24,6 +24,7 @@ export {
   type PemLeaf,
   readCas,
   readLeaf,
+  remembered,
   type SavedFile,
   samePem,
   unusableKey,

@@ -29,7 +29,8 @@ type Issue = z.core.$ZodIssue;
  */
 export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, unknown>): z.output<T> {
   const present = Object.fromEntries(Object.entries(raw).filter(([, value]) => value !== null && value !== undefined));
-  const parsed = schema.safeParse(present);
+  // A process reads few configs, so compiling a parser would not pay.
+  const parsed = schema.safeParse(present, { jitless: true });
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.flatMap((issue) => problemsOf(issue, present, schema));
   throw new ConfigError(problems.map(withoutSecret));

@@ -1,14 +1,13 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { remembered } from "../../config";
 import { type CertificateProfile, profileOf } from "./profile";
 
-/** Parsing takes milliseconds, and every check of a chain reads the same few certificates. */
-const profiles = new Map<string, CertificateProfile>();
-const KEPT_PROFILES = 1000;
+const parsed = remembered(String, (block: string) => new X509Certificate(block));
 
 /** All certificates of a PEM text, in their order. */
 export function certificatesOf(pem: string): X509Certificate[] {
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g) ?? [];
-  return blocks.map((block) => new X509Certificate(block));
+  return blocks.map(parsed);
 }
 
 /**
@@ -58,9 +57,7 @@ export function isSignedBy(issuer: X509Certificate, certificate: X509Certificate
 }
 
 /** The fields of a certificate that decide whether a chain is valid. */
-export function readProfile(certificate: X509Certificate): CertificateProfile {
-  const known = profiles.get(certificate.fingerprint256) ?? profileOf(certificate);
-  if (profiles.size >= KEPT_PROFILES) profiles.clear();
-  profiles.set(certificate.fingerprint256, known);
-  return known;
-}
+export const readProfile: (certificate: X509Certificate) => CertificateProfile = remembered(
+  ({ fingerprint256 }) => fingerprint256,
+  profileOf,
+);

@@ -1,4 +1,4 @@
-import { type EtcdSpec, orFault, readCas } from "../../../config";
+import { type EtcdSpec, orFault, readCas, remembered } from "../../../config";
 import { FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION } from "../../../manifests";
 import type {
   ApplyOptions,
@@ -299,9 +299,11 @@ function label(kind: string, namespace: string | undefined, name?: string): stri
 /** Issuers pass on their CA as somebody has saved it. What cannot be read is left to the engine, which says why. */
 function caIn(base64: string | undefined): string | undefined {
   if (!base64) return undefined;
-  const pem = orFault(() => readCas(Buffer.from(base64, "base64")));
+  const pem = casOf(base64);
   return typeof pem === "string" ? pem : decode(base64);
 }
+
+const casOf = remembered(String, (base64: string) => orFault(() => readCas(Buffer.from(base64, "base64"))));
 
 function decode(base64: string | undefined): string | undefined {
   return base64 === undefined ? undefined : Buffer.from(base64, "base64").toString();

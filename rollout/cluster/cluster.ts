@@ -40,7 +40,7 @@ const MOVE_LEADER_DEADLINE_MS = 4000;
 export class Cluster<P extends Ports = Ports> {
   readonly platform: Platform;
   private credentials: Promise<ClientCredentials> | undefined;
-  private user: EtcdUser | undefined;
+  private user: Promise<EtcdUser> | undefined;
 
   constructor(
     readonly ports: P,
@@ -151,8 +151,11 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   private async loadUser(auth: AuthSpec): Promise<EtcdUser | undefined> {
-    if (isOnKubernetes(this)) this.user ??= await readUser(this.ports, this.spec.namespace, auth);
-    return this.user;
+    if (isOnKubernetes(this)) this.user ??= readUser(this.ports, this.spec.namespace, auth);
+    return this.user?.catch((error: Error) => {
+      this.user = undefined;
+      throw error;
+    });
   }
 
   /** The client certificate and the trust bundle. They are read from the cluster once, and kept in memory only. */

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { previewRollout, previewTrust, Refusal } from "../../../rollout";
+import { Cluster, observe } from "../../../rollout/cluster";
 import type { Ports } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 import { override } from "../../world/override";
@@ -36,6 +37,16 @@ async function refusal(scenario: Scenario, next: EtcdSpec): Promise<string> {
 }
 
 describe("if etcd's authentication is on,", () => {
+  test("one look at the members reads the user's Secret once", async () => {
+    const scenario = await authenticated(plainSpec());
+    let reads = 0;
+    const { members } = await scenario.faults.run((ports) => {
+      const get = async () => ++reads && secret(USER);
+      return observe(new Cluster({ ...ports, kube: { ...ports.kube, get } }, plainSpec(3, auth)));
+    });
+    expect([members?.length, reads]).toEqual([3, 1]);
+  });
+
   test("a preview without a configured user is refused, with the config path and the command that creates the Secret", async () => {
     const scenario = await authenticated(plainSpec());
     for (const next of [plainSpec(), tlsSpec()]) {

@@ -155,8 +155,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   }
 
   private declareChildren(name: string, args: EtcdClusterArgs, given: ClusterArgs) {
-    const place = { name, parent: this, connection: connectionOf(this, name) };
-    const identity = this.declareIdentity(place, given, offeredVersion(args));
+    const own = { name, parent: this, connection: connectionOf(this, name) };
+    const identity = this.declareIdentity(own, given, offeredVersion(args));
+    const place = { ...own, first: identity };
     const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
     const { namespace, services, objects } = this.declareSurroundings(place, given, cluster, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];

@@ -45,6 +45,8 @@ export interface Place extends Pick<DynamicOptions, "connection"> {
   /** The component's name. The children's names begin with it. */
   name: string;
   parent: pulumi.Resource;
+  /** The child that Pulumi checks before all others. */
+  first?: pulumi.Resource;
 }
 
 export interface IdentityArgs {

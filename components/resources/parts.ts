@@ -6,9 +6,10 @@ export class Part extends pulumi.ComponentResource {
   /** Options for its children. In earlier releases they were children of the cluster itself. */
   readonly within: Pick<pulumi.ResourceOptions, "aliases"> & { parent: pulumi.Resource };
 
-  constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent }: Place) {
+  constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent, first }: Place) {
     super(`etcd:index:${type}`, name, {}, { parent });
     this.within = { parent: this, aliases: [{ parent }] };
-    this.registerOutputs({});
+    // If a check fails while this call waits in the engine, Pulumi prints a stack trace below the reason.
+    this.registerOutputs(first ? first.urn.apply(() => ({})) : {});
   }
 }

@@ -12,6 +12,8 @@ export interface CommonInputs {
   resourceUrn: string;
   /** Whether this is a preview. `check` removes it from the inputs. */
   dryRun?: boolean;
+  /** Only for opening the ports of a refresh. */
+  refreshes?: boolean;
   /** The spec that later resources get, only to read ahead. `check` removes it from the inputs. */
   coming?: EtcdSpec;
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
@@ -85,7 +87,9 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async read(id: string, outputs: object) {
       const before = parse(outputs);
-      const after = methods.read ? await methods.read(await open(before), before) : before;
+      const ports = methods.read && (await open({ ...before, refreshes: true }));
+      const after = methods.read ? await methods.read(ports as P, before) : before;
+      demandReached(ports ?? {});
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },
 
@@ -111,9 +115,10 @@ function endCheck(ports: { checked?(): void; cutOff?: Error[] }): void {
   demandReached(ports);
 }
 
-/** A member that could not be asked looks like one that is down: nothing that was found then counts. */
+/** A member that could not be asked looks like one that is down, and an object like a missing one: nothing found then counts. */
 export function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {
   if (!error) return;
+  if (error.name === "KubeError") throw error;
   throw new Error(
     `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${error.message}). Check the network, and that proxies let WebSockets pass`,
   );

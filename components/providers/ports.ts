@@ -21,7 +21,8 @@ type OwnPorts = Omit<ProviderPorts, "report">;
 interface Opened {
   /** Every read asks the cluster. */
   live: OwnPorts;
-  viewing(memory: Memory): OwnPorts;
+  /** `mayWait`: whether its user may outlast an outage of the API server. */
+  viewing(memory: Memory, mayWait: boolean): OwnPorts;
   previewed: Memory;
   /** The clusters that the preview has begun to read. */
   begun: Set<string>;
@@ -37,7 +38,7 @@ const opened = new Map<string, Promise<Opened>>();
 
 export type ProviderPorts = KubePorts & {
   report: Pick<EngineReport, keyof EngineReport>;
-  /** Only in a check: the reads that have failed on the way to a member. */
+  /** Only in a check or a refresh: the reads that have failed on the way. */
   cutOff?: Error[];
   /** To be called when the check has its result. */
   checked?(): void;
@@ -47,6 +48,7 @@ interface Resource {
   resourceUrn: string;
   connection?: Connection;
   dryRun?: boolean;
+  refreshes?: boolean;
   spec?: EtcdSpec;
   coming?: EtcdSpec;
 }
@@ -59,6 +61,7 @@ export async function portsFor({
   resourceUrn,
   connection,
   dryRun,
+  refreshes,
   coming,
   spec = coming,
 }: Resource): Promise<ProviderPorts> {
@@ -73,7 +76,7 @@ export async function portsFor({
   }
   const { live, viewing, previewed, begun } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
-  const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
+  const own = dryRun === undefined && !refreshes ? live : viewing(dryRun ? previewed : new Memory(), dryRun === false);
   const all = { ...own, report: new EngineReport(resourceUrn) };
   const place = `${spec?.namespace}/${spec?.name}`;
   const isFirst = dryRun ? !begun.has(place) : dryRun === false && READING.test(resourceUrn);
@@ -93,10 +96,10 @@ async function open(connection: Connection | undefined): Promise<Opened> {
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
-  const viewing = (memory: Memory): OwnPorts => {
+  const viewing = (memory: Memory, mayWait: boolean): OwnPorts => {
     const cutOff: Error[] = [];
     return {
-      kube: kube.remembering(memory),
+      kube: kube.remembering(memory, mayWait ? undefined : (error) => cutOff.push(error)),
       etcd: etcd.remembering({ memory, cutOff: (error) => cutOff.push(error) }),
       // Who waits wants to see what has changed.
       clock: new SystemClock(

@@ -29,7 +29,7 @@ export interface WaitOptions {
   what: string;
   /** The deadline counts from the last time that this found some. */
   work?: (() => Promise<Work | undefined>) | undefined;
-  /** Shows the work to the user. */
+  /** Shows the work to the user, and failed calls to Kubernetes. */
   show?: (line: string) => void;
 }
 
@@ -46,8 +46,14 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
   const start = clock.monotonic();
   let end = start + deadlineMs;
   let asked = start;
+  let shown: string | undefined;
   for (;;) {
-    const outcome = await look().catch(reasonOf);
+    const outcome = await look().catch((error: Error) => {
+      // Otherwise it would seem that a member is slow.
+      if (error.name === "KubeError" && error.message !== shown) options.show?.(`trying again: ${error.message}`);
+      shown = error.message;
+      return reasonOf(error);
+    });
     if (typeof outcome !== "string") return outcome.done;
     if (work && clock.monotonic() >= Math.min(asked + WORK_INTERVAL_MS, end)) {
       const found = await work().catch(reasonOf);

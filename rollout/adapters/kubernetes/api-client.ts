@@ -31,10 +31,15 @@ export interface ApiClientOptions {
   retryBudgetMs?: number;
   /** Answers reads that were made before. Default: every read asks the server. */
   memory?: Memory;
+  /** Called if a read from `memory` has failed on the way. Its caller may take that for a missing right or object. */
+  cutOff?: ((error: KubeError) => void) | undefined;
 }
 
 /** Server-side apply answers with status 500, not 400, if a field of the body has the wrong type. */
 const malformedPatch = /^failed to (create typed patch|convert new) object/;
+
+/** These say nothing about the object. */
+const UNANSWERED: KubeError["reason"][] = ["Kubeconfig", "Unreachable", "Timeout", "Unauthorized"];
 
 type Outcome = { value: unknown } | { error: KubeError; retry: boolean; retryAfterMs?: number };
 
@@ -52,10 +57,12 @@ export class ApiClient {
   readonly #timeoutMs: number;
   readonly #retryBudgetMs: number;
   readonly #memory: Memory | undefined;
+  readonly #cutOff: ApiClientOptions["cutOff"];
 
   constructor(server: ApiServer, options: ApiClientOptions = {}) {
     this.#way = server;
     this.#memory = options.memory;
+    this.#cutOff = options.cutOff;
     this.server = server.address;
     this.#timeoutMs = options.timeoutMs ?? 15_000;
     this.#retryBudgetMs = options.retryBudgetMs ?? 20_000;
@@ -73,8 +80,11 @@ export class ApiClient {
 
   #recall<T>(how: string, request: ApiRequest, ask: () => Promise<T>): Promise<T> {
     const { method, path, query, body } = request;
-    if (this.#memory && isRead(request)) return this.#memory.recall([how, method, path, query, body], ask);
-    return ask().finally(() => this.#memory?.forget());
+    if (!this.#memory || !isRead(request)) return ask().finally(() => this.#memory?.forget());
+    return this.#memory.recall([how, method, path, query, body], ask).catch((error: Error) => {
+      if (error instanceof KubeError && UNANSWERED.includes(error.reason)) this.#cutOff?.(error);
+      throw error;
+    });
   }
 
   async #repeat<T>(request: ApiRequest): Promise<T> {

@@ -34,7 +34,7 @@ const advice: Record<KubeErrorReason, string> = {
   Unreachable: "Check that the cluster runs and that kubeconfig and context name the right one.",
   NotFound: "Check the name and the namespace, and that the CustomResourceDefinition is installed.",
   Unauthorized:
-    "The API server does not know the user of the kubeconfig context, or its token has expired: log in again.",
+    "The API server does not know the user of the kubeconfig context, or its token has expired: log in again, or renew the token.",
   Forbidden: grant,
   Conflict: "Another client changed the object at the same time: run the update again.",
   Invalid: "The API server does not accept this object: change the field that the message names.",

@@ -71,3 +71,15 @@ test("what comes soon is asked for often at first, and at the usual pace later",
   expect(given.clock.slept.slice(-3)).toEqual([250, 250, 250]);
   expect(given.clock.slept.length).toBeLessThan(40);
 });
+
+test("a failed call to Kubernetes is shown once, and a member that is not ready yet is not", async () => {
+  const shown = [];
+  const away = Object.assign(new Error("Unreachable"), { name: "KubeError" });
+  const outcomes = [new Error("no leader"), away, away, "not yet", { done: 1 }];
+  await waitFor(options({ intervalMs: 1, show: (line) => shown.push(line) }), async () => {
+    const outcome = outcomes.shift();
+    if (outcome instanceof Error) throw outcome;
+    return outcome;
+  });
+  expect(shown).toEqual(["trying again: Unreachable"]);
+});

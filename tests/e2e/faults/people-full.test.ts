@@ -77,6 +77,11 @@ describeOnCluster("faults: other people change the cluster", () => {
       );
       // The update fails if a member restarts with a template that somebody else has changed.
       if ((await update.end()) !== 0) expect(update.printed).toMatch(/somebody else has changed (it|the workload)/);
+      // Otherwise the next update could replace the pod of that template before it is ready.
+      await eventually("all members to be ready", 120_000, async () => {
+        const pods = await run.scenario.pods();
+        return pods.filter(({ ready }) => ready).length === 3;
+      });
     },
     restarts: [3, 5],
   });

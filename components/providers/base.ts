@@ -87,8 +87,9 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async read(id: string, outputs: object) {
       const before = parse(outputs);
-      const ports = methods.read && (await open({ ...before, refreshes: true }));
-      const after = methods.read ? await methods.read(ports as P, before) : before;
+      if (!methods.read) return { id, props: write(before) };
+      const ports = await open({ ...before, refreshes: true });
+      const after = await methods.read(ports, before);
       demandReached(ports ?? {});
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },

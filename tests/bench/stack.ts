@@ -81,6 +81,8 @@ export class Stack {
     const env: NodeJS.ProcessEnv = {
       ...this.scenario.environment.variables,
       KUBECONFIG: kubeconfig,
+      // As in the first run after an installation.
+      NODE_DISABLE_COMPILE_CACHE: "1",
       PULUMI_BACKEND_URL: `file://${this.project}/state`,
     };
     // The tests have these, and users do not.

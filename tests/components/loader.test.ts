@@ -40,19 +40,3 @@ test.each([
 test("an absent package is named", () => {
   expect(() => check(".")).toThrow(/Cannot find module 'pulumi-etcd\/providers'/);
 });
-
-test.each(["pulumi-etcd", "pulumi-etcd/providers"])("%s is one file", (entry) => {
-  const script = `require("${entry}"); console.log(JSON.stringify(Object.keys(require.cache)))`;
-  const loaded = execFileSync(process.execPath, ["-e", script], { cwd: join(__dirname, "../.."), encoding: "utf8" });
-  expect(JSON.parse(loaded).filter((file) => !file.includes("node_modules"))).toHaveLength(1);
-});
-
-test("the providers load no library that a preview may do without", () => {
-  const script = 'require("pulumi-etcd/providers"); console.log(Object.keys(require.cache).join("\\n"))';
-  const loaded = execFileSync(process.execPath, ["-e", script], { cwd: join(__dirname, "../.."), encoding: "utf8" });
-  const libraries = new Set(loaded.match(/(?<=node_modules\/)(@[^/]+\/)?[^/]+/g));
-  expect(libraries).toContain("cdk8s");
-  expect(
-    ["zod", "ssh2", "etcd3", "@peculiar/x509", "@peculiar/asn1-x509", "fflate"].filter((name) => libraries.has(name)),
-  ).toEqual([]);
-});

@@ -4,6 +4,7 @@ import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Por
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
+import { whenReached } from "./reached";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them needs no update. */
@@ -64,10 +65,8 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
-      const result = await check(inputs, async () => {
-        const ports = await open(inputs);
-        return methods.check(ports, before, inputs).finally(() => endCheck(ports ?? {}));
-      });
+      const look = (ports: P): Promise<object> => methods.check(ports, before, inputs);
+      const result = await check(inputs, () => whenReached(() => open(inputs), look, inputs.dryRun === false));
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       return { ...result, inputs: write(result.inputs) };
     },
@@ -87,10 +86,13 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async read(id: string, outputs: object) {
       const before = parse(outputs);
-      if (!methods.read) return { id, props: write(before) };
-      const ports = await open({ ...before, refreshes: true });
-      const after = await methods.read(ports, before);
-      demandReached(ports ?? {});
+      const { read } = methods;
+      if (!read) return { id, props: write(before) };
+      const after = await whenReached(
+        () => open({ ...before, refreshes: true }),
+        (ports) => read(ports, before),
+        false,
+      );
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },
 
@@ -110,20 +112,6 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
-
-function endCheck(ports: { checked?(): void; cutOff?: Error[] }): void {
-  ports.checked?.();
-  demandReached(ports);
-}
-
-/** A member that could not be asked looks like one that is down, and an object like a missing one: nothing found then counts. */
-export function demandReached({ cutOff: [error] = [] }: { cutOff?: Error[] }): void {
-  if (!error) return;
-  if (error.name === "KubeError") throw error;
-  throw new Error(
-    `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${error.message}). Check the network, and that proxies let WebSockets pass`,
-  );
-}
 
 /** Whether this is the resource whose row shows the plan. */
 function isRollout({ resourceUrn }: CommonInputs): boolean {

@@ -25,6 +25,7 @@ import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
+import { whenReached } from "./reached";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -60,7 +61,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec));
-    const dated = early(datedOutputs(cluster));
+    const dated = early(cluster.retry("the dates of certificates and snapshots", () => readDates(ports, spec)));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     const outputs = { drift: [], ...facts, ...(await dated) };
@@ -88,6 +89,12 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 async function datedOutputs(cluster: KubeCluster): Promise<object> {
   const [trust, last] = await Promise.all([trustOutputs(cluster), lastBackup(cluster)]);
   return { ...trust, lastBackup: last };
+}
+
+/** The outputs take any failed read for a missing right. */
+function readDates(ports: ProviderPorts, spec: EtcdSpec): Promise<object> {
+  const open = (): ProviderPorts => ports.view?.() ?? ports;
+  return whenReached(open, (view) => datedOutputs(new Cluster(view, spec)), false);
 }
 
 /** Warns if snapshots are missing: that matters most before an update. */

@@ -14,15 +14,15 @@ import { configuredAccess } from "./access";
 import { isUnknown } from "./base";
 import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
+import type { Viewing } from "./reached";
 import { EngineReport } from "./report";
 
-type OwnPorts = Omit<ProviderPorts, "report">;
+type OwnPorts = Omit<ProviderPorts, "report" | "view">;
 
 interface Opened {
   /** Every read asks the cluster. */
   live: OwnPorts;
-  /** `mayWait`: whether its user may outlast an outage of the API server. */
-  viewing(memory: Memory, mayWait: boolean): OwnPorts;
+  viewing(memory: Memory): OwnPorts;
   previewed: Memory;
   /** The clusters that the preview has begun to read. */
   begun: Set<string>;
@@ -36,13 +36,11 @@ const UNTIL_DIFF_MS = 30;
 
 const opened = new Map<string, Promise<Opened>>();
 
-export type ProviderPorts = KubePorts & {
+export interface ProviderPorts extends KubePorts, Viewing {
   report: Pick<EngineReport, keyof EngineReport>;
-  /** Only in a check or a refresh: the reads that have failed on the way. */
-  cutOff?: Error[];
-  /** To be called when the check has its result. */
-  checked?(): void;
-};
+  /** Ports with a new `Memory`, as those of a check or a refresh. Absent in tests. */
+  view?(): ProviderPorts;
+}
 
 interface Resource {
   resourceUrn: string;
@@ -76,8 +74,9 @@ export async function portsFor({
   }
   const { live, viewing, previewed, begun } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
-  const own = dryRun === undefined && !refreshes ? live : viewing(dryRun ? previewed : new Memory(), dryRun === false);
-  const all = { ...own, report: new EngineReport(resourceUrn) };
+  const own = dryRun === undefined && !refreshes ? live : viewing(dryRun ? previewed : new Memory());
+  const report = new EngineReport(resourceUrn);
+  const all = { ...own, report, view: () => ({ ...viewing(new Memory()), report }) };
   const place = `${spec?.namespace}/${spec?.name}`;
   const isFirst = dryRun ? !begun.has(place) : dryRun === false && READING.test(resourceUrn);
   if (!spec || !isFirst || isUnknown(spec)) return all;
@@ -96,10 +95,10 @@ async function open(connection: Connection | undefined): Promise<Opened> {
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
-  const viewing = (memory: Memory, mayWait: boolean): OwnPorts => {
+  const viewing = (memory: Memory): OwnPorts => {
     const cutOff: Error[] = [];
     return {
-      kube: kube.remembering(memory, mayWait ? undefined : (error) => cutOff.push(error)),
+      kube: kube.remembering(memory, (error) => cutOff.push(error)),
       etcd: etcd.remembering({ memory, cutOff: (error) => cutOff.push(error) }),
       // Who waits wants to see what has changed.
       clock: new SystemClock(

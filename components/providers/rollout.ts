@@ -13,9 +13,10 @@ import {
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, demandReached, ifKnown, isUnknown, type Methods, notYet } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
+import { demandReached } from "./reached";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
 

@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { lock } from "../../../../tools/cache";
 import { workFolder } from "../cluster/environment";
 
 /** Three members and their clients keep almost one core busy, and the update and the control plane need another. */
@@ -15,14 +14,10 @@ const AT_ONCE = Math.max(1, availableParallelism() >> 1);
 export async function inTurn<T>(work: () => Promise<T>, folder = workFolder, atOnce = AT_ONCE): Promise<T> {
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `turn-${Number(process.env.JEST_WORKER_ID ?? 0) % atOnce}.lock`);
-  const holder = spawn("flock", [file, "sh", "-c", "echo; exec cat"], { stdio: ["pipe", "pipe", "inherit"] });
-  const ended = once(holder, "exit");
-  const isHeld = await Promise.race([once(holder.stdout, "data").then(() => true), ended.then(() => false)]);
-  if (!isHeld) throw new Error(`${file} could not be locked`);
+  const release = await lock(file, "clients that write");
   try {
     return await work();
   } finally {
-    holder.stdin.end();
-    await ended;
+    release();
   }
 }

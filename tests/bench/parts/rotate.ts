@@ -4,7 +4,11 @@ import { clusterArgs, etcdProgram, tlsFrom } from "../programs";
 import { rotateRow } from "../report/goals";
 import { median } from "../report/results";
 
-const STEPS = { "reissue three certificates": /^reissue /, "wait until the members serve them": /^wait until / };
+const STEPS = {
+  "ask the issuer for its CA": /^ask /,
+  "reissue three certificates": /^reissue /,
+  "wait until the members serve them": /^wait until /,
+};
 
 export async function rotate(lab: Lab): Promise<void> {
   const stack = await lab.cluster();

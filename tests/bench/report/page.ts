@@ -46,7 +46,8 @@ ${table(PHASES, "phasesMs")}
 
 ${readFileSync(join(__dirname, "profile.txt"), "utf8")}
 A rotation has these steps, which an update without changes lacks. They wait for cert-manager to make RSA keys and sign them, and
-for the kubelet to put the new files into the pods.
+for the kubelet to put the new files into the pods. The first one cannot run beside the second: members must trust the CA
+before it signs their certificates.
 
 ${table(["what", "median"], "stepMs")}
 

@@ -244,7 +244,9 @@ export class EtcdAdapter implements EtcdPort {
     credentials: ClientCredentials | undefined,
     deadlineMs: number,
   ): Promise<string> {
-    return servedCertificate(this.#transport, pod, port, credentials, this.#allowed(deadlineMs));
+    return this.#ask(undefined, () =>
+      servedCertificate(this.#transport, pod, port, credentials, this.#allowed(deadlineMs)),
+    );
   }
 
   #call<T>(member: MemberAddress, name: string, deadlineMs: number, run: Run<T>): Promise<T> {

@@ -19,18 +19,21 @@ export async function servedCertificate(
   credentials: ClientCredentials | undefined,
   deadlineMs: number,
 ): Promise<string> {
-  const fail = (code: string, why: string) =>
-    new EtcdError({ member: pod.pod, call: "servedCertificate", code, detail: `port ${port}: ${why}`, deadlineMs });
+  const fail = (code: string, why: string, cause?: unknown) =>
+    new EtcdError(
+      { member: pod.pod, call: "servedCertificate", code, detail: `port ${port}: ${why}`, deadlineMs },
+      { cause },
+    );
   const signal = AbortSignal.timeout(deadlineMs);
   try {
     const result = await handshake(await transport.connect(pod, port, deadlineMs), pod.host, credentials, signal);
-    if (result.kind === "unreachable") throw fail("UNAVAILABLE", result.why);
+    if (result.kind === "unreachable") throw fail("UNAVAILABLE", result.why, result.cause);
     if (result.kind !== "done") throw fail("FAILED_PRECONDITION", `no TLS handshake: ${result.why}`);
     const { raw } = result.socket.getPeerCertificate();
     result.socket.destroy();
     return new X509Certificate(raw).toString();
   } catch (error) {
-    if (error instanceof TransportError) throw fail("UNAVAILABLE", error.message);
+    if (error instanceof TransportError) throw fail("UNAVAILABLE", error.message, error);
     throw error instanceof EtcdError ? error : fail("INVALID_ARGUMENT", (error as Error).message);
   }
 }

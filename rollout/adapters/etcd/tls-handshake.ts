@@ -10,7 +10,7 @@ export type Failure =
   /** The peer closed the connection without an answer. */
   | { kind: "closed"; why: string }
   /** The peer could not be reached, or did not answer in time. */
-  | { kind: "unreachable"; why: string };
+  | { kind: "unreachable"; why: string; cause?: TransportError };
 
 export type Handshake = { kind: "done"; socket: TLSSocket } | Failure;
 
@@ -57,7 +57,7 @@ export function handshake(
 /** What an error of a connection says about the peer. Without an error the peer closed the connection. */
 export function failureOf(error: Error | null | undefined, signal: AbortSignal): Failure {
   const { code = "", message = "the connection was closed" } = (error ?? {}) as { code?: string; message?: string };
-  if (error instanceof TransportError) return { kind: "unreachable", why: message };
+  if (error instanceof TransportError) return { kind: "unreachable", why: message, cause: error };
   if (signal.aborted) return { kind: "unreachable", why: "no answer in time" };
   // ERR_SSL_*, EPROTO: a TLS alert, or an answer that is not TLS. HPE_*: an answer that is not HTTP.
   if (/^(ERR_SSL_|EPROTO|HPE_)/.test(code)) return { kind: "refused", why: message };

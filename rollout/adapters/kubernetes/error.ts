@@ -42,6 +42,8 @@ const advice: Record<KubeErrorReason, string> = {
   Other: "Check the API server's events and logs, then run the update again.",
 };
 
+const UNAVAILABLE = "Check the API server and any load balancer or proxy before it, then try again.";
+
 /**
  * A failed call to Kubernetes. The message names the server, the verb, the object, the API server's message and the
  * next step. It never contains the content of a Secret.
@@ -58,7 +60,8 @@ export class KubeError extends Error {
     const { server, verb, object, reason, status, detail } = details;
     const kind = status === undefined ? reason : `${reason} (${status})`;
     const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${server}: ${verb} ${object}: ${kind}: `;
-    super(`${where}${sentence(detail)} ${advice[reason]}`, options);
+    const next = status === 502 || status === 503 ? UNAVAILABLE : advice[reason];
+    super(`${where}${sentence(detail)} ${next}`, options);
     this.reason = reason;
     this.status = status;
     this.server = server;

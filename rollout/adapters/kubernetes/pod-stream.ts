@@ -1,10 +1,10 @@
-import type { ClientRequest } from "node:http";
+import type { ClientRequest, IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import WebSocket from "ws";
 import { LineError, TransportError } from "../transport";
 import type { ApiServer } from "./api-server";
-import { grant } from "./error";
 import { describeNetworkError } from "./network-error";
+import { readRefusal } from "./stream-refusal";
 
 /** Each message begins with its channel: data, or else errors. The first message of each has only the port's number. */
 const DATA = 0;
@@ -83,7 +83,7 @@ export class PodStream extends Duplex {
       const late = (): Error => this.#error(`no answer within ${timeoutMs} ms`, isAsked ? TransportError : LineError);
       timer = setTimeout(() => reject(late()), timeoutMs);
       socket.on("open", resolve).on("error", reject);
-      socket.on("unexpected-response", (_, { statusCode = 0 }) => reject(this.#refusal(server, statusCode)));
+      socket.on("unexpected-response", (_, response) => void this.#refusal(server, response).then(reject));
     }).finally(() => clearTimeout(timer));
   }
 
@@ -102,16 +102,10 @@ export class PodStream extends Duplex {
     else if (!this.destroyed) this.push(null);
   }
 
-  #refusal(server: ApiServer, status: number): TransportError {
-    if (status === 403)
-      return this.#error(
-        `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`,
-      );
-    if (status === 401) server.login.renew();
-    return this.#error(
-      `the API server answers ${status}`,
-      [401, 429, 502].includes(status) ? LineError : TransportError,
-    );
+  async #refusal(server: ApiServer, response: IncomingMessage): Promise<TransportError> {
+    if (response.statusCode === 401) server.login.renew();
+    const { why, isOfLine } = await readRefusal(response);
+    return this.#error(why, isOfLine ? LineError : TransportError);
   }
 
   #error(why: string, Kind = TransportError): TransportError {

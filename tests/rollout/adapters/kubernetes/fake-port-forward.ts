@@ -8,6 +8,16 @@ import type { FakeApiServer } from "./fake-api-server";
 const dataChannel = 0;
 const errorChannel = 1;
 
+interface Refusal {
+  status: number;
+  type: string;
+  body: string;
+}
+
+export function statusObject(status: number, message: string): Refusal {
+  return { status, type: "application/json", body: JSON.stringify({ kind: "Status", message }) };
+}
+
 /**
  * Port-forward like the kubelet's: it accepts the WebSocket first, then dials the pod's port (here: on loopback), and
  * reports a failure on the error channel.
@@ -17,8 +27,8 @@ export class FakePortForward {
   readonly pods = new Map<string, number>();
   /** Number of requests for a connection. */
   asked = 0;
-  /** Set to refuse requests with this status. */
-  refusal: string | undefined;
+  /** Set to refuse requests with this answer. */
+  refusal: Refusal | undefined;
   /** Set to never answer requests. */
   silent = false;
 
@@ -33,8 +43,9 @@ export class FakePortForward {
     const pod = /\/pods\/([^/]+)\/portforward/.exec(request.url!)?.[1];
     const port = this.pods.get(pod ?? "");
     if (port === undefined || this.refusal) {
-      const status = this.refusal ?? "404 Not Found";
-      socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
+      const { status, type, body } = this.refusal ?? statusObject(404, `pods "${pod}" not found`);
+      const head = `content-type: ${type}\r\nconnection: close\r\ncontent-length: ${body.length}`;
+      socket.end(`HTTP/1.1 ${status} Refused\r\n${head}\r\n\r\n${body}`);
       return;
     }
     const digest = createHash("sha1").update(

@@ -1,11 +1,11 @@
 import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { DirectTransport, EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
+import { DirectTransport, EtcdAdapter, Memory, PodForward, TransportError } from "../../../../rollout/adapters";
 import type { MemberAddress } from "../../../../rollout/ports";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";
 import { freePort } from "../etcd/free-port";
 import { FakeApiServer } from "./fake-api-server";
-import { FakePortForward } from "./fake-port-forward";
+import { FakePortForward, statusObject } from "./fake-port-forward";
 
 jest.setTimeout(30_000);
 
@@ -53,10 +53,46 @@ async function exchange(payload: Buffer): Promise<Buffer> {
 }
 
 test("a forbidden port-forward names the missing right", async () => {
-  fake.refusal = "403 Forbidden";
+  fake.refusal = statusObject(403, "forbidden");
   await expect(forward.connect(pod, 2379, 2000)).rejects.toThrow(
     /Forbidden \(403\): a port-forward needs the verbs get and create on the resource pods\/portforward\. .*stacks\/rbac\.yaml/,
   );
+});
+
+const page = (status: number) => ({ status, type: "text/html", body: "<html>Not now</html>" });
+const plain = (status: number, body: string) => ({ status, type: "text/plain; charset=utf-8", body });
+
+describe.each([
+  ["status", (etcd) => etcd.status(pod, 2000)],
+  ["the metrics", (etcd) => etcd.identity(pod, 2000)],
+  ["the served certificate", (etcd) => etcd.servedCertificate(pod, 2379, undefined, 2000)],
+])("a refused read of %s", (_, read) => {
+  async function countsAgainstMember(refusal): Promise<boolean> {
+    fake.refusal = refusal;
+    const cutOff = [];
+    const etcd = new EtcdAdapter(forward).remembering({ memory: new Memory(), cutOff: (error) => cutOff.push(error) });
+    await expect(read(etcd)).rejects.toThrow(`answers ${refusal.status}`);
+    return cutOff.length === 0;
+  }
+
+  test.each([
+    ...[200, 302, 403, 404, 500, 502, 503, 504].map((status) => [`a proxy's page with ${status}`, page(status)]),
+    ["a proxy that drops the upgrade", statusObject(400, "Upgrade request required")],
+    ["an API server that shuts down", plain(503, "The apiserver is shutting down, please try again later.")],
+    ["an expired token", statusObject(401, "Unauthorized")],
+  ])("says nothing about the member: %s", async (_, refusal) => {
+    expect(await countsAgainstMember(refusal)).toBe(false);
+  });
+
+  test.each([
+    ["a node that is down", statusObject(500, "error dialing backend: no route to host")],
+    ["a node that a tunnel does not reach", statusObject(503, "error trying to reach service")],
+    ["a pod without a node", statusObject(400, "pod etcd-0 does not have a host assigned")],
+    ["a pod that the kubelet does not know", plain(404, "pod does not exist")],
+    ["a pod that does not run", plain(500, "sandbox container is not running")],
+  ])("counts against the member: %s", async (_, refusal) => {
+    expect(await countsAgainstMember(refusal)).toBe(true);
+  });
 });
 
 test("bytes arrive complete, and every connection has its own port-forward", async () => {

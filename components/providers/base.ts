@@ -41,6 +41,8 @@ export interface Methods<I extends CommonInputs, P> {
   apply?(ports: P, olds: Partial<I>, news: I): Promise<object>;
   /** The outputs after a refresh, or undefined if the resource is gone. Default: the old outputs. */
   read?(ports: P, outputs: I): Promise<object | undefined>;
+  /** Whether a refresh shows the resource as changed. `outputs`: those before it. Default: no. */
+  drifted?(outputs: I, read: I): boolean;
   delete?(ports: P, outputs: I): Promise<void>;
 }
 
@@ -59,11 +61,15 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
   const replaces = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
   const apply = async (olds: Partial<I>, news: I) =>
     write({ ...news, ...(methods.apply && (await methods.apply(await open(news), olds, news))) });
+  // Pulumi also asks for a diff after a read. It then passes the inputs of the last update, with the work that was due then.
+  const refreshed = new Map<string, boolean>();
+  const checked = new Set<string>();
   return {
     configure: configureAccess,
 
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
+      checked.add(wanted.resourceUrn);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
       const look = (ports: P): Promise<object> => methods.check(ports, before, inputs);
       const result = await check(inputs, () => whenReached(() => open(inputs), look, inputs.dryRun === false));
@@ -74,6 +80,8 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     /** Always says whether there are changes. Otherwise Pulumi would compare the inputs, and show the hidden ones. */
     async diff(_id: string, olds: object, news: object): Promise<pulumi.dynamic.DiffResult> {
       const [before, after] = [parse(olds), parse(news)];
+      const drifted = checked.has(after.resourceUrn) ? undefined : refreshed.get(before.resourceUrn);
+      if (drifted !== undefined) return { changes: drifted };
       const fields = replaces(before, after);
       if (fields.length > 0) return { changes: true, replaces: fields.map(wireName) };
       return { changes: methods.diff(before, after) || isOldForm(olds) };
@@ -87,12 +95,11 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async read(id: string, outputs: object) {
       const before = parse(outputs);
       const { read } = methods;
-      if (!read) return { id, props: write(before) };
-      const after = await whenReached(
-        () => open({ ...before, refreshes: true }),
-        (ports) => read(ports, before),
-        false,
-      );
+      const openForRefresh = () => open({ ...before, refreshes: true });
+      const after = read
+        ? await whenReached(openForRefresh, (ports) => read(ports, before), false).catch(plainly)
+        : before;
+      if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },
 
@@ -103,7 +110,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async delete(_id: string, outputs: object) {
       const last = parse(outputs);
-      await methods.delete?.(await open(last), last);
+      await methods.delete?.(await open(last), last).catch(plainly);
     },
   };
 }
@@ -112,6 +119,12 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
+
+/** Pulumi prints the stack trace of a failed read or deletion, which helps only with a fault of this package. */
+function plainly(error: Error): never {
+  if (!(error instanceof TypeError || error instanceof RangeError)) error.stack = "";
+  throw error;
+}
 
 /** Whether this is the resource whose row shows the plan. */
 function isRollout({ resourceUrn }: CommonInputs): boolean {

@@ -34,6 +34,9 @@ interface TrustInputs extends AwaitingInputs {
   unfinished?: boolean;
   /** Identifies this instance of the resource. Absent in the state of earlier releases. */
   instance?: string;
+  /** Outputs, as in `TrustOutcome`. */
+  caBundle?: string;
+  settled?: string;
 }
 
 /** Adds new CAs to the trust bundle of all members, before a certificate of such a CA is issued. */
@@ -72,6 +75,9 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const caBundle = await readBundle({ ports, spec: outputs.spec });
     return caBundle === undefined ? undefined : { ...outputs, caBundle, revision: trustRevision(caBundle) };
   },
+
+  // Rollout has narrowed the bundle to `settled` since.
+  drifted: (outputs, { caBundle }) => caBundle !== outputs.caBundle && caBundle !== outputs.settled,
 
   delete: (ports, { spec, instance }) => releaseTrustBundle(ports, spec, instance),
 };

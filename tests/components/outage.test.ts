@@ -53,6 +53,11 @@ test.each(UNANSWERED)("a refresh that gets status %i fails, so that the outputs 
   await expect(refresh()).rejects.toThrow(new RegExp(`^Kubernetes API server .* \\(${answer}\\)`));
 });
 
+test("a failed refresh names the load balancer, and has no stack trace for Pulumi to print", async () => {
+  status = 503;
+  await expect(refresh()).rejects.toMatchObject({ message: expect.stringContaining("load balancer"), stack: "" });
+});
+
 test("a missing right is an answer, which the outputs name", async () => {
   status = 403;
   expect((await refresh()).props.trust).toEqual([expect.stringMatching(/^not known: .* Forbidden/)]);

@@ -37,7 +37,7 @@ describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to i
       expect(stdout).toContain(`trust of the running members holds until ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
       // The CA is renewed as often as the leaves, with a new key each time.
       expect(stdout).toContain("There is not enough time for an update between the two");
-      await stack.refresh();
+      expect((await stack.refresh()).stdout).not.toMatch(/dynamic\/etcd:\w+.* updated?\b/);
       expect(await stack.outputs()).toMatchObject(outputs);
       const { connections, requests } = await previewTraffic(stack);
       // One to the API server, and two for each member.

@@ -112,6 +112,8 @@ export class Deployment {
   async refresh(): Promise<void> {
     for (const [key, old] of [...this.state.resources]) {
       const { id, props } = await this.providers[old.kind].read(old.id, old.outputs);
+      const isChanged = !id || (await this.providers[old.kind].diff(id, props, old.inputs)).changes;
+      if (isChanged) this.changed.set(old.kind, fromWire(props));
       if (id) this.state.record(key, { ...old, id, outputs: props });
       else this.state.resources.delete(key);
     }

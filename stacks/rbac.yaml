@@ -1,7 +1,7 @@
 # Minimal rights for `pulumi up` with this package in an existing namespace (`etcd:createNamespace: false`). Replace the
 # namespace `etcd` with yours, and put your user or group into the bindings:
 #
-#   sed 's/namespace: etcd$/namespace: orders/' stacks/rbac.yaml | kubectl apply -f -
+#   sed -E 's/(namespace: |pulumi-etcd:)etcd$/\1orders/' stacks/rbac.yaml | kubectl apply -f -
 #
 # Preview checks each of these rights and names the missing ones. API discovery and the check of one's own rights are
 # allowed by default (system:discovery, system:basic-user).
@@ -170,7 +170,8 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: pulumi-etcd
+  # One for each namespace: with the same name, the second would take the rights from the first.
+  name: pulumi-etcd:etcd
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

@@ -1,3 +1,4 @@
+import { execSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -169,4 +170,17 @@ test("the preview of the trust bundle, which runs first, is refused as well", as
   const preview = scenario.faults.run((ports) => previewTrust(ports, { spec: tlsSpec(), owner: OWNER }));
   await expect(preview).rejects.toThrow(Refusal);
   await expect(preview).rejects.toThrow(/may not patch configmaps/);
+});
+
+test("the manifest for a second namespace changes no object of the first", () => {
+  const [, command] = /^# +(sed .*) \| kubectl/m.exec(readFileSync(path, "utf8"));
+  const objectsFor = (namespace: string) => {
+    const text = execSync(command.replace("orders", namespace), { cwd: join(path, "../.."), encoding: "utf8" });
+    return parseAllDocuments(text).map((document) => document.toJS());
+  };
+  const idOf = ({ kind, metadata }) => [kind, metadata.namespace, metadata.name].join();
+  const [first, second] = [objectsFor("first"), objectsFor("second")];
+  const shared = second.filter((object) => first.some((other) => idOf(other) === idOf(object)));
+  expect(shared.map(({ kind }) => kind)).toEqual(["ClusterRole"]);
+  expect(first).toContainEqual(shared[0]);
 });

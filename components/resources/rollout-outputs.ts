@@ -5,7 +5,16 @@ type RolloutOutputs = { [Field in keyof LastOperation]-?: pulumi.Output<LastOper
 
 /** Organization, project and stack. */
 export function stackName(): string {
-  return `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+  return `${organization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+}
+
+/** The usual call of `setMocks` names none. */
+function organization(): string {
+  try {
+    return pulumi.getOrganization();
+  } catch {
+    return "organization";
+  }
 }
 
 /** Collects the outputs of a rollout. */

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { lastOperation } from "../../components/resources/rollout-outputs";
+import { lastOperation, stackName } from "../../components/resources/rollout-outputs";
 import type { LastOperation } from "../../components/state/outputs";
 import { recorded } from "../timeline/fixtures";
 
@@ -20,4 +20,9 @@ test("an update puts out the timeline", async () => {
 test("a preview leaves it out, since it does not know whether the state has one", async () => {
   const { __timeline: _, ...others } = recorded().lastOperation;
   expect(await output(recorded().lastOperation, true)).toEqual(others);
+});
+
+test("a stack has a name under mocks without an organization", async () => {
+  await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) }, "shop", "test");
+  expect(stackName()).toBe("organization/shop/test");
 });

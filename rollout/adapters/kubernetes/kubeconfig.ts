@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { delimiter } from "node:path";
+import { delimiter, resolve } from "node:path";
 import { inUrl } from "../../../config";
 import { expandHome } from "../home";
 import { ApiServer } from "./api-server";
@@ -69,7 +69,7 @@ function readAll(access: ClusterAccess, env: NodeJS.ProcessEnv): KubeconfigFile[
     .map((path) => expandHome(path, env));
   // Like kubectl, skip files that do not exist.
   const found = paths.filter((path) => existsSync(path));
-  if (found.length === 0) throw invalid(`no kubeconfig file at ${paths.join(", ")}`);
+  if (found.length === 0) throw invalid(`no kubeconfig file at ${paths.map((path) => resolve(path)).join(", ")}`);
   return found.map(readKubeconfig);
 }
 

@@ -58,6 +58,7 @@ test("errors name the available contexts, clusters and files", () => {
   expect(() => loadKubeConfig({ kubeconfig, cluster: "c" })).toThrow('no cluster "c"; its clusters: a, b');
   expect(() => loadKubeConfig({ kubeconfig: content(["a"]) })).toThrow("sets no current-context");
   expect(() => loadKubeConfig({ kubeconfig: join(folder, "missing") })).toThrow(/no kubeconfig file at .*missing/);
+  expect(() => loadKubeConfig({}, { KUBECONFIG: "missing" })).toThrow(`at ${join(process.cwd(), "missing")}`);
   expect(() => loadKubeConfig({}, { HOME: folder })).toThrow("KUBECONFIG is not set");
 });
 

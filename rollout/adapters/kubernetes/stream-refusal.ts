@@ -11,6 +11,9 @@ export interface StreamRefusal {
 
 const NO_WEBSOCKET = /^Upgrade request required/;
 
+/** The check of the rights reports this one. It cannot foresee the 403 of an admission policy or an access proxy. */
+const NO_RIGHT = /cannot \w+ resource "pods\/portforward"/;
+
 /**
  * The API server refuses with a Status object, such as 500 or 503 for a node that it cannot reach. It passes on the kubelet's
  * 404 and 500, which are plain text. Any other answer is that of a proxy or load balancer, or of a server that shuts down.
@@ -21,13 +24,13 @@ export async function readRefusal(response: IncomingMessage): Promise<StreamRefu
   const isKubelet = [404, 500].includes(status) && !headers["content-type"]?.includes("html");
   if (message === undefined && !isKubelet)
     return { why: `the API server, or a proxy before it, answers ${status}`, isOfLine: true };
-  if (status === 403) {
+  if (NO_RIGHT.test(message ?? "")) {
     const why = `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`;
     return { why, isOfLine: false };
   }
   return {
     why: `the API server answers ${status}${message ? `: ${message}` : ""}`,
-    isOfLine: [401, 429, 502].includes(status) || NO_WEBSOCKET.test(message ?? ""),
+    isOfLine: [401, 403, 429, 502].includes(status) || NO_WEBSOCKET.test(message ?? ""),
   };
 }
 

@@ -53,7 +53,10 @@ async function exchange(payload: Buffer): Promise<Buffer> {
 }
 
 test("a forbidden port-forward names the missing right", async () => {
-  fake.refusal = statusObject(403, "forbidden");
+  fake.refusal = statusObject(
+    403,
+    'pods "etcd-0" is forbidden: User "ci" cannot get resource "pods/portforward" in API group ""',
+  );
   await expect(forward.connect(pod, 2379, 2000)).rejects.toThrow(
     /Forbidden \(403\): a port-forward needs the verbs get and create on the resource pods\/portforward\. .*stacks\/rbac\.yaml/,
   );
@@ -79,6 +82,7 @@ describe.each([
     ...[200, 302, 403, 404, 500, 502, 503, 504].map((status) => [`a proxy's page with ${status}`, page(status)]),
     ["a proxy that drops the upgrade", statusObject(400, "Upgrade request required")],
     ["an API server that shuts down", plain(503, "The apiserver is shutting down, please try again later.")],
+    ["a policy against port-forwards", statusObject(403, 'admission webhook "policy" denied the request')],
     ["an expired token", statusObject(401, "Unauthorized")],
   ])("says nothing about the member: %s", async (_, refusal) => {
     expect(await countsAgainstMember(refusal)).toBe(false);

@@ -52,6 +52,24 @@ test("zod is loaded only to validate", () => {
   expect(hasZod('require("zod")')).toBe("true\n");
 });
 
+test("the ASN.1 parser is loaded only to read a certificate", () => {
+  // The bundle wraps each file in a function, which runs when the file is first required.
+  const script = `
+    const session = new (require("node:inspector").Session)();
+    session.connect();
+    session.post("Profiler.enable");
+    session.post("Profiler.startPreciseCoverage", { callCount: true });
+    require("pulumi-etcd/providers");
+    session.post("Profiler.takePreciseCoverage", (_, { result }) => {
+      const { functions } = result.find(({ url }) => url.endsWith("providers.bundle.cjs"));
+      const called = functions.filter(({ ranges }) => ranges[0].count > 0);
+      console.log(JSON.stringify(called.map(({ functionName }) => functionName)));
+    });`;
+  const called = JSON.parse(node("-e", script));
+  expect(called).toContain("node_modules/cdk8s/lib/index.js");
+  expect(called.filter((name) => name.includes("@peculiar/asn1-x509"))).toEqual([]);
+});
+
 test("each library in a bundle comes with its license", () => {
   const inside = `${bundle("components")}${bundle("providers")}`.match(/(?<=^\/\/ ).*node_modules\/(@[^/]+\/)?[^/]+/gm);
   const licenses = readFileSync(join(ROOT, "dist/bundle-licenses.txt"), "utf8");

@@ -53,6 +53,11 @@ test.each(UNANSWERED)("a refresh that gets status %i fails, so that the outputs 
   await expect(refresh()).rejects.toThrow(new RegExp(`^Kubernetes API server .* \\(${answer}\\)`));
 });
 
+test("a refresh with an expired token says so", async () => {
+  status = 401;
+  await expect(refresh()).rejects.toThrow(/^Kubernetes API server .* Unauthorized/);
+});
+
 test("a failed refresh names the load balancer, and has no stack trace for Pulumi to print", async () => {
   status = 503;
   await expect(refresh()).rejects.toMatchObject({ message: expect.stringContaining("load balancer"), stack: "" });

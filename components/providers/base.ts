@@ -4,7 +4,7 @@ import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Por
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
-import { whenReached } from "./reached";
+import { viewOf, whenReached } from "./reached";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them needs no update. */
@@ -13,8 +13,6 @@ export interface CommonInputs {
   resourceUrn: string;
   /** Whether this is a preview. `check` removes it from the inputs. */
   dryRun?: boolean;
-  /** Only for opening the ports of a refresh. */
-  refreshes?: boolean;
   /** The spec that later resources get, only to read ahead. `check` removes it from the inputs. */
   coming?: EtcdSpec;
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
@@ -95,7 +93,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async read(id: string, outputs: object) {
       const before = parse(outputs);
       const { read } = methods;
-      const openForRefresh = () => open({ ...before, refreshes: true });
+      const openForRefresh = async (): Promise<P> => viewOf(await open(before));
       const after = read
         ? await whenReached(openForRefresh, (ports) => read(ports, before), false).catch(plainly)
         : before;

@@ -25,7 +25,7 @@ import { configProtectsMigration, holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
-import { whenReached } from "./reached";
+import { viewOf, whenReached } from "./reached";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -93,8 +93,11 @@ async function datedOutputs(cluster: KubeCluster): Promise<object> {
 
 /** The outputs take any failed read for a missing right. */
 function readDates(ports: ProviderPorts, spec: EtcdSpec): Promise<object> {
-  const open = (): ProviderPorts => ports.view?.() ?? ports;
-  return whenReached(open, (view) => datedOutputs(new Cluster(view, spec)), false);
+  return whenReached(
+    () => viewOf(ports),
+    (view) => datedOutputs(new Cluster(view, spec)),
+    false,
+  );
 }
 
 /** Warns if snapshots are missing: that matters most before an update. */

@@ -38,15 +38,12 @@ const opened = new Map<string, Promise<Opened>>();
 
 export interface ProviderPorts extends KubePorts, Viewing {
   report: Pick<EngineReport, keyof EngineReport>;
-  /** Ports with a new `Memory`, as those of a check or a refresh. Absent in tests. */
-  view?(): ProviderPorts;
 }
 
 interface Resource {
   resourceUrn: string;
   connection?: Connection;
   dryRun?: boolean;
-  refreshes?: boolean;
   spec?: EtcdSpec;
   coming?: EtcdSpec;
 }
@@ -59,7 +56,6 @@ export async function portsFor({
   resourceUrn,
   connection,
   dryRun,
-  refreshes,
   coming,
   spec = coming,
 }: Resource): Promise<ProviderPorts> {
@@ -74,7 +70,7 @@ export async function portsFor({
   }
   const { live, viewing, previewed, begun } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
-  const own = dryRun === undefined && !refreshes ? live : viewing(dryRun ? previewed : new Memory());
+  const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
   const report = new EngineReport(resourceUrn);
   const all = { ...own, report, view: () => ({ ...viewing(new Memory()), report }) };
   const place = `${spec?.namespace}/${spec?.name}`;

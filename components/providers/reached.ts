@@ -6,6 +6,13 @@ export interface Viewing {
   cutOff?: Error[];
   /** To be called when a check has its result. */
   checked?(): void;
+  /** Ports with a new `Memory`, as those of a check. Absent on hosts and in tests. */
+  view?(): this;
+}
+
+/** The ports as a view that notes its unanswered reads, if they have one. */
+export function viewOf<P>(ports: P): P {
+  return (ports as { view?(): P } | undefined)?.view?.() ?? ports;
 }
 
 /** A member that could not be asked looks like one that is down, and an object like a missing one: nothing found then counts. */

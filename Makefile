@@ -10,6 +10,11 @@ ifeq ($(origin KUBECONFIG),command line)
 export PULUMI_ETCD_KUBECONFIG := $(abspath $(KUBECONFIG))
 endif
 
+# For every target that uses the local cluster. A running cluster keeps the value.
+ifdef DNS_CACHE
+export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
+endif
+
 .PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets test-zones test-large cluster-zones
 
 help: ## List the targets.
@@ -70,7 +75,7 @@ test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/
 bench: build ## Time previews and TLS changes at 0 to 300 ms; some with PARTS=preview,clusters; updates docs/reports/speed.md.
 	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) PULUMI_ETCD_BENCH_ROUNDS=$(ROUNDS) node tools/test.ts bench
 
-cluster: ## Start the local Kubernetes cluster.
+cluster: ## Start the local Kubernetes cluster; DNS_CACHE=0, 5 (default) or 30 sets the seconds of its DNS cache, also while it runs.
 	@node tools/cli.ts cluster up
 
 cluster-petsets: ## Start the local cluster with stand-ins for the definition and the controller of PetSet, or add them to it.

@@ -1,3 +1,4 @@
+import { parseDnsCache, setDnsCache } from "./cluster/dns-cache.ts";
 import { down } from "./cluster/down.ts";
 import { up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
@@ -11,10 +12,12 @@ const usage = `usage: cli.ts COMMAND
   cluster zones   the same, with three nodes in three zones
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
+  dns-cache N     let the DNS of the running cluster keep answers for 0, 5 or 30 seconds
   fetch FOLDER    fetch the sources of all tools, without building them`;
 
 async function main(command: string, argument = ""): Promise<void> {
   if (command === "fetch" && argument) return fetchAll(argument);
+  if (command === "dns-cache") return setDnsCache(parseDnsCache(argument));
   const run =
     command === "cluster" &&
     { up, petsets: () => up({ petSets: true }), zones: () => up({ zones: true }), down, env: printEnvironment }[

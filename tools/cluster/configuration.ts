@@ -114,20 +114,24 @@ function kubeProxy(node: Node): object {
   };
 }
 
-/** Like kubeadm's, but names outside of the cluster are not forwarded: they do not exist. */
-function corefile(settings: Settings): string {
+/**
+ * Answers, also "no such name", are kept for `cacheSeconds`: 5 is CoreDNS's default, 30 that of Kubernetes' add-on, and
+ * 0 gives kubeadm's Corefile. Names outside of the cluster are not forwarded: they do not exist.
+ */
+export function corefile(settings: Settings, cacheSeconds = 5): string {
+  const exceptions = ` {
+        disable success ${fixed.clusterDomain}
+        disable denial ${fixed.clusterDomain}
+    }`;
   return `${fixed.clusterDomain}:53 in-addr.arpa:53 ip6.arpa:53 {
     bind ${settings.nodeAddress}
     errors
     kubernetes ${fixed.clusterDomain} in-addr.arpa ip6.arpa {
         kubeconfig ${inside.pki("coredns.kubeconfig")}
         pods insecure
-        ttl 30
+        ttl ${cacheSeconds || 30}
     }
-    cache 30 {
-        disable success ${fixed.clusterDomain}
-        disable denial ${fixed.clusterDomain}
-    }
+    cache 30${cacheSeconds === 0 ? exceptions : ""}
     loadbalance
 }
 

@@ -13,6 +13,7 @@ import { missingAbilities } from "./capabilities.ts";
 import { paths, stateRoot } from "./clone.ts";
 import * as components from "./components.ts";
 import { writeConfiguration } from "./configuration.ts";
+import { parseDnsCache, setDnsCache } from "./dns-cache.ts";
 import { removeEverything } from "./down.ts";
 import { importImages } from "./import-images.ts";
 import { startKeeper, waitForMounts } from "./keeper.ts";
@@ -42,6 +43,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
   const { networkPolicies = false, petSets = false, zones = false } = options;
   // A wrong folder is refused before anything is built.
   if (petSets) kubeDbDefinition();
+  const dnsCache = process.env.PULUMI_ETCD_DNS_CACHE ? parseDnsCache(process.env.PULUMI_ETCD_DNS_CACHE) : undefined;
   const lacks = isRunning(readSettings()?.keeper) ? [] : missingAbilities();
   if (lacks.length) throw new UserError(describeLacks(lacks), 3);
   mkdirSync(stateRoot, { recursive: true, mode: 0o700 });
@@ -55,6 +57,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
     ]);
     const settings = await runningOrFresh(options);
     await startEverything(settings, petSets);
+    if (dnsCache !== undefined) await setDnsCache(dnsCache);
     weighPods();
     const workers = (settings.workers ?? []).filter((worker) => isRunning(worker.keeper));
     if (workers.length > 0)

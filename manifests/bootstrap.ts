@@ -58,6 +58,14 @@ export function settlesMember(spec: MemberSpec, bootstrap: Partial<Bootstrap> | 
   return entries.includes(`${memberName(spec, ordinal)}=${closedUrl(ordinal)}`);
 }
 
+/** Whether these settings know a member as one that has joined before, and so keep it out if it has no data. */
+export function shutsOut(spec: MemberSpec, bootstrap: Partial<Bootstrap> | undefined, ordinal: number): boolean {
+  const own = (["http", "https"] as const).map((scheme) => peerUrl(spec, ordinal, scheme));
+  const entries = (bootstrap?.ETCD_INITIAL_CLUSTER ?? "").split(",").map((entry) => entry.split("="));
+  const isUnderId = entries.some(([name, url = ""]) => own.includes(url) && name !== memberName(spec, ordinal));
+  return isUnderId || settlesMember(spec, bootstrap, ordinal);
+}
+
 /** The names in closed settings; undefined if they are not closed. */
 export function closedMembers(bootstrap: Bootstrap | undefined): string[] | undefined {
   const entries = bootstrap?.ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.split("="));

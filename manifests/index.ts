@@ -41,6 +41,7 @@ export {
   joiningBootstrap,
   openBootstrap,
   settlesMember,
+  shutsOut,
 } from "./bootstrap";
 export { CERT_MANAGER } from "./certificate";
 export * from "./hosts";

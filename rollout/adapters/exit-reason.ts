@@ -1,3 +1,5 @@
+import type { ExitCause } from "../ports";
+
 /** Log levels that say why etcd ended. */
 const GRAVE = new Set(["fatal", "panic", "error"]);
 
@@ -27,4 +29,19 @@ function graveLine(line: string): string | undefined {
     // Some lines are not from etcd's log, and the first line may be cut off.
     return undefined;
   }
+}
+
+const CAUSES: [RegExp, ExitCause][] = [
+  [/has already been bootstrapped|tocommit\(\d+\) is out of range/, "lost-data"],
+  [/cannot fetch cluster info from peer urls|couldn't find local name/, "not-joined"],
+  [/unmarshal should never fail/, "log-of-3.5"],
+  [/disallowed (custom content in v2store|v2 WAL)/, "v2-data"],
+  [/invalid downgrade/, "older-than-cluster"],
+  [/incompatible with current running cluster/, "incompatible-version"],
+];
+
+/** Why etcd has ended, from the end of its log. */
+export function exitCause(log: string | undefined): ExitCause {
+  const reason = exitReason(log);
+  return CAUSES.find(([pattern]) => pattern.test(reason))?.[1] ?? "other";
 }

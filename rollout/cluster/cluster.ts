@@ -1,22 +1,24 @@
 import { type AuthSpec, type EtcdSpec, memberHost, type Scheme } from "../../config";
 import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../manifests";
-import type {
-  ClientCredentials,
-  EtcdUser,
-  HostsPorts,
-  KubePorts,
-  LivePod,
-  LiveWorkload,
-  Member,
-  MemberAddress,
-  MemberStatus,
-  MemberStorage,
-  MemberVersions,
-  Platform,
-  PodAddress,
-  Ports,
-  SecretMaterial,
-  Vitals,
+import {
+  type ClientCredentials,
+  type EtcdUser,
+  expected,
+  Failure,
+  type HostsPorts,
+  type KubePorts,
+  type LivePod,
+  type LiveWorkload,
+  type Member,
+  type MemberAddress,
+  type MemberStatus,
+  type MemberStorage,
+  type MemberVersions,
+  type Platform,
+  type PodAddress,
+  type Ports,
+  type SecretMaterial,
+  type Vitals,
 } from "../ports";
 import { withTemplateStorage } from "./claim-template";
 import { readCredentials, secretsShown, tlsOf } from "./credentials";
@@ -230,11 +232,11 @@ export class Cluster<P extends Ports = Ports> {
         try {
           return await ask(await this.address(pod));
         } catch (error) {
-          last = error;
+          last = expected(error, "no-answer");
         }
       }
     }
-    throw last ?? new Error(`no member of ${this.spec.namespace}/${this.spec.name} is ready`);
+    throw last ?? new Failure("no-answer", `no member of ${this.spec.namespace}/${this.spec.name} is ready`);
   }
 }
 

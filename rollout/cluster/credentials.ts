@@ -1,6 +1,6 @@
 import { certificateOf, trustBundleName } from "../../config";
 import { type MemberTls, TLS_SETTINGS } from "../../manifests";
-import type { ClientCredentials, LiveWorkload, SecretMaterial } from "../ports";
+import { type ClientCredentials, Failure, type LiveWorkload, type SecretMaterial } from "../ports";
 import { certificatesOf, chainsTo } from "../x509";
 import { platformOf } from "./platform";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
@@ -16,7 +16,8 @@ export async function readCredentials(
 ): Promise<ClientCredentials> {
   const { namespace, name } = cluster.spec;
   const secretName = certificateOf(tls, "client")?.secretName;
-  if (!secretName) throw new Error(`${namespace}/${name}: members serve TLS, but no client certificate is known`);
+  if (!secretName)
+    throw new Failure("no-answer", `${namespace}/${name}: members serve TLS, but no client certificate is known`);
   const [live, ...found] = await Promise.all([
     trusted ?? readBundle(cluster),
     ...secretsShown(tls).map((each) => platformOf(cluster.ports).certificates.leaf(cluster.spec, each)),
@@ -24,12 +25,16 @@ export async function readCredentials(
   const bundle = live ?? (await readDeletedBundle(cluster, tls));
   const material = usableMaterial(cluster, found, bundle);
   if (!material) {
-    throw new Error(
+    throw new Failure(
+      "no-answer",
       `Secret ${namespace}/${secretName} (the client certificate) is missing; without it, no member can be asked. Restore the Secret or its Certificate`,
     );
   }
   if (!bundle) {
-    throw new Error(`ConfigMap ${namespace}/${trustBundleName(cluster.spec)} with the trusted CAs is missing`);
+    throw new Failure(
+      "no-answer",
+      `ConfigMap ${namespace}/${trustBundleName(cluster.spec)} with the trusted CAs is missing`,
+    );
   }
   return { caBundle: bundle, certificate: material.certificate, key: material.key };
 }

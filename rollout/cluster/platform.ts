@@ -1,6 +1,6 @@
 import { bootstrapName, type EtcdSpec, ledgerName } from "../../config";
-import { labels, SNAPSHOT_IN_USE } from "../../manifests";
-import type { KubePort, LedgerStore, LockPort, MembersPort, Platform, Ports } from "../ports";
+import { labels, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
+import type { KubePort, LedgerStore, LivePod, LockPort, MembersPort, Platform, Ports } from "../ports";
 import { certificatesOn } from "./secrets";
 
 /** Name of the Lease that names the running update of a cluster. */
@@ -18,12 +18,22 @@ function membersOn(kube: KubePort): MembersPort {
   return {
     ping: () => kube.ping(),
     workload: (spec) => kube.workload(spec),
-    pods: (spec) => kube.pods(spec),
+    pods: (spec) => readPods(kube, spec),
     setTemplate: async (workload) => void (await kube.apply(workload)),
     restart: ({ namespace }, { name, uid }) => kube.evict(namespace, name, uid),
     force: async ({ namespace }, { name, uid }) => void (await kube.deletePod(namespace, name, uid)),
     bootstrap: (cluster) => kube.configMapData(cluster.namespace, bootstrapName(cluster)),
   };
+}
+
+/** A new member that its peers refuse ends as one that has lost its data. The bootstrap settings tell them apart. */
+async function readPods(kube: KubePort, spec: EtcdSpec): Promise<LivePod[]> {
+  const pods = await kube.pods(spec);
+  if (!pods.some(({ exit }) => exit === "not-joined")) return pods;
+  const bootstrap = await kube.configMapData(spec.namespace, bootstrapName(spec));
+  return pods.map((pod) =>
+    pod.exit === "not-joined" && shutsOut(spec, bootstrap, pod.ordinal) ? { ...pod, exit: "lost-data" } : pod,
+  );
 }
 
 function lockOn(kube: KubePort): LockPort {

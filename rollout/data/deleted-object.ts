@@ -9,7 +9,7 @@ import type { LivePod } from "../ports";
 export async function waitsForConfigMap(cluster: Cluster, pods: LivePod[]): Promise<boolean> {
   if (!isOnKubernetes(cluster)) return false;
   const { ports, spec } = cluster;
-  const names = [bootstrapName(spec), trustBundleName(spec)].filter((name) => isMissing(pods, `configmap "${name}"`));
+  const names = [bootstrapName(spec), trustBundleName(spec)].filter((name) => isMissing(pods, "ConfigMap", name));
   const found = await Promise.all(names.map((name) => ports.kube.configMapData(spec.namespace, name)));
   return found.some((data) => data === undefined);
 }
@@ -20,12 +20,11 @@ export async function waitsForConfigMap(cluster: Cluster, pods: LivePod[]): Prom
  */
 export async function waitsForCertificate(cluster: Cluster, pods: LivePod[]): Promise<boolean> {
   const certificates = cluster.spec.tls?.certificates ?? [];
-  const missing = certificates.filter(({ secretName }) => isMissing(pods, `secret "${secretName}"`));
+  const missing = certificates.filter(({ secretName }) => isMissing(pods, "Secret", secretName));
   const found = await Promise.all(missing.map(({ secretName }) => cluster.secret(secretName)));
   return found.some((material) => material === undefined);
 }
 
-/** In the kubelet's words, for volumes and for variables of containers. */
-function isMissing(pods: LivePod[], object: string): boolean {
-  return pods.some(({ trouble }) => trouble?.includes(`${object} not found`));
+function isMissing(pods: LivePod[], kind: "Secret" | "ConfigMap", name: string): boolean {
+  return pods.some(({ missing }) => missing?.some((each) => each.kind === kind && each.name === name));
 }

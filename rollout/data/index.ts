@@ -12,7 +12,15 @@ export { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals,
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { deployedBackupSize, livenessOf } from "./kept-defaults";
-export { fixedByRestart, hasLostData, isUnknownMember, lostMember, replaceAdvice, withAdvice } from "./lost-data";
+export {
+  fixedByRestart,
+  hasLostData,
+  hasNoData,
+  isUnknownMember,
+  lostMember,
+  replaceAdvice,
+  withAdvice,
+} from "./lost-data";
 export { roomProblem } from "./room";
 export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {

@@ -1,39 +1,32 @@
 import { type EtcdSpec, peerUrl } from "../../config";
 import { type Cluster, wordsFor } from "../cluster";
-import type { LivePod } from "../ports";
-
-/** Errors with which etcd exits if its data is gone, but the other members know it as a member that had data. */
-const LOST =
-  /has already been bootstrapped|tocommit\(\d+\) is out of range|cannot fetch cluster info from peer urls|couldn't find local name/;
+import type { ExitCause, LivePod } from "../ports";
 
 /** How to replace a member whose data is gone. */
 export function replaceAdvice(spec: EtcdSpec): string {
   return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${wordsFor(spec).recovery})`;
 }
 
-/** Errors with which etcd exits if it cannot use the data of another release, and what to do. */
-const OTHER_RELEASE: [trouble: RegExp, advice: string][] = [
-  [
-    /unmarshal should never fail/,
+/** What to do if etcd cannot use the data of another release. */
+const OTHER_RELEASE: Partial<Record<ExitCause, string>> = {
+  "log-of-3.5":
     "its log has entries of etcd 3.5, which 3.7 cannot read: set etcd:version back to 3.6 and update, then set it to 3.7 again; that update first makes every member write a snapshot",
-  ],
-  [
-    /disallowed (custom content in v2store|v2 WAL)/,
+  "v2-data":
     "it has data of the v2 API, and etcd 3.6 does not start with such data: set etcd:version back to 3.5, and see `etcdutl check v2store` and etcd's guide for the migration from v2",
-  ],
-  [
-    /invalid downgrade/,
+  "older-than-cluster":
     "the cluster runs with a newer release: set etcd:version back to that release, and update; a downgrade needs its own update",
-  ],
-  [
-    /incompatible with current running cluster/,
+  "incompatible-version":
     "etcd lets no new member join while a downgrade is enabled: run `etcdctl downgrade cancel`, then update. If none is enabled, the cluster runs with a newer release: set etcd:version back to that release, and update",
-  ],
-];
+};
 
-/** Whether a member has exited because its data is gone. */
-export function hasLostData(trouble: string): boolean {
-  return LOST.test(trouble);
+/** Whether a member is down now because the data that it had is gone. */
+export function hasLostData(pod: LivePod | undefined): boolean {
+  return pod?.exit === "lost-data";
+}
+
+/** Whether a member is down now and has no data. It may never have had any. */
+export function hasNoData(pod: LivePod | undefined): boolean {
+  return hasLostData(pod) || pod?.exit === "not-joined";
 }
 
 /**
@@ -41,14 +34,14 @@ export function hasLostData(trouble: string): boolean {
  * and stay a cluster without it.
  */
 export function lostMember(pods: LivePod[], replicas: number): string | undefined {
-  const [lost, ...others] = pods.filter(({ trouble }) => trouble !== undefined && hasLostData(trouble));
+  const [lost, ...others] = pods.filter(hasNoData);
   return replicas > 2 && others.length === 0 ? lost?.name : undefined;
 }
 
-/** Why a member does not start, and what to do if it cannot recover by itself. */
-export function withAdvice(spec: EtcdSpec, trouble: string): string {
-  if (hasLostData(trouble)) return `${trouble}; ${replaceAdvice(spec)}`;
-  const [, advice] = OTHER_RELEASE.find(([pattern]) => pattern.test(trouble)) ?? [];
+/** Why a member does not start, and what to do if it cannot recover by itself. `otherwise`: if its pod gives no reason. */
+export function withAdvice(spec: EtcdSpec, pod: LivePod, otherwise = "is not ready"): string {
+  const { trouble = otherwise, exit = "other" } = pod;
+  const advice = hasLostData(pod) ? replaceAdvice(spec) : OTHER_RELEASE[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }
 
@@ -61,7 +54,7 @@ export async function fixedByRestart(cluster: Cluster, down: { name: string }[])
   if (name === undefined || others.length > 0) return undefined;
   const pods = await cluster.pods();
   const pod = pods.find((candidate) => candidate.name === name);
-  if (!pod?.trouble || !hasLostData(pod.trouble)) return name;
+  if (!pod || !hasNoData(pod)) return name;
   return (await wasAddedAgain(cluster, pods, pod)) ? name : undefined;
 }
 

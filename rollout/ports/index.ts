@@ -6,6 +6,7 @@ import type { HostsCertificates, HostsLock, HostsPort, SnapshotsPort } from "./h
 import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
 
 export type * from "./etcd";
+export * from "./failure";
 export type * from "./hosts";
 export type * from "./platform";
 
@@ -38,11 +39,11 @@ export interface Right {
 /** Which workload is meant. */
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
-/** Kubernetes, as the engine sees it. Every method may throw `KubeError`. */
+/** Kubernetes, as the engine sees it. Every method may throw `Failure`. */
 export interface KubePort {
   /**
    * The time of the API server, in milliseconds since 1970; `undefined` if it does not tell it. Throws
-   * `KubeError` with reason `Unreachable` and the server's address if the server does not answer.
+   * a `Failure` of the kind `unreached`, with the server's address if the server does not answer.
    */
   ping(): Promise<number | undefined>;
   /** Returns the rights that the API server would refuse. */

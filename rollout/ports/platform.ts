@@ -24,6 +24,18 @@ export interface LiveWorkload {
   object: KubeObject;
 }
 
+/** Why etcd has ended. */
+export type ExitCause =
+  /** It has no data, and was not let into the cluster. A new member ends so until its peers can resolve its name. */
+  | "not-joined"
+  /** Its data is gone, and the cluster knows it as a member that had some. */
+  | "lost-data"
+  | "log-of-3.5"
+  | "v2-data"
+  | "older-than-cluster"
+  | "incompatible-version"
+  | "other";
+
 export interface LivePod {
   name: string;
   uid: string;
@@ -35,8 +47,14 @@ export interface LivePod {
   annotations: Record<string, string>;
   /** The name for which its server certificate is verified, if that is not the member's own name. */
   host?: string;
-  /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. */
+  /** Why the pod is not running, in Kubernetes' words, such as `ImagePullBackOff: ...`. For people: it may quote an old exit. */
   trouble?: string;
+  /** Whether etcd's process runs now. */
+  running?: true;
+  /** Why etcd has ended. Absent as soon as it runs again. */
+  exit?: ExitCause;
+  /** The objects that the pod waits for, because they do not exist. */
+  missing?: { kind: "Secret" | "ConfigMap"; name: string }[];
   /** Absent on hosts, and until the pod is scheduled. */
   node?: string;
   /** Whether its first process runs, and has never been ready. */

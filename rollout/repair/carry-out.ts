@@ -100,8 +100,7 @@ class RepairWalker {
   private async awaitReady(names: string[]): Promise<void> {
     await this.cluster.wait(`${names.join(", ")} to be ready`, async () => {
       const down = (await this.cluster.pods()).filter(({ name, ready }) => names.includes(name) && !ready);
-      const reason = ({ name, trouble }: LivePod) =>
-        `${name}: ${withAdvice(this.cluster.spec, trouble ?? "is not ready")}`;
+      const reason = (pod: LivePod) => `${pod.name}: ${withAdvice(this.cluster.spec, pod)}`;
       return down.length === 0 ? { done: undefined } : down.map(reason).join("; ");
     });
   }
@@ -155,9 +154,7 @@ class RepairWalker {
       if (pod.revision !== revision) return `it came back on revision ${pod.revision} instead of ${revision}`;
       // Its startup probe fails until other members accept it. The metrics port answers before that.
       const found = await this.cluster.vitals(pod).catch(() => undefined);
-      return found
-        ? { done: found.id }
-        : withAdvice(this.cluster.spec, pod.trouble ?? "its process does not answer yet");
+      return found ? { done: found.id } : withAdvice(this.cluster.spec, pod, "its process does not answer yet");
     });
     if (before === undefined || before === id) return;
     throw new FatalError(

@@ -2,7 +2,7 @@ import { type ConfigProblem, type EtcdSpec, memberName, minorOf, minorsBetween }
 import type { KubeObject } from "../../manifests";
 import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
-import { claimName, hasLostData, lostMember, PEER_SCHEME, withAdvice } from "../data";
+import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import type { LivePod, Right, Vitals } from "../ports";
 import { imageOf } from "../walk";
 
@@ -76,8 +76,7 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
  * run the release next to it, and may start on the spec's.
  */
 function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefined, prepared: boolean): string[] {
-  if (pod.trouble && hasLostData(pod.trouble))
-    return [`${pod.name}: ${withAdvice(observation.cluster.spec, pod.trouble)}`];
+  if (hasNoData(pod)) return [`${pod.name}: ${withAdvice(observation.cluster.spec, pod)}`];
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;
   return [

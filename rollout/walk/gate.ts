@@ -103,7 +103,7 @@ function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefine
     if (!pod) reasons.push(`${name}: ${cluster.spec.hosts ? "is not installed" : "has no pod"}`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);
     else if (!pod.ready)
-      reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster.spec, pod.trouble)})` : ""}`);
+      reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster.spec, pod)})` : ""}`);
   }
   return reasons;
 }

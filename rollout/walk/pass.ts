@@ -313,7 +313,7 @@ export class PassWalker {
         await guardBootstrap(this.cluster, this.pass.to.peer);
         await restoreFromCopy(this.cluster);
       }
-      if (!pod.ready) return withAdvice(this.cluster.spec, pod.trouble ?? "its pod is not ready");
+      if (!pod.ready) return withAdvice(this.cluster.spec, pod, "its pod is not ready");
       return { done: pods };
     };
     return this.cluster

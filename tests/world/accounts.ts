@@ -1,4 +1,4 @@
-import type { AccountChange, Accounts } from "../../rollout/ports";
+import { type AccountChange, type Accounts, Failure } from "../../rollout/ports";
 import type { Content } from "./data/content";
 
 /** The users and roles of etcd's own authentication: the same on every member. */
@@ -15,11 +15,11 @@ export class SimulatedAccounts {
   change(change: AccountChange): void {
     const { users, roles } = this.known;
     const known = (where: object, name: string) => {
-      if (!(name in where)) throw new Error(`etcdserver: ${name} not found`);
+      if (!(name in where)) throw new Failure("no-answer", `etcdserver: ${name} not found`);
     };
     switch (change.kind) {
       case "add-role":
-        if (roles[change.role]) throw new Error("etcdserver: role name already exists");
+        if (roles[change.role]) throw new Failure("no-answer", "etcdserver: role name already exists");
         roles[change.role] = [];
         return;
       case "delete-role":
@@ -36,7 +36,7 @@ export class SimulatedAccounts {
         return;
       }
       case "add-user":
-        if (users[change.user]) throw new Error("etcdserver: user name already exists");
+        if (users[change.user]) throw new Failure("no-answer", "etcdserver: user name already exists");
         users[change.user] = [];
         this.passwords[change.user] = change.password;
         return;
@@ -54,7 +54,8 @@ export class SimulatedAccounts {
         delete users[change.user];
         return;
       case "enable":
-        if (!users.root?.includes("root")) throw new Error("etcdserver: root user does not have root role");
+        if (!users.root?.includes("root"))
+          throw new Failure("no-answer", "etcdserver: root user does not have root role");
     }
   }
 }

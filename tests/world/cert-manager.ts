@@ -1,5 +1,5 @@
 import type { KubeObject, ObjectMeta } from "../../manifests";
-import type { LiveIssuer } from "../../rollout/ports";
+import { Failure, type LiveIssuer } from "../../rollout/ports";
 import { subjectAltNames } from "../../rollout/x509/certificate";
 import { frozen } from "./frozen";
 import { givenCa, type Habits } from "./habits";
@@ -140,7 +140,8 @@ export class CertManager {
   /** Fails if somebody wrote the object since it was read. */
   replaceStatus(object: CertificateObject): void {
     const live = this.certificates.get(object.metadata.name);
-    if (live?.metadata.resourceVersion !== object.metadata.resourceVersion) throw new Error("Conflict (409)");
+    if (live?.metadata.resourceVersion !== object.metadata.resourceVersion)
+      throw new Failure("conflict", "Conflict (409)");
     this.store({ ...live, status: object.status });
     if (this.isIssuing(object)) this.later(() => this.issue(object.metadata.name));
   }

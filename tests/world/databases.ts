@@ -1,4 +1,4 @@
-import type { MemberStorage } from "../../rollout/ports";
+import { Failure, type MemberStorage } from "../../rollout/ports";
 import type { Content } from "./data/content";
 import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
@@ -46,7 +46,8 @@ export class Databases {
   }
 
   compact(revision: bigint): void {
-    if (revision > this.revision) throw new Error("etcdserver: mvcc: required revision is a future revision");
+    if (revision > this.revision)
+      throw new Failure("no-answer", "etcdserver: mvcc: required revision is a future revision");
     if (revision > this.compacted) this.compacted = revision;
   }
 
@@ -61,7 +62,7 @@ export class Databases {
     process!.servingFrom = Math.max(process!.servingFrom, this.world.now() + ms);
     return new Promise((resolve, reject) => {
       timeline.after(ms, () => {
-        if (member.process !== process) return reject(new Error("socket hang up"));
+        if (member.process !== process) return reject(new Failure("no-answer", "socket hang up"));
         this.fileOf(member).size = this.inUse;
         this.counts.set(process!, this.countOf(process!) + 1);
         resolve();

@@ -1,13 +1,14 @@
 import { minorOf } from "../../config";
-import type {
-  AccountChange,
-  Authentication,
-  ClientCredentials,
-  EtcdPort,
-  Member,
-  MemberAddress,
-  MemberVersions,
-  PodAddress,
+import {
+  type AccountChange,
+  type Authentication,
+  type ClientCredentials,
+  type EtcdPort,
+  Failure,
+  type Member,
+  type MemberAddress,
+  type MemberVersions,
+  type PodAddress,
 } from "../../rollout/ports";
 import { subjectAltNames } from "../../rollout/x509/certificate";
 import { accepts } from "./leaves";
@@ -15,11 +16,11 @@ import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
 
 /** Thrown by the thousand, and nobody reads where from: a stack trace would cost more than the call. */
-class Hiccup extends Error {
+class Hiccup extends Failure {
   constructor(message: string) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
-    super(message);
+    super("no-answer", message);
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
@@ -64,7 +65,7 @@ export class SimulatedEtcd implements EtcdPort {
   async updatePeerUrls(address: MemberAddress, id: string, peerUrls: string[]) {
     this.reachQuorum(address);
     const member = this.world.raft.members.find((candidate) => candidate.id === id);
-    if (!member) throw new Error("etcdserver: member not found");
+    if (!member) throw new Failure("no-answer", "etcdserver: member not found");
     member.peerUrls = [...peerUrls];
     this.world.raft.changed();
   }
@@ -93,9 +94,10 @@ export class SimulatedEtcd implements EtcdPort {
     const { member } = this.reachQuorum(address);
     const { raft } = this.world;
     const heir = raft.members.find((candidate) => candidate.id === transfereeId);
-    if (raft.leader !== member) throw new Error("etcdserver: not leader");
-    if (!heir || heir.isLearner) throw new Error("etcdserver: leader transferee is not a voter");
-    if (!raft.leads(heir) || heir.stored < raft.committed) throw new Error("etcdserver: leader transfer timed out");
+    if (raft.leader !== member) throw new Failure("no-answer", "etcdserver: not leader");
+    if (!heir || heir.isLearner) throw new Failure("no-answer", "etcdserver: leader transferee is not a voter");
+    if (!raft.leads(heir) || heir.stored < raft.committed)
+      throw new Failure("no-answer", "etcdserver: leader transfer timed out");
     if (heir === member) return;
     raft.moveLeader(heir);
     this.moved(member.name, heir.name);
@@ -247,7 +249,7 @@ export class SimulatedEtcd implements EtcdPort {
   private enter(address: MemberAddress) {
     const found = this.reach(address);
     const denied = this.denied(address);
-    if (denied) throw new Error(denied);
+    if (denied) throw new Failure("no-answer", denied);
     return found;
   }
 
@@ -265,7 +267,7 @@ export class SimulatedEtcd implements EtcdPort {
 
   private reachQuorum(address: MemberAddress) {
     const found = this.enter(address);
-    if (!this.world.raft.leaderSeenBy(found.member)) throw new Error("etcdserver: request timed out");
+    if (!this.world.raft.leaderSeenBy(found.member)) throw new Failure("no-answer", "etcdserver: request timed out");
     return found;
   }
 }

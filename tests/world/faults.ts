@@ -1,5 +1,12 @@
 import type { KubeObject } from "../../manifests";
-import type { EtcdPort, KubePort, Ports, ReportPort, StepReport } from "../../rollout/ports";
+import {
+  type EtcdPort,
+  Failure,
+  type KubePort,
+  type Ports,
+  type ReportPort,
+  type StepReport,
+} from "../../rollout/ports";
 import { SimulatedEtcd } from "./etcd-port";
 import { giveSecret, isGiven } from "./given";
 import type { Invariants } from "./invariants";
@@ -240,9 +247,9 @@ export class Faults {
     if (fault) this.course.mark();
     if (kind === "kill-before") return die();
     if (this.world.now() < this.unreachableUntil) {
-      throw new Error(`${name}: connect ECONNREFUSED`);
+      throw new Failure("unreached", `${name}: connect ECONNREFUSED`);
     }
-    if (kind === "conflict") throw new Error(`${name}: Conflict (409): the object has been modified`);
+    if (kind === "conflict") throw new Failure("conflict", `${name}: Conflict (409): the object has been modified`);
     if (deed !== undefined) this.invariants.copies.changing();
     const answer = await perform();
     this.invariants.check();
@@ -254,7 +261,7 @@ export class Faults {
       this.world.passTime(30 * monthsOf(fault!));
       return dead;
     }
-    if (kind === "lost-answer") throw new Error(`${name}: socket hang up`);
+    if (kind === "lost-answer") throw new Failure("unreached", `${name}: socket hang up`);
     return answer;
   }
 

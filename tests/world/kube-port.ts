@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import type { ApplyOptions, KubePort, Right } from "../../rollout/ports";
+import { type ApplyOptions, Failure, type KubePort, type Right } from "../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
 import { frozen } from "./frozen";
 import { OLD } from "./old-set";
@@ -93,7 +93,7 @@ export class SimulatedKube implements KubePort {
     const { certManager, configMaps } = this.world;
     const secret = certManager.secrets.get(name);
     const live = kind === "Secret" ? secret?.object : configMaps.get(name);
-    if (!live) throw new Error(`${kind} ${name} would be made without content`);
+    if (!live) throw new Failure("invalid", `${kind} ${name} would be made without content`);
     const metadata = { ...live.metadata, annotations: { ...live.metadata.annotations, ...annotations } };
     const object = frozen({ ...live, metadata });
     if (secret) certManager.secrets.set(name, { ...secret, object });

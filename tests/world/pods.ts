@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { type KubeObject, TRUST_BUNDLE_KEY } from "../../manifests";
-import type { LivePod, LiveWorkload } from "../../rollout/ports";
+import { exitCause } from "../../rollout/adapters/exit-reason";
+import { missingIn } from "../../rollout/adapters/kubernetes/pod";
+import { Failure, type LivePod, type LiveWorkload } from "../../rollout/ports";
 import { frozen } from "./frozen";
 
 export interface PodTemplate {
@@ -87,7 +89,10 @@ export class Workload {
     const changed = this.object !== object && JSON.stringify(this.object.spec) !== JSON.stringify(object.spec);
     const claims = ({ spec }: WorkloadObject) => JSON.stringify(spec.volumeClaimTemplates);
     if (changed && claims(this.object) !== claims(object))
-      throw new Error('StatefulSet.apps "db" is invalid: spec: Forbidden: updates to statefulset spec are forbidden');
+      throw new Failure(
+        "invalid",
+        'StatefulSet.apps "db" is invalid: spec: Forbidden: updates to statefulset spec are forbidden',
+      );
     this.object = object;
     if (changed) this.generation += 1;
     return changed;
@@ -171,6 +176,9 @@ export function livePod(pod: Pod): LivePod {
     terminating: pod.phase === "terminating",
     annotations: pod.template.metadata.annotations,
     ...(pod.trouble && { trouble: pod.trouble }),
+    ...(pod.phase === "running" ? { running: true } : missingIn(pod.trouble)),
+    ...(pod.phase === "waiting" &&
+      /^(Error|CrashLoopBackOff)/.test(pod.trouble ?? "") && { exit: exitCause(pod.trouble) }),
   };
 }
 

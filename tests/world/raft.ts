@@ -1,5 +1,6 @@
 import { clientUrl, type EtcdSpec, memberName, minorOf, peerUrl } from "../../config";
 import type { Stage } from "../../manifests";
+import { Failure } from "../../rollout/ports";
 import type { Durations } from "./timeline";
 import { ClusterVersions, type MemberVersion, type VersionedData } from "./versions";
 
@@ -159,9 +160,9 @@ export class Raft {
     );
     if (ordinal === undefined) throw new Error(`nobody will listen on ${url}`);
     if (this.members.some((member) => member.ordinal === ordinal))
-      throw new Error("etcdserver: Peer URLs already exists");
+      throw new Failure("no-answer", "etcdserver: Peer URLs already exists");
     if (this.members.some(({ isLearner }) => isLearner))
-      throw new Error("etcdserver: too many learner members in cluster");
+      throw new Failure("no-answer", "etcdserver: too many learner members in cluster");
     this.demandHealthy(this.voters, this.voters.length);
     this.added += 1;
     this.members.push({
@@ -183,10 +184,10 @@ export class Raft {
 
   promote(id: string): void {
     const learner = this.members.find((member) => member.id === id);
-    if (!learner) throw new Error("etcdserver: member not found");
-    if (!learner.isLearner) throw new Error("etcdserver: can only promote a learner member");
+    if (!learner) throw new Failure("no-answer", "etcdserver: member not found");
+    if (!learner.isLearner) throw new Failure("no-answer", "etcdserver: can only promote a learner member");
     if (!learner.process || learner.stored < 0.9 * (this.leader?.stored ?? 0))
-      throw new Error("etcdserver: can only promote a learner member which is in sync with leader");
+      throw new Failure("no-answer", "etcdserver: can only promote a learner member which is in sync with leader");
     learner.isLearner = false;
     learner.joins = false;
     this.changed();
@@ -195,7 +196,7 @@ export class Raft {
   /** etcd refuses to remove a voter that is there if too few others are. */
   remove(id: string): void {
     const member = this.members.find((each) => each.id === id);
-    if (!member) throw new Error("etcdserver: member not found");
+    if (!member) throw new Failure("no-answer", "etcdserver: member not found");
     const others = this.voters.filter((voter) => voter !== member);
     if (!member.isLearner && member.process) this.demandHealthy(others, Math.floor(others.length / 2) + 1);
     // The removal is an entry of the log: the majority that commits it has all earlier ones.
@@ -209,7 +210,7 @@ export class Raft {
   private demandHealthy(members: RaftMember[], least: number): void {
     const { leader } = this;
     const there = members.filter((member) => leader && this.linked(leader, member));
-    if (there.length < least) throw new Error("etcdserver: unhealthy cluster");
+    if (there.length < least) throw new Failure("no-answer", "etcdserver: unhealthy cluster");
   }
 
   /** As `etcdctl member add` prints it, and as etcd compares it with the membership when a member joins. */

@@ -1,4 +1,5 @@
 import { isNewerMinor, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
+import { Failure } from "../../rollout/ports";
 import type { EtcdProcess, Raft, RaftMember } from "./raft";
 import type { Durations } from "./timeline";
 
@@ -59,8 +60,10 @@ export class ClusterVersions {
   }
 
   enable(minor: string): void {
-    if (minor !== nextMinor(this.cluster, -1)) throw new Error("etcdserver: invalid downgrade target version");
-    if (this.downgradeTo !== undefined) throw new Error("etcdserver: cluster has a downgrade job in progress");
+    if (minor !== nextMinor(this.cluster, -1))
+      throw new Failure("no-answer", "etcdserver: invalid downgrade target version");
+    if (this.downgradeTo !== undefined)
+      throw new Failure("no-answer", "etcdserver: cluster has a downgrade job in progress");
     this.downgradeTo = minorOf(minor);
   }
 

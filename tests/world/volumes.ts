@@ -2,6 +2,7 @@ import { memberName, quantityValue, recoveryClaimNames } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import { templateStorage } from "../../rollout/cluster";
 import { PEER_SCHEME } from "../../rollout/data/volumes";
+import { Failure } from "../../rollout/ports";
 import type { Content } from "./data/content";
 import type { RaftMember } from "./raft";
 import type { World } from "./world";
@@ -68,7 +69,8 @@ export class Volumes {
   create(object: KubeObject): KubeObject {
     const ordinal = this.ordinalOf(object.metadata.name);
     if (this.contested.shift()) this.claim(ordinal);
-    if (this.volumes.has(ordinal)) throw new Error(`PersistentVolumeClaim ${object.metadata.name}: Conflict (409)`);
+    if (this.volumes.has(ordinal))
+      throw new Failure("conflict", `PersistentVolumeClaim ${object.metadata.name}: Conflict (409)`);
     const { resources, storageClassName } = object.spec as {
       resources: { requests: { storage: string } };
       storageClassName: string;
@@ -81,7 +83,7 @@ export class Volumes {
   hold({ metadata: { name, finalizers = [] } }: KubeObject): void {
     const ordinal = this.ordinalOf(name);
     const volume = this.volumes.get(ordinal);
-    if (!volume) throw new Error(`PersistentVolumeClaim ${name} would be made without a spec`);
+    if (!volume) throw new Failure("invalid", `PersistentVolumeClaim ${name} would be made without a spec`);
     volume.finalizers = finalizers;
     if (!this.isUsed(ordinal)) this.release(ordinal);
   }
@@ -192,7 +194,7 @@ export class Volumes {
 
   mark({ metadata: { name, annotations = {} } }: KubeObject): void {
     const volume = this.volumes.get(this.ordinalOf(name));
-    if (!volume) throw new Error(`PersistentVolumeClaim ${name} would be made without a spec`);
+    if (!volume) throw new Failure("invalid", `PersistentVolumeClaim ${name} would be made without a spec`);
     volume.marks = annotations;
   }
 
@@ -200,9 +202,9 @@ export class Volumes {
   resize({ metadata: { name }, spec }: KubeObject): void {
     const volume = this.volumes.get(this.ordinalOf(name));
     const { storage } = (spec as { resources: { requests: { storage: string } } }).resources.requests;
-    if (!volume?.size) throw new Error(`PersistentVolumeClaim ${name} would be made without a spec`);
+    if (!volume?.size) throw new Failure("invalid", `PersistentVolumeClaim ${name} would be made without a spec`);
     if (quantityValue(storage)! < quantityValue(volume.size.has)!)
-      throw new Error(`PersistentVolumeClaim ${name}: field can not be less than status.capacity`);
+      throw new Failure("invalid", `PersistentVolumeClaim ${name}: field can not be less than status.capacity`);
     const { size } = volume;
     size.asked = storage;
     this.world.timeline.after(this.world.durations.between(100, 60_000), () => {

@@ -1,3 +1,6 @@
+import { Failure } from "../../ports";
+import { LineError } from "../transport";
+
 export interface EtcdErrorDetails {
   /** Name of the member's pod. */
   member: string;
@@ -11,7 +14,7 @@ export interface EtcdErrorDetails {
 }
 
 /** A failed call to a member. The message names the member, the call, the gRPC status and the deadline. */
-export class EtcdError extends Error {
+export class EtcdError extends Failure {
   override readonly name = "EtcdError";
   readonly member: string;
   readonly call: string;
@@ -21,7 +24,11 @@ export class EtcdError extends Error {
   readonly deadlineMs: number;
 
   constructor({ member, call, code, detail, deadlineMs }: EtcdErrorDetails, options?: ErrorOptions) {
-    super(`etcd member ${member}: ${call}: ${code}: ${detail.trim()} (deadline ${deadlineMs} ms)`, options);
+    super(
+      options?.cause instanceof LineError ? "unreached" : "no-answer",
+      `etcd member ${member}: ${call}: ${code}: ${detail.trim()} (deadline ${deadlineMs} ms)`,
+      options,
+    );
     this.member = member;
     this.call = call;
     this.code = code;

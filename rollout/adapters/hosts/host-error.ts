@@ -1,3 +1,5 @@
+import { Failure, type FailureKind } from "../../ports";
+
 export type HostReason =
   /** The SSH server cannot be reached, or the connection broke. */
   | "Unreachable"
@@ -12,8 +14,10 @@ export type HostReason =
   /** An object has changed since it was read. */
   | "Conflict";
 
+const KINDS: Partial<Record<HostReason, FailureKind>> = { Unreachable: "no-answer", Conflict: "conflict" };
+
 /** A failed call to a host. The message never contains the data sent to the host, which may hold private keys. */
-export class HostError extends Error {
+export class HostError extends Failure {
   override readonly name = "HostError";
 
   constructor(
@@ -22,6 +26,6 @@ export class HostError extends Error {
     readonly host: string,
     detail: string,
   ) {
-    super(`${host}: ${detail}`);
+    super(KINDS[reason] ?? "other", `${host}: ${detail}`);
   }
 }

@@ -5,6 +5,8 @@ import type { Duplex } from "node:stream";
 import { type HostSpec, type HostsAccess, type HostsSpec, METRICS_PORT } from "../../../config";
 import {
   annotationsIn,
+  bootstrapIn,
+  closedMembers,
   dialledAddress,
   environmentOf,
   type HostFile,
@@ -20,9 +22,9 @@ import {
   toolPath,
   type UnitPlace,
 } from "../../../manifests";
-import type { LivePod, Schedule } from "../../ports";
+import type { ExitCause, LivePod, Schedule } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
-import { lastError } from "../exit-reason";
+import { exitCause, lastError } from "../exit-reason";
 import { expandHome } from "../home";
 import { ForeignMember, readRunning, runningScript } from "./adoption";
 import { stampOf } from "./copied-binary";
@@ -106,6 +108,14 @@ function foreignUnit(unit: string, written: string, { LoadState, FragmentPath }:
 /** Whether systemd has stopped a service for good: it is not restarting, and systemd will not try again. */
 function isIdle({ ActiveState = "", Job = "" }: Record<string, string>): boolean {
   return !/[1-9]/.test(Job) && ["inactive", "failed"].includes(ActiveState);
+}
+
+/** The journal also has the errors of earlier starts, so the disk has the last word on missing data. */
+function exitOf({ log, logHead, bootstrap }: HostState): ExitCause {
+  const cause = exitCause(log);
+  if (cause !== "not-joined") return cause;
+  if (logHead) return "other";
+  return closedMembers(bootstrapIn(bootstrap)) ? "lost-data" : cause;
 }
 
 function dataIn({
@@ -214,7 +224,8 @@ export class Host {
 
   /** The member in the form of a pod; undefined if none is installed. */
   async pod(): Promise<LivePod | undefined> {
-    const { running, installed, next, edited, isUpToDate, service, foreign, leaf, log } = await this.state();
+    const state = await this.state();
+    const { running, installed, next, edited, isUpToDate, service, foreign, leaf, log } = state;
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
     const terminating = service.ActiveState === "deactivating";
@@ -236,6 +247,7 @@ export class Host {
       annotations: { ...(running ?? installed), ...alias },
       ...nameIn(leaf, this.name),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
+      ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
     };
   }
 

@@ -38,8 +38,6 @@ export interface ApiClientOptions {
 /** Server-side apply answers with status 500, not 400, if a field of the body has the wrong type. */
 const malformedPatch = /^failed to (create typed patch|convert new) object/;
 
-const UNANSWERED: KubeError["reason"][] = ["Kubeconfig", "Unreachable", "Timeout", "Unauthorized"];
-
 type Outcome = { value: unknown } | { error: KubeError; retry: boolean; retryAfterMs?: number };
 
 /**
@@ -81,7 +79,7 @@ export class ApiClient {
     const { method, path, query, body } = request;
     if (!this.#memory || !isRead(request)) return ask().finally(() => this.#memory?.forget());
     return this.#memory.recall([how, method, path, query, body], ask).catch((error: Error) => {
-      if (error instanceof KubeError && isUnanswered(request, error)) this.#cutOff?.(error);
+      if (error instanceof KubeError && error.kind === "unreached") this.#cutOff?.(error);
       throw error;
     });
   }
@@ -151,8 +149,8 @@ export class ApiClient {
   }
 
   #error(request: ApiRequest, reason: KubeError["reason"], detail: string, status?: number): KubeError {
-    const { verb, object } = request;
-    return new KubeError({ reason, server: this.server, verb, object, status, detail });
+    const { verb, object, method } = request;
+    return new KubeError({ reason, server: this.server, verb, object, method, status, detail });
   }
 
   async #send(request: ApiRequest, timeoutMs: number): Promise<Answer> {
@@ -171,14 +169,6 @@ export class ApiClient {
 /** Whether a request changes nothing. */
 function isRead({ method, path, query }: ApiRequest): boolean {
   return method === "GET" || query?.dryRun !== undefined || path.startsWith("/apis/authorization.k8s.io/");
-}
-
-/**
- * Whether the error says nothing about the object. A load balancer answers 502 or 503 while the API server restarts. 500 is
- * the server's own storage for a GET, but a webhook's verdict for a dry run.
- */
-function isUnanswered({ method }: ApiRequest, { reason, status = 0 }: KubeError): boolean {
-  return UNANSWERED.includes(reason) || [429, 502, 503].includes(status) || (status === 500 && method === "GET");
 }
 
 /** The `message` of the API server's Status object, or the start of an answer that is no Status object. */

@@ -1,3 +1,5 @@
+import { Failure, type FailureKind } from "../../ports";
+
 /** Why a call to Kubernetes failed. */
 export type KubeErrorReason =
   | "Kubeconfig"
@@ -20,6 +22,8 @@ export interface KubeErrorDetails {
   object: string;
   /** HTTP status, if there was an answer. */
   status?: number;
+  /** HTTP method of the request. */
+  method?: string;
   /** The message of the API server or of the network. Must not contain secrets. */
   detail: string;
 }
@@ -48,7 +52,7 @@ const UNAVAILABLE = "Check the API server and any load balancer or proxy before 
  * A failed call to Kubernetes. The message names the server, the verb, the object, the API server's message and the
  * next step. It never contains the content of a Secret.
  */
-export class KubeError extends Error {
+export class KubeError extends Failure {
   override readonly name = "KubeError";
   readonly reason: KubeErrorReason;
   readonly status?: number;
@@ -61,12 +65,32 @@ export class KubeError extends Error {
     const kind = status === undefined ? reason : `${reason} (${status})`;
     const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${server}: ${verb} ${object}: ${kind}: `;
     const next = status === 502 || status === 503 ? UNAVAILABLE : advice[reason];
-    super(`${where}${sentence(detail)} ${next}`, options);
+    super(kindOf(details), `${where}${sentence(detail)} ${next}`, options);
     this.reason = reason;
     this.status = status;
     this.server = server;
     this.detail = detail;
   }
+}
+
+const KINDS: Record<KubeErrorReason, FailureKind> = {
+  Kubeconfig: "unreached",
+  Unreachable: "unreached",
+  Timeout: "unreached",
+  Unauthorized: "unreached",
+  NotFound: "not-found",
+  Forbidden: "forbidden",
+  Conflict: "conflict",
+  Invalid: "invalid",
+  Other: "other",
+};
+
+/**
+ * A load balancer answers 502 or 503 while the API server restarts. 500 is the server's own storage for a GET, but a
+ * webhook's verdict for a dry run.
+ */
+function kindOf({ reason, method, status = 0 }: KubeErrorDetails): FailureKind {
+  return [429, 502, 503].includes(status) || (status === 500 && method === "GET") ? "unreached" : KINDS[reason];
 }
 
 function sentence(text: string): string {

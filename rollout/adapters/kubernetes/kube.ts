@@ -231,9 +231,7 @@ export class KubeAdapter implements KubePort {
   }
 
   async #livePod(namespace: string, pod: PodObject): Promise<LivePod> {
-    const live = livePod(pod);
-    const warning = isHeldUp(pod) ? await newestWarning(this.#api, namespace, pod) : undefined;
-    return warning ? { ...live, trouble: live.trouble ? `${live.trouble}; ${warning}` : warning } : live;
+    return livePod(pod, isHeldUp(pod) ? await newestWarning(this.#api, namespace, pod) : undefined);
   }
 
   /** Ends the pod with this uid. Returns false if the pod is gone, or replaced by another one of its name. */

@@ -1,5 +1,5 @@
 import type { LivePod } from "../../ports";
-import { exitReason } from "../exit-reason";
+import { exitCause, exitReason } from "../exit-reason";
 
 interface ContainerState {
   waiting?: { reason?: string; message?: string };
@@ -47,7 +47,10 @@ export interface PodObject {
 /** Waiting reasons that every new pod has for a moment. They are no problem by themselves. */
 const passing = new Set(["ContainerCreating", "PodInitializing"]);
 
-export function livePod(pod: PodObject): LivePod {
+/** `warning`: the pod's newest warning Event. */
+export function livePod(pod: PodObject, warning?: string): LivePod {
+  const trouble = [podTrouble(pod), warning].filter(Boolean).join("; ") || undefined;
+  const process = processOf(pod);
   const { metadata } = pod;
   const terminating = metadata.deletionTimestamp !== undefined;
   return {
@@ -58,10 +61,28 @@ export function livePod(pod: PodObject): LivePod {
     ready: !terminating && condition(pod, "Ready")?.status === "True",
     terminating,
     annotations: metadata.annotations ?? {},
-    trouble: podTrouble(pod),
+    trouble,
+    ...process,
+    // An Event stays when its cause has ended.
+    ...(!process.running && missingIn(trouble)),
     ...(pod.spec?.nodeName && { node: pod.spec.nodeName }),
     ...(isStarting(pod) && { starting: true }),
   };
+}
+
+function processOf({ metadata, status }: PodObject): Pick<LivePod, "running" | "exit"> {
+  const { state, lastState } = status?.containerStatuses?.find(({ name }) => name === "etcd") ?? {};
+  if (state?.running) return { running: true };
+  const ended = state?.terminated ?? lastState?.terminated;
+  return ended && metadata.deletionTimestamp === undefined ? { exit: exitCause(ended.message) } : {};
+}
+
+/** Reads the kubelet's words, for volumes and for variables of containers. */
+export function missingIn(trouble = ""): Pick<LivePod, "missing"> {
+  const missing: LivePod["missing"] = [...trouble.matchAll(/(secret|configmap) "(\S+)" not found/g)].map(
+    ([, kind, name]) => ({ kind: kind === "secret" ? "Secret" : "ConfigMap", name: name! }),
+  );
+  return missing.length > 0 ? { missing } : {};
 }
 
 function isStarting({ status }: PodObject): boolean {

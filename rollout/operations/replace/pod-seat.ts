@@ -11,7 +11,7 @@ import {
   claimName,
   closeBootstrap,
   deleteVolume,
-  hasLostData,
+  hasNoData,
   makeVolume,
   markVolumes,
   ownStorage,
@@ -46,7 +46,7 @@ export class PodSeat implements Seat {
   async describe({ workload, pods }: Observation): ReturnType<Seat["describe"]> {
     const claim = await readClaim(this.cluster, this.ordinal);
     // A member without data has nothing to lose, and its repair must not depend on room for a further volume.
-    const isEmpty = !claim || claim.status?.phase === "Pending" || hasLostData(this.podIn(pods)?.trouble ?? "");
+    const isEmpty = !claim || claim.status?.phase === "Pending" || hasNoData(this.podIn(pods));
     const storage = ownStorage(workload!, this.cluster.spec);
     return { formerClaim: claim?.metadata.uid, storage, proof: isEmpty ? undefined : "due" };
   }

@@ -114,9 +114,7 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   const { replacing } = readReplacement(workload!);
   return {
     isBegun: replacing?.token === token && replacing.reason === undefined && replacing.proof !== "dropped",
-    isCalledFor:
-      observation.blamed !== undefined ||
-      hasLostData(pods.find(({ name }) => name === withoutToken(token))?.trouble ?? ""),
+    isCalledFor: observation.blamed !== undefined || hasLostData(pods.find(({ name }) => name === withoutToken(token))),
     async obstacle() {
       const replacement = await replacementOf(observation, spec, token);
       if (!members) return silentProblem(observation, replacement);

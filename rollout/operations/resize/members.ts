@@ -10,7 +10,7 @@ import {
   readCorruption,
   wordsFor,
 } from "../../cluster";
-import { admitMember, hasLostData, withAdvice } from "../../data";
+import { admitMember, withAdvice } from "../../data";
 import type { LivePod, LiveWorkload, Member } from "../../ports";
 import { evaluateGate } from "../../walk";
 
@@ -85,12 +85,11 @@ export async function lagOf(
   if (!learner || !leader)
     return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${wordsFor(cluster.spec).pod}`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
-  if (cluster.spec.auth)
-    return learner.trouble && hasLostData(learner.trouble) ? withAdvice(cluster.spec, learner.trouble) : undefined;
+  if (cluster.spec.auth) return learner.exit ? withAdvice(cluster.spec, learner) : undefined;
   const { raftIndex } = await cluster.status(leader);
   // Its pod is not Ready before its promotion.
   const answer = await cluster.status(learner).catch((error: Error) => error.message);
-  if (typeof answer === "string") return withAdvice(cluster.spec, learner.trouble ?? answer);
+  if (typeof answer === "string") return withAdvice(cluster.spec, learner, answer);
   const { appliedIndex } = answer;
   return appliedIndex < raftIndex ? `it has applied ${appliedIndex} of the leader's ${raftIndex} entries` : undefined;
 }

@@ -12,7 +12,7 @@ interface LostQuorum {
 }
 
 function lostQuorum({ cluster: { spec }, pods, members }: Observation, { entries }: Ledger): LostQuorum | undefined {
-  const lost = pods.filter(({ trouble = "" }) => hasLostData(trouble)).map(({ name }) => name);
+  const lost = pods.filter(hasLostData).map(({ name }) => name);
   if (members || lost.length === 0 || 2 * lost.length < spec.replicas) return undefined;
   const left = pods.filter(({ name }) => !lost.includes(name));
   return {

@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { blamedIn, type Cluster, namedOrdinal } from "../../cluster";
-import { claimName, hasLostData } from "../../data";
+import { claimName, hasNoData } from "../../data";
 import type { LivePod, Vitals } from "../../ports";
 import { isPastReturn, type Restore } from "../../requests";
 import type { Site, Survivor } from "./site";
@@ -14,7 +14,7 @@ export async function readSurvivors(site: Site, cluster: Cluster, restore: Resto
     const pod = pods.find((each) => each.ordinal === ordinal);
     if (!(await site.hasVolume(cluster, claim))) continue;
     const vitals = pod && (await cluster.vitals(pod).catch(() => undefined));
-    if (!vitals && hasLostData(pod?.trouble ?? "")) continue;
+    if (!vitals && hasNoData(pod)) continue;
     const isCorrupt = pod !== undefined && vitals?.alarm !== undefined && (await isBlamed(cluster, pod, vitals));
     survivors.push({ name: memberName(cluster.spec, ordinal), claim, vitals, isCorrupt });
   }

@@ -1,16 +1,19 @@
+import { peerUrl } from "../../../config";
+import { closedBootstrap, joiningBootstrap } from "../../../manifests";
 import { carryOut } from "../../../rollout";
-import type { Cluster } from "../../../rollout/cluster/cluster";
+import { exitCause } from "../../../rollout/adapters/exit-reason";
+import { livePod } from "../../../rollout/adapters/kubernetes/pod";
+import { Cluster } from "../../../rollout/cluster/cluster";
 import { fixedByRestart, withAdvice } from "../../../rollout/data/lost-data";
-import type { LivePod, Ports } from "../../../rollout/ports";
+import { Failure, type LivePod, type Ports } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario } from "../../world";
 import { override } from "../../world/override";
 
 test.each([
   "discovery failed: member a023d910eeb241cb has already been bootstrapped",
   "panic: tocommit(7823) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
-  "error setting up initial cluster: cannot fetch cluster info from peer urls: could not retrieve cluster information",
 ])("the error of a member whose data is gone says what to do: %s", (trouble) => {
-  expect(withAdvice(plainSpec(), trouble)).toMatch(
+  expect(withAdvice(plainSpec(), { trouble, exit: exitCause(trouble) })).toMatch(
     /; its data is gone.*name it in etcd:rollout\.replace.*most members.*etcd:rollout\.recover/,
   );
 });
@@ -34,16 +37,41 @@ test.each([
   ],
   ["discovery failed: incompatible with current running cluster", /run `etcdctl downgrade cancel`, then update/],
 ])("the error of a member with data of another release says what to do: %s", (trouble, advice) => {
-  expect(withAdvice(plainSpec(), trouble)).toMatch(advice);
+  expect(withAdvice(plainSpec(), { trouble, exit: exitCause(trouble) })).toMatch(advice);
+});
+
+describe("a member that has ended because no peer let it in", () => {
+  const spec = plainSpec(3);
+  const terminated = { exitCode: 1, message: "discovery failed: cannot fetch cluster info from peer urls" };
+  const backOff = { waiting: { reason: "CrashLoopBackOff" } };
+  const members = [0, 1, 2].map((ordinal) => ({ id: `a${ordinal}`, peerUrls: [peerUrl(spec, ordinal, "https")] }));
+
+  test.each([
+    ["has lost its data if it had joined before", backOff, closedBootstrap(spec), true],
+    ["has lost it also before its back-off", { terminated }, closedBootstrap(spec), true],
+    ["has lost it also while another member joins", backOff, joiningBootstrap(spec, 1, members), true],
+    ["has lost nothing if it runs now", { running: {} }, closedBootstrap(spec), false],
+    ["has lost nothing if it is joining", backOff, joiningBootstrap(spec, 2, members), false],
+    ["has lost nothing if it is not added yet", backOff, closedBootstrap(plainSpec(1)), false],
+  ])("%s", async (_, state, bootstrap, isLost) => {
+    const containerStatuses = [{ name: "etcd", ready: false, state, lastState: { terminated } }];
+    const live = livePod({ metadata: { name: "db-2", uid: "u" }, status: { containerStatuses } });
+    const kube = { pods: async () => [live], configMapData: async () => bootstrap };
+    const [pod] = await new Cluster({ kube }, spec).pods();
+    expect(withAdvice(spec, pod)).toContain("cannot fetch cluster info");
+    expect(withAdvice(spec, pod).includes("rollout.replace")).toBe(isLost);
+  });
 });
 
 test("other errors get no advice", () => {
-  expect(withAdvice(plainSpec(), "ImagePullBackOff: no such image")).toBe("ImagePullBackOff: no such image");
+  expect(withAdvice(plainSpec(), { trouble: "ImagePullBackOff: no such image" })).toBe(
+    "ImagePullBackOff: no such image",
+  );
 });
 
 describe("the member whose restart may make the cluster healthy is", () => {
   const URL = "http://db-1.db-pods.data.svc.cluster.local:2380";
-  const gone = { name: "db-1", ordinal: 1, trouble: "discovery failed: cannot fetch cluster info from peer urls" };
+  const gone = { name: "db-1", ordinal: 1, exit: "lost-data" };
 
   const fixed = (pod: object, members: object[] | Error, down = ["db-1"]) =>
     fixedByRestart(
@@ -60,9 +88,13 @@ describe("the member whose restart may make the cluster healthy is", () => {
     ["none if two members are down", undefined, () => fixed(gone, [], ["db-1", "db-2"])],
     ["the member that is down", "db-1", () => fixed({ name: "db-1" }, [])],
     ["the member without a pod", "db-1", () => fixed({ name: "db-0" }, [])],
-    ["a member with another error", "db-1", () => fixed({ ...gone, trouble: "ImagePullBackOff" }, [])],
+    ["a member with another error", "db-1", () => fixed({ ...gone, exit: "other" }, [])],
     ["not a member that has lost its data", undefined, () => fixed(gone, [{ name: "db-1", peerUrls: [URL] }])],
-    ["not a member that has lost its data if no member answers", undefined, () => fixed(gone, new Error("no quorum"))],
+    [
+      "not a member that has lost its data if no member answers",
+      undefined,
+      () => fixed(gone, new Failure("no-answer", "no quorum")),
+    ],
     ["a member that has lost its data and was added again", "db-1", () => fixed(gone, [{ name: "", peerUrls: [URL] }])],
     [
       "not a member that has lost its data if another member was added",
@@ -115,7 +147,7 @@ describe("a restarted member that does not become ready", () => {
   });
 
   test("and does not answer has another problem", async () => {
-    const silent = async () => Promise.reject(new Error("no connection"));
+    const silent = async () => Promise.reject(new Failure("no-answer", "no connection"));
     expect(await failure(silent)).toMatch(/^waited 5 s for db-[012] to be ready: its pod is not ready$/);
   });
 });

@@ -51,7 +51,7 @@ const rules = async (seen: Seen) => (await repairProblems(observation(seen))).ma
 
 /** A member that an interrupted upgrade has not reached. */
 const BEFORE = { ...up, version: "3.6.17" };
-const LOST = { ready: false, trouble: "cannot fetch cluster info from peer urls" };
+const LOST = { ready: false, exit: "lost-data", trouble: "cannot fetch cluster info from peer urls" };
 
 test("members whose only problem is missing trust are repaired, even if another member has lost its data", async () => {
   expect(await rules({})).toBe("");

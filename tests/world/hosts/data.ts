@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { claimName } from "../../../rollout/data";
-import type { HostTrial } from "../../../rollout/ports";
+import { Failure, type HostTrial } from "../../../rollout/ports";
 import type { Content } from "../data/content";
 import { TrialEtcd } from "../trial";
 import type { Machine } from "./machine";
@@ -46,7 +46,7 @@ export class MachineData {
     const { snapshots } = this.world;
     const member = this.world.member(this.machine);
     const content = member && this.world.available(member) && snapshots.take();
-    if (!content) throw new Error(`${this.machine.name}: Error: context deadline exceeded`);
+    if (!content) throw new Failure("other", `${this.machine.name}: Error: context deadline exceeded`);
     const name = snapshots.store(content, { args: [script] });
     snapshots.saved = { name, at: this.world.now() };
     this.snapshots.add(name);
@@ -84,7 +84,7 @@ export class MachineData {
     if (world.pods.length > 0) world.onEmptyStart("data is written while members run");
     const content = this.read({ copy });
     if (!content) return { code: "1", reason: "Error: no such file or directory" };
-    if (world.volumes.dataOn(machine.ordinal)) throw new Error(`${machine.name}: mv: Directory not empty`);
+    if (world.volumes.dataOn(machine.ordinal)) throw new Failure("other", `${machine.name}: mv: Directory not empty`);
     const bump = Number(flags.find((flag) => flag.startsWith("--bump-revision="))?.split("=")[1]);
     world.data.begin({ ...content, revision: content.revision + bump }, world.spec.version, machine.ordinal);
     return {};

@@ -1,7 +1,7 @@
 import { hostChanges } from "../../../config";
 import type { EtcdSpec, HostsAccess } from "../../../config/types";
 import { HostsAdapter } from "../../../rollout/adapters/hosts";
-import type { EtcdPort, HostsPorts } from "../../../rollout/ports";
+import { type EtcdPort, Failure, type HostsPorts } from "../../../rollout/ports";
 import { SimulatedEtcd } from "../etcd-port";
 import { EngineKilled } from "../faults";
 import type { Invariants } from "../invariants";
@@ -120,7 +120,7 @@ export class HostFaults {
             const machine = world.machines.find((each) => each.name === pod.split("/")[0])!;
             return call(machine, name, () => {
               const answering = pod === machine.name ? port : machine.data.trial;
-              if (!answering) throw new Error(`${pod}: no connection`);
+              if (!answering) throw new Failure("no-answer", `${pod}: no connection`);
               return answering[name]({ ...address, pod }, ...args);
             });
           },
@@ -162,14 +162,15 @@ export class HostFaults {
     if (fault) this.disturb(fault);
     const kind = fault?.kind;
     if (kind === "kill-before") return this.killed(die);
-    if (world.now() < machine.awayUntil) throw new Error(`${machine.name}: SSH: connect ETIMEDOUT`);
+    if (world.now() < machine.awayUntil) throw new Failure("no-answer", `${machine.name}: SSH: connect ETIMEDOUT`);
     const answer = await perform();
     this.invariants.check();
     const changes = CHANGING.includes(name) || CHANGES_OF_ETCD.includes(name);
     if (changes) this.changes += 1;
     this.callsSince = changes ? 0 : this.callsSince + 1;
     if (kind === "kill-after") return this.killed(die);
-    if (kind === "lost-answer") throw new Error(`${machine.name}: the SSH connection broke while a command ran`);
+    if (kind === "lost-answer")
+      throw new Failure("no-answer", `${machine.name}: the SSH connection broke while a command ran`);
     return answer;
   }
 

@@ -10,6 +10,7 @@ import {
   TEMPLATE_HASH,
   TRUST_BUNDLE_KEY,
 } from "../../../manifests";
+import { Failure } from "../../../rollout/ports";
 import { frozen } from "../frozen";
 import type { Pod, PodTemplate } from "../pods";
 import { MachineData } from "./data";
@@ -152,7 +153,8 @@ export class Machine {
 
   private write(files: HostFile[]): void {
     for (const { path, content } of files) {
-      if (this.world.now() < this.fullUntil) throw new Error(`${this.name}: cat: write error: No space left on device`);
+      if (this.world.now() < this.fullUntil)
+        throw new Failure("other", `${this.name}: cat: write error: No space left on device`);
       this.files.set(path, content);
     }
     this.changed();
@@ -183,7 +185,7 @@ export class Machine {
     const hash = hashOf(pod?.phase === "running" ? this.started : (unit ?? ""));
     const now = unit === undefined ? "absent" : hash === hashOf(next) && unit !== next ? EDITED : hash;
     if (now !== expected) return "gone";
-    if (next === "") throw new Error(`${this.name}: cannot open ${layout.nextUnit}: No such file`);
+    if (next === "") throw new Failure("other", `${this.name}: cannot open ${layout.nextUnit}: No such file`);
     this.write([{ path: layout.unit, content: next } as HostFile]);
     if (pod) {
       this.evicting(this.name);

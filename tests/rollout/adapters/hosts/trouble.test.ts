@@ -3,6 +3,7 @@ import { Host } from "../../../../rollout/adapters/hosts/host";
 import { SECTION } from "../../../../rollout/adapters/hosts/scripts";
 import type { Ssh } from "../../../../rollout/adapters/hosts/ssh";
 import { withAdvice } from "../../../../rollout/data";
+import type { LivePod } from "../../../../rollout/ports";
 
 const place = { name: "etcd-0", address: "10.0.0.1", listenAddress: "10.0.0.1" };
 const hosts: HostsSpec = {
@@ -17,11 +18,11 @@ const hosts: HostsSpec = {
 const UNIT = 'Environment="PULUMI_ETCD_TEMPLATE_HASH=abc"\nExecStart=/usr/local/bin/etcd \\\n';
 
 /** What the adapter says about a member whose service systemd is about to restart. */
-async function troubleAfter(log: string): Promise<string | undefined> {
+async function podAfter(log: string, files = {}): Promise<LivePod | undefined> {
   const service = "ActiveState=activating\nSubState=auto-restart\nResult=exit-code\nExecMainStatus=1\n";
-  const sections = Object.entries({ service, unit: UNIT, next: UNIT, log });
+  const sections = Object.entries({ service, unit: UNIT, next: UNIT, log, ...files });
   const run = async () => sections.map(([name, text]) => `${SECTION}${name}\n${text}`).join("");
-  return (await new Host({ run } as unknown as Ssh, place, 0, hosts, false).pod())?.trouble;
+  return new Host({ run } as unknown as Ssh, place, 0, hosts, false).pod();
 }
 
 const ENDED = "its service etcd is activating (auto-restart): exit-code, exit status 1";
@@ -38,12 +39,16 @@ test.each([
   ['{"level":"info","msg":"starting"}\n', ""],
   ["", ""],
 ])("the reason why a member has ended is in its log: %s", async (log, reason) => {
-  expect(await troubleAfter(log)).toBe(ENDED + reason);
+  expect((await podAfter(log))?.trouble).toBe(ENDED + reason);
 });
 
-test("a member whose data is gone is recognized by its log, and the error says what to do on a host", async () => {
-  const trouble = await troubleAfter(
-    '{"level":"fatal","msg":"discovery failed","error":"couldn\'t find local name"}\n',
-  );
-  expect(withAdvice({ hosts }, trouble!)).toMatch(/its data is gone.*hosts-recovery.md/);
+const settings = (url: string): string => `ETCD_INITIAL_CLUSTER=etcd-0=${url}\nETCD_INITIAL_CLUSTER_STATE=existing\n`;
+
+test.each([
+  ["has lost its data if it had joined before", { bootstrap: settings("http://127.0.0.1:1") }, true],
+  ["has lost nothing if it is joining", { bootstrap: settings("http://10.0.0.1:2380") }, false],
+  ["has lost nothing if it has data now", { bootstrap: settings("http://127.0.0.1:1"), head: "00\n" }, false],
+])("a member that no peer has let in %s", async (_, files, isLost) => {
+  const pod = await podAfter('{"level":"fatal","msg":"cannot fetch cluster info from peer urls"}\n', files);
+  expect(/its data is gone.*hosts-recovery.md/.test(withAdvice({ hosts }, pod!))).toBe(isLost);
 });

@@ -1,0 +1,42 @@
+/** What a failed call says about the cluster. */
+export type FailureKind =
+  /** This member or its host gives no usable answer: it is down, has no quorum, or refuses the caller or the call. */
+  | "no-answer"
+  /** The API server was not reached, or a port-forward through it. That says nothing about any member or object. */
+  | "unreached"
+  | "forbidden"
+  | "not-found"
+  /** Somebody else has written the object since it was read. */
+  | "conflict"
+  /** The API server does not accept this object. */
+  | "invalid"
+  /** Any other error of the API server, or of a command on a host. */
+  | "other";
+
+/** A failed call of a port. The engine decides by `kind`; the message is for people. */
+export class Failure extends Error {
+  constructor(
+    readonly kind: FailureKind,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+type Kinds = [FailureKind, ...FailureKind[]];
+
+export function isFailure(error: unknown, ...kinds: Kinds): error is Failure {
+  return error instanceof Failure && kinds.includes(error.kind);
+}
+
+/** Returns a caught error if it is of one of these kinds, and throws it again otherwise. */
+export function expected(error: unknown, ...kinds: Kinds): Failure {
+  if (isFailure(error, ...kinds)) return error;
+  throw error;
+}
+
+/** A handler for `catch` that turns failures of these kinds into `undefined`. */
+export function tolerate(...kinds: Kinds): (error: unknown) => undefined {
+  return (error) => void expected(error, ...kinds);
+}

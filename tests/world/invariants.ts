@@ -37,7 +37,7 @@ export class Invariants {
   private seen: { topology: number; workload: unknown } | undefined;
   /** Pods were made again behind the engine's back: they are reachable one way only until it registers them. */
   podsReplaced = false;
-  /** A leaf that a member shows has run out, or was deleted with its key, and no update has succeeded since. */
+  /** A leaf that a member shows has run out, or was deleted with its key, and no update has replaced it since. */
   ranOut = false;
 
   private readonly leaves: LeafJudge;

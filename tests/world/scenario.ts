@@ -23,7 +23,7 @@ import { isGiven, provideSecrets } from "./given";
 import { givenCa } from "./habits";
 import { Invariants } from "./invariants";
 import { accepts } from "./leaves";
-import { bundleOf } from "./pods";
+import { bundleOf, secretsOf } from "./pods";
 import { OWNER, preview, State, type UpdateResult, up } from "./program";
 import { askAgain } from "./requests";
 import { certificatesOfCa } from "./same-key";
@@ -163,7 +163,8 @@ export class Scenario {
         const { rolledByHand, deletedByHand } = this.world.people;
         const renewals = unattended.size;
         await this.once(detour ?? asked);
-        this.invariants.ranOut = false;
+        // A Secret that is deleted after the update has looked at it stays lost until the next one.
+        this.invariants.ranOut &&= deletedByHand !== this.world.people.deletedByHand && this.lacksMountedSecret();
         if (detour) {
           detour = undefined;
           continue;
@@ -210,6 +211,11 @@ export class Scenario {
     }
     this.invariants.fail(`the asked state was not reached: ${this.failures.at(-1)}`);
     return asked;
+  }
+
+  private lacksMountedSecret(): boolean {
+    const { pods, certManager } = this.world;
+    return pods.flatMap(({ template }) => secretsOf(template)).some((name) => !certManager.secrets.has(name));
   }
 
   private endingOf(reverted: boolean): Ending {

@@ -143,7 +143,7 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   async address(pod: LivePod): Promise<MemberAddress> {
-    const scheme = clientScheme(stageOf(pod.annotations));
+    const scheme = clientScheme(stageOf(pod.presentAnnotations ?? pod.annotations));
     return {
       ...this.podAddress(pod),
       scheme,

@@ -59,6 +59,8 @@ export interface LivePod {
   node?: string;
   /** Whether its first process runs, and has never been ready. */
   starting?: true;
+  /** Only in a preview, after a planned restart: the annotations of the pod that still runs, and answers calls. */
+  presentAnnotations?: Record<string, string>;
 }
 
 export interface SecretMaterial {

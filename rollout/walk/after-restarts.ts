@@ -29,7 +29,13 @@ export function afterRestarts(
     pods: observation.pods.map((pod) =>
       names && !names.includes(pod.name)
         ? pod
-        : { ...pod, ready: true, revision: workload.updateRevision, annotations: { ...pod.annotations, ...marks } },
+        : {
+            ...pod,
+            ready: true,
+            revision: workload.updateRevision,
+            annotations: { ...pod.annotations, ...marks },
+            presentAnnotations: pod.presentAnnotations ?? pod.annotations,
+          },
     ),
   };
 }

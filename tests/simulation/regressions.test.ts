@@ -1,5 +1,5 @@
 import "../world/quick";
-import { EngineKilled, live, plainSpec, Scenario, tlsSpec } from "../world";
+import { EngineKilled, live, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
 import { REGRESSIONS } from "./regressions";
 
 test.each(Object.entries(REGRESSIONS))("%s", async (_, { ending, failures, ...schedule }) => {
@@ -61,3 +61,16 @@ test.each([
     scenario.verify();
   },
 );
+
+test.each([
+  ["added", plainSpec(), tlsSpec()],
+  ["added with an own CA", plainSpec(), ownCaSpec()],
+  ["removed", tlsSpec(), plainSpec()],
+])("TLS is %s, and the StorageClass changes: the preview asks members as they run now", async (_, before, after) => {
+  const scenario = await Scenario.settled(before);
+  const fast = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "fast" } };
+  scenario.world.surroundings.set("StorageClass/fast", fast);
+  await scenario.until({ ...after, storage: { ...after.storage, className: "fast" } });
+  expect(scenario.failures).toEqual([]);
+  scenario.verify();
+});

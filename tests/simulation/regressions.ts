@@ -254,5 +254,36 @@ export const REGRESSIONS: Record<string, Kept> = {
       { kind: "template-rolled", after: "delete Secret db-client-cert", choice: 30 },
     ],
   },
+  "TLS is added while a member has yet to join: the preview asked the members with a certificate that was still to come":
+    {
+      replicas: 5,
+      change: "own-ca: add",
+      learner: 4,
+      budget: false,
+      habits: { atMostHours: 24 },
+      faults: [
+        { kind: "volume-lost", after: "update 1", choice: 0 },
+        { kind: "lost-answer", choice: 0 },
+      ],
+    },
+  "a Secret of the own CA is deleted as the move to it ends, and the next update goes back to the issuer": {
+    replicas: 1,
+    change: "issuer to own-ca",
+    revert: true,
+    budget: false,
+    faults: [
+      {
+        kind: "object-deleted",
+        after: [
+          "apply ConfigMap db-trust-bundle",
+          "apply ConfigMap db-trust-bundle",
+          "apply ConfigMap db-trust-bundle",
+        ],
+        at: "apply ConfigMap db-trust-bundle",
+        choice: 32,
+      },
+      { kind: "kill-after", after: "update 2", choice: 0 },
+    ],
+  },
   ...BY_PEOPLE,
 };

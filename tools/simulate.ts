@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { CoverageSummary } from "istanbul-lib-coverage";
@@ -34,6 +35,8 @@ else if (results.runs.length < 2) {
   report("there is no complete search to add to: run make simulate without FILE");
   process.exit(1);
 }
+const { ROLLOUT_SEED = String(randomInt(2 ** 31)) } = process.env;
+report(`simulation: ROLLOUT_SEED=${ROLLOUT_SEED}`);
 const started = Date.now();
 await runTests();
 const { failed } = results;
@@ -49,7 +52,9 @@ if (failed.length === 0) {
   if (pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
   process.exitCode = pct < LEAST_BRANCHES ? 1 : 0;
 } else {
-  report(`after the fix: make simulate FILE="${failed.join(" ")}", and add the files that the fix may affect`);
+  report(
+    `after the fix: ROLLOUT_SEED=${ROLLOUT_SEED} make simulate FILE="${failed.join(" ")}", and add the files that the fix may affect`,
+  );
   process.exitCode = 1;
 }
 
@@ -78,7 +83,7 @@ function jest(part: RegExp, ...options: string[]): void {
     "--collectCoverageFrom=rollout/!(adapters)/**/*.ts",
   ];
   const { ROLLOUT_SCHEDULES = String(SCHEDULES) } = process.env;
-  const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_TALLY: results.tally };
+  const env = { ...testEnvironment(), ROLLOUT_SCHEDULES, ROLLOUT_SEED, ROLLOUT_TALLY: results.tally };
   spawnSync(process.execPath, [...node, ...coverage, ...args], { cwd: repository, env, stdio: "inherit" });
   results.add({ commit });
 }

@@ -49,12 +49,11 @@ export async function liveThrough(drawn: Schedule, tally: Tally): Promise<Scenar
   return scenario;
 }
 
-/** `schedules`: how many, unless ROLLOUT_SCHEDULES says so. */
+/** `schedules`: how many, unless ROLLOUT_SCHEDULES says so. tests/same-examples.js sets the seed. */
 export function searchParameters<Drawn>(schedules = SCHEDULES): fc.Parameters<[Drawn]> {
-  const { ROLLOUT_SCHEDULES = String(schedules), ROLLOUT_SEED, ROLLOUT_PATH } = process.env;
+  const { ROLLOUT_SCHEDULES = String(schedules), ROLLOUT_PATH } = process.env;
   return {
     numRuns: Number(ROLLOUT_SCHEDULES),
-    ...(ROLLOUT_SEED !== undefined && { seed: Number(ROLLOUT_SEED) }),
     ...(ROLLOUT_PATH !== undefined && { path: ROLLOUT_PATH }),
   };
 }

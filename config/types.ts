@@ -65,7 +65,7 @@ export interface EtcdSpec {
 
 /** etcd's own authentication, and the etcd user for requests to the members. */
 export interface AuthSpec {
-  /** Secret of type `kubernetes.io/basic-auth` in the cluster's namespace: `username`, `password`. */
+  /** Secret of any type in the cluster's namespace: `username`, `password`. */
   secretName: string;
   /** Whether etcd demands a user of every client. Absent: that stays as it is. */
   enabled?: boolean;

@@ -99,7 +99,7 @@ export interface DefragmentAboveArgs {
 }
 
 export interface AuthArgs {
-  /** Name of a Secret of type kubernetes.io/basic-auth in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored. */
+  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored. */
   secretName: pulumi.Input<string>;
   /** Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is. */
   enabled?: boolean | undefined;
@@ -112,7 +112,7 @@ export interface AuthArgs {
 export interface UserArgs {
   /** Name of the user, and of its role in etcd. */
   name: pulumi.Input<string>;
-  /** Name of a Secret of type kubernetes.io/basic-auth in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name. */
+  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name. */
   secretName?: pulumi.Input<string> | undefined;
   /** The keys that the user may read and write. Default: none. */
   permissions?: PermissionArgs[] | undefined;

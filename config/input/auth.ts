@@ -33,7 +33,7 @@ const user = section({
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Name of a Secret of type kubernetes.io/basic-auth in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name.",
+      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name.",
     ),
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
@@ -61,7 +61,7 @@ const jwt = section({
 
 export const auth = section({
   secretName: text(OBJECT_NAME).describe(
-    "Name of a Secret of type kubernetes.io/basic-auth in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored.",
+    "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored.",
   ),
   enabled: flag()
     .optional()

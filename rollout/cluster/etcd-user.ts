@@ -21,7 +21,7 @@ export async function readUser(ports: KubePorts, namespace: string, auth: AuthSp
 
 /**
  * Reads a user, and the version of its Secret, which changes with the password. The user is kept in memory only. Throws
- * `Refusal` with this config path if the Secret does not exist or has another type; the error never quotes the Secret.
+ * `Refusal` with this config path if the Secret does not exist or lacks a key; the error never quotes the Secret.
  */
 export async function readVersionedUser(
   { kube }: KubePorts,
@@ -42,7 +42,7 @@ export async function readVersionedUser(
     ]);
   }
   const { username, password, formerPassword } = (secret.data ?? {}) as Record<string, string>;
-  if (secret.type === "kubernetes.io/basic-auth" && username && password) {
+  if (username && password) {
     return {
       name: decode(username),
       password: decode(password),
@@ -50,8 +50,9 @@ export async function readVersionedUser(
       version: secret.metadata.resourceVersion,
     };
   }
-  const rule = `Secret ${namespace}/${secretName} must be of type kubernetes.io/basic-auth, with username and password`;
-  throw new Refusal([{ ...found, rule, fix: `Recreate it (${MAKE_SECRET}), or name another Secret` }]);
+  const lacking = [username ? [] : "username", password ? [] : "password"].flat().join(" and no ");
+  const rule = `Secret ${namespace}/${secretName} must have the keys username and password, but has no ${lacking}`;
+  throw new Refusal([{ ...found, rule, fix: `Add what is missing, or name another Secret (${MAKE_SECRET})` }]);
 }
 
 function decode(base64: string): string {

@@ -69,11 +69,19 @@ describe("if etcd's authentication is on,", () => {
     expect(await refusal(scenario, plainSpec())).toContain("connections without TLS have no certificate");
   });
 
+  test("a Secret of the type Opaque names the user as well", async () => {
+    const scenario = await authenticated(plainSpec());
+    scenario.world.secrets.set("etcd-root", secret(USER, "Opaque"));
+    await scenario.once(tlsSpec(3, auth));
+    scenario.checkReached(tlsSpec(3, auth));
+    scenario.verify();
+  });
+
   test.each([
     ["does not exist", undefined, "Secret data/etcd-root does not exist"],
-    ["is of another type", secret(USER, "Opaque"), "must be of type kubernetes.io/basic-auth"],
-    ["has no data", { ...secret({}), data: undefined }, "with username and password"],
-    ["has no password", secret({ name: "root" }), "with username and password"],
+    ["has an empty name", secret({ ...USER, name: "" }, "Opaque"), "but has no username."],
+    ["has no data", { ...secret({}), data: undefined }, "but has no username and no password"],
+    ["has no password", secret({ name: "root" }), "but has no password"],
     [
       "has another password",
       secret({ name: "root", password: "wrong-horse-battery" }),

@@ -1,5 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { quantityValue, volumeProbeName } from "../config";
+import { type EtcdSpec, quantityValue, volumeProbeName } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
 import { labels } from "./labels";
 import { claimVolume, DATA_MOUNT } from "./restore";
@@ -44,13 +44,13 @@ export function isProbe({ metadata }: KubeObject): boolean {
 }
 
 /** A Job whose pod is admitted and placed like the next pod of a live workload, and ends at once. */
-export function probeJob(workload: KubeObject, task: ProbeTask): KubeObject {
+export function probeJob(workload: KubeObject, task: ProbeTask, jobs: EtcdSpec["jobs"] = {}): KubeObject {
   const { template } = workload.spec as { template: Template };
   const metadata = { ...probeMetadata(workload), annotations: { [SNAPSHOT_FOR]: task.id } };
   const pod = {
     metadata: {
-      labels: { ...template.metadata.labels, ...metadata.labels },
-      annotations: template.metadata.annotations,
+      labels: { ...template.metadata.labels, ...jobs.labels, ...metadata.labels },
+      annotations: { ...template.metadata.annotations, ...jobs.annotations },
     },
     spec: probePod(template.spec, metadata.name, task),
   };

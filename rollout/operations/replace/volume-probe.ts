@@ -84,7 +84,9 @@ export class VolumeProbe {
   private runPod(mounts: boolean, isFullSize: boolean): Promise<void> {
     const id = isFullSize ? "full-size" : "small";
     const start = async (): Promise<void> => {
-      await this.cluster.ports.kube.apply(probeJob(this.workload.object, { id, mounts, isFullSize }));
+      await this.cluster.ports.kube.apply(
+        probeJob(this.workload.object, { id, mounts, isFullSize }, this.cluster.spec.jobs),
+      );
     };
     const texts = { what: "a pod on a new volume", consequence: "the member stays", advice: "" };
     return runJob(this.cluster, { name: this.name, id, start, ...texts });

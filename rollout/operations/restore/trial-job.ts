@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mostData, restoreJobName } from "../../../config";
 import { renderTrialJob, SNAPSHOT_FOR } from "../../../manifests";
 import { FatalError, type KubeCluster } from "../../cluster";
-import { awaitJob, failureOf, isRunning, lastExit, podsOfJob, readJob } from "../snapshot";
+import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob } from "../snapshot";
 import type { Trial, TrialTask } from "./site";
 import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
@@ -13,7 +13,7 @@ export async function startTrialJob(cluster: KubeCluster, task: TrialTask): Prom
   const look = async (): Promise<{ done: Trial } | string> => {
     const job = await readJob(cluster, name);
     if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: client.ca }));
-    const pods = (await podsOfJob(cluster, name)).filter(({ metadata }) => metadata.annotations?.[SNAPSHOT_FOR] === id);
+    const pods = job?.metadata.annotations?.[SNAPSHOT_FOR] === id ? await ownPods(cluster, job) : [];
     const exit = lastExit(pods);
     if (exit) throw errorOf(exit, spec.version);
     const failure = job && failureOf(job);

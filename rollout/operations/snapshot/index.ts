@@ -2,8 +2,9 @@ import type { Action, Update } from "../../action";
 import type { PlanStep } from "../../cluster";
 import { hasSnapshot, takeSnapshot } from "./take";
 
-export { awaitJob, failureOf, readJob, removeJob, runJob } from "./job";
-export { type Exit, isRunning, lastExit, podsOfJob } from "./job-pods";
+export { awaitJob, readJob, removeJob, runJob } from "./job";
+export { failureOf } from "./job-outcome";
+export { type Exit, isRunning, lastExit, ownPods } from "./job-pods";
 export { keepData } from "./take";
 
 const STEP: PlanStep = { kind: "take-snapshot", effect: "none", text: "take a snapshot before the first restart" };

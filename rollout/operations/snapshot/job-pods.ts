@@ -13,7 +13,7 @@ interface ContainerStatus {
   state?: {
     running?: object;
     waiting?: { message?: string };
-    terminated?: { exitCode: number; reason?: string; message?: string };
+    terminated?: { exitCode: number; reason?: string; message?: string; finishedAt?: string };
   };
 }
 
@@ -26,6 +26,46 @@ export interface Exit {
 
 export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<KubeObject[]> {
   return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
+}
+
+/** The pods of a Job, without the status of the containers that admission has added. */
+export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<KubeObject[]> {
+  const own = (all: ContainerStatus[] = []): ContainerStatus[] => all.filter((each) => isOwn(job, each));
+  return (await attemptsOf(cluster, job)).map((pod) => {
+    const { initContainerStatuses: init, containerStatuses: main, ...rest } = statusOf(pod);
+    return { ...pod, status: { ...rest, initContainerStatuses: own(init), containerStatuses: own(main) } };
+  });
+}
+
+/** How a Job's own containers have ended in a pod that has others, too. */
+export interface End {
+  hasSucceeded: boolean;
+  at: string | undefined;
+  stillRuns: boolean;
+}
+
+export async function endsBesideSidecars(cluster: KubeCluster, job: KubeObject): Promise<End[]> {
+  return (await attemptsOf(cluster, job)).flatMap((pod) => {
+    const { containerStatuses: all = [] } = statusOf(pod);
+    const ends = all.filter((each) => isOwn(job, each)).map(({ state }) => state?.terminated);
+    if (ends.length === 0 || ends.length === all.length || ends.includes(undefined)) return [];
+    const stillRuns = !pod.metadata.deletionTimestamp && all.some(({ state }) => !state?.terminated);
+    return [{ hasSucceeded: ends.every((end) => end?.exitCode === 0), at: ends[0]?.finishedAt, stillRuns }];
+  });
+}
+
+/** The pods of a deleted Job with the same name may still be there. */
+async function attemptsOf(cluster: KubeCluster, { metadata: { name, uid } }: KubeObject): Promise<KubeObject[]> {
+  const pods = await podsOfJob(cluster, name);
+  return pods.filter(
+    ({ metadata }) => (metadata as { ownerReferences?: { uid: string }[] }).ownerReferences?.[0]?.uid === uid,
+  );
+}
+
+function isOwn(job: KubeObject, container: ContainerStatus): boolean {
+  const { template } = job.spec as { template: { spec: Record<string, { name: string }[] | undefined> } };
+  const { initContainers = [], containers = [] } = template.spec;
+  return [...initContainers, ...containers].some(({ name }) => name === container.name);
 }
 
 /** Whether a pod has got past its init containers. */

@@ -1,12 +1,8 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
-import { holdUp, lastExit, podsOfJob, runningContainer } from "./job-pods";
-
-interface JobStatus {
-  completionTime?: string;
-  conditions?: { type: string; status: string; message?: string }[];
-}
+import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
+import { holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
 interface JobResult {
   /** What it is, and for which update. */
@@ -29,23 +25,27 @@ export interface SnapshotJob extends JobResult {
 /** Whether a Job has done its work, also in an earlier update that was interrupted. */
 export async function isDone(cluster: KubeCluster, job: JobResult & Pick<SnapshotJob, "name">): Promise<boolean> {
   const live = await readJob(cluster, job.name);
-  return live !== undefined && counts(cluster, live, job) && conditionOf(live, "Complete") !== undefined;
+  const result = live && (await resultOf(cluster, live, job));
+  return result?.is === "done" && !result.lingers;
 }
 
 /** Starts a Job, unless an interrupted update has started it, and waits for its end. Throws if it fails. */
 export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<void> {
   await cluster.retry(job.what, async () => {
     const left = await readJob(cluster, job.name);
+    const result = left && (await resultOf(cluster, left, job));
     // Of another update, or of an attempt that failed.
-    if (left && (!counts(cluster, left, job) || conditionOf(left, "Failed"))) await deleteJob(cluster, job.name);
+    if (left && (!result || result.is === "failed")) await deleteJob(cluster, job.name);
   });
   await awaitJob(cluster, job.name, job.what, async () => {
     const live = await readJob(cluster, job.name);
     if (!live) await job.start();
-    if (!live || !counts(cluster, live, job) || live.metadata.deletionTimestamp) return "its Job has not started yet";
-    const failed = failureOf(live);
-    if (failed !== undefined) throw new FatalError(await failure(cluster, job, failed));
-    return conditionOf(live, "Complete") ? { done: undefined } : notFinished(cluster.spec, job);
+    const result = live && (await resultOf(cluster, live, job));
+    if (!live || !result || live.metadata.deletionTimestamp) return "its Job has not started yet";
+    if (result.is === "running") return notFinished(cluster.spec, job);
+    if (result.is === "failed") throw new FatalError(await failure(cluster, job, result.reason));
+    if (result.lingers) await endSidecars(cluster, live, result.at);
+    return { done: undefined };
   });
 }
 
@@ -61,7 +61,8 @@ export async function awaitJob<T>(
   size?: number,
 ): Promise<T> {
   const work = async (): Promise<Work | undefined> => {
-    const container = runningContainer(await podsOfJob(cluster, name));
+    const job = await readJob(cluster, name);
+    const container = job && runningContainer(await ownPods(cluster, job));
     if (container === undefined) return undefined;
     return { doing: `${what}: the container ${container} runs`, longestMs: timeFor(size ?? (await dataSize(cluster))) };
   };
@@ -84,12 +85,6 @@ export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
   });
 }
 
-/** Why a Job has failed; undefined if it has not. */
-export function failureOf(job: KubeObject): string | undefined {
-  const failed = conditionOf(job, "Failed");
-  return failed && (failed.message ?? "its Job has failed");
-}
-
 export function readJob(cluster: KubeCluster, name: string): Promise<KubeObject | undefined> {
   return cluster.get("batch/v1", "Job", name);
 }
@@ -98,19 +93,16 @@ async function deleteJob({ ports, spec }: KubeCluster, name: string): Promise<vo
   await ports.kube.delete("batch/v1", "Job", spec.namespace, name);
 }
 
-function counts(
-  { ports }: KubeCluster,
-  { metadata, status }: KubeObject,
+/** What has come of a Job; undefined if it is of another update, or its result is too old. */
+async function resultOf(
+  cluster: KubeCluster,
+  live: KubeObject,
   { id, freshMs = Infinity }: JobResult,
-): boolean {
-  const { completionTime } = (status ?? {}) as JobStatus;
-  const age = completionTime === undefined ? 0 : ports.clock.now() - Date.parse(completionTime);
-  return metadata.annotations?.[SNAPSHOT_FOR] === id && age <= freshMs;
-}
-
-function conditionOf({ status }: KubeObject, type: string) {
-  const { conditions = [] } = (status ?? {}) as JobStatus;
-  return conditions.find((condition) => condition.type === type && condition.status === "True");
+): Promise<Outcome | undefined> {
+  if (live.metadata.annotations?.[SNAPSHOT_FOR] !== id) return undefined;
+  const outcome = await outcomeOf(cluster, live);
+  const age = outcome.is === "done" && outcome.at ? cluster.ports.clock.now() - Date.parse(outcome.at) : 0;
+  return age <= freshMs ? outcome : undefined;
 }
 
 function notFinished({ namespace }: EtcdSpec, { name }: SnapshotJob): string {

@@ -1,0 +1,56 @@
+import type { KubeObject } from "../../../manifests";
+import type { KubeCluster } from "../../cluster";
+import { endsBesideSidecars } from "./job-pods";
+
+/** Annotation of a Job that a sidecar kept from completing: when its own containers succeeded, RFC 3339. */
+const FINISHED_AT = "pulumi-etcd/finished-at";
+
+interface JobStatus {
+  completionTime?: string;
+  conditions?: { type: string; status: string; message?: string }[];
+}
+
+/** `lingers`: its work is done, but its pod may still run. */
+export type Outcome =
+  | { is: "running" }
+  | { is: "done"; at: string | undefined; lingers?: true }
+  | { is: "failed"; reason: string };
+
+/** Judges a Job by its own containers. A sidecar that a mesh has added may run for ever, or fail. */
+export async function outcomeOf(cluster: KubeCluster, job: KubeObject): Promise<Outcome> {
+  const noted = job.metadata.annotations?.[FINISHED_AT];
+  if (noted || conditionOf(job, "Complete")) return { is: "done", at: noted ?? statusOf(job).completionTime };
+  const ends = await endsBesideSidecars(cluster, job);
+  const success = ends.find(({ hasSucceeded }) => hasSucceeded);
+  if (success) return { is: "done", at: success.at, lingers: true };
+  // Kubernetes starts the next attempt only when the whole pod has ended.
+  const reason = ends.some(({ stillRuns }) => stillRuns) ? "its container has failed" : failureOf(job);
+  return reason === undefined ? { is: "running" } : { is: "failed", reason };
+}
+
+/**
+ * Ends the pod of a Job whose work is done, because a running pod keeps its volumes from other nodes. The Job stays, suspended,
+ * as the proof for an update that is interrupted.
+ */
+export async function endSidecars({ ports }: KubeCluster, job: KubeObject, at: string | undefined): Promise<void> {
+  const { name, namespace } = job.metadata;
+  const annotations = { [FINISHED_AT]: at ?? new Date(ports.clock.now()).toISOString() };
+  await ports.kube.apply(
+    { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace, annotations }, spec: { suspend: true } },
+    { fieldManager: "pulumi-etcd-job" },
+  );
+}
+
+/** Why Kubernetes has given a Job up; undefined if it has not. */
+export function failureOf(job: KubeObject): string | undefined {
+  const failed = conditionOf(job, "Failed");
+  return failed && (failed.message ?? "its Job has failed");
+}
+
+function conditionOf(job: KubeObject, type: string): { message?: string } | undefined {
+  return statusOf(job).conditions?.find((condition) => condition.type === type && condition.status === "True");
+}
+
+function statusOf({ status }: KubeObject): JobStatus {
+  return (status ?? {}) as JobStatus;
+}

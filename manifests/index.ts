@@ -50,6 +50,7 @@ export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
 export { DATABASE, writeFlags } from "./restore";
 export { PROMETHEUS_RULE } from "./rules";
+export { DEFAULT_USER, podSecurity } from "./security";
 export { SNAPSHOT_IN_USE } from "./snapshot-retention";
 export * from "./stages";
 export { TRIAL_HOST, type TrialPlace, type TrialSource, trialMember } from "./trial";

@@ -2,7 +2,7 @@ import type { core } from "@pulumi/kubernetes/types/input";
 import type { PodSpec } from "../config";
 
 /** Any user except root works. The image does not define one. */
-const USER = 10001;
+export const DEFAULT_USER = 10001;
 
 /** What the Pod Security Standard `restricted` demands of each container, and a read-only root. */
 export const CONTAINER_SECURITY = {
@@ -20,9 +20,9 @@ export function podSecurity(pod: PodSpec | undefined): core.v1.PodSecurityContex
 function defaultSecurity() {
   return {
     runAsNonRoot: true,
-    runAsUser: USER,
-    runAsGroup: USER,
-    fsGroup: USER,
+    runAsUser: DEFAULT_USER,
+    runAsGroup: DEFAULT_USER,
+    fsGroup: DEFAULT_USER,
     // Otherwise every start would change the owner of every file, also of a database of gigabytes.
     fsGroupChangePolicy: "OnRootMismatch",
     seccompProfile: { type: "RuntimeDefault" },

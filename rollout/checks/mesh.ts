@@ -39,10 +39,14 @@ export async function memberMeshWarnings(
   });
 }
 
-/** A native sidecar, which is an init container, starts first and ends with the Job. */
-export function jobMeshWarnings(pod: KubeObject | undefined): string[] {
-  return MESHES.filter(({ sidecar }) => pod && has(pod, sidecar, "containers")).map(
-    ({ sidecar, off }) =>
-      `the pods that take and restore snapshots get the sidecar ${sidecar}, and would never end: set ${off}`,
-  );
+/** A native sidecar, which is an init container, starts first and ends with the Job. `own`: the containers that were sent. */
+export function jobMeshWarnings(pod: KubeObject | undefined, own: { name: string }[] = []): string[] {
+  const { containers = [] } = (pod?.spec ?? {}) as { containers?: { name: string }[] };
+  const added = containers.filter(({ name }) => !own.some((each) => each.name === name));
+  return added.map(({ name }) => {
+    const off =
+      MESHES.find(({ sidecar }) => sidecar === name)?.off ??
+      "what turns it off in etcd:jobs.labels or etcd:jobs.annotations";
+    return `the pods that take and restore snapshots get the sidecar ${name}. It starts only after they have needed the network, and can keep scheduled snapshots from ending: set ${off}`;
+  });
 }

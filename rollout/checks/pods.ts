@@ -10,6 +10,7 @@ import {
 import { type KubeCluster, refuse } from "../cluster";
 import { claimName, may } from "../data";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
+import { isSccRefusal, OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
 import { type PodResources, quotaSumProblems } from "./resource-quota";
 
 /** The pods that are to come. */
@@ -24,7 +25,7 @@ export interface ComingPods {
 
 interface Template {
   metadata?: object;
-  spec: { volumes?: object[] };
+  spec: { volumes?: object[]; containers: { name: string }[] };
 }
 
 /** The API server's answer to a dry run: the pod as it would be, or why not. Neither if the user may not ask. */
@@ -45,26 +46,27 @@ const NOT_YET = /error looking up service account|no PriorityClass with name/;
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
   const template = coming.members === "none" ? undefined : memberTemplate(cluster);
-  const [member, job] = await Promise.all([
-    dryRun(cluster, template),
-    dryRun(cluster, jobTemplate(cluster, coming.restores)),
-  ]);
+  const ofJob = jobTemplate(cluster, coming.restores);
+  const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
   // The dry run counts its pod beside the one that it replaces.
   const refusal = coming.members === "again" && member.refusal?.includes("exceeded quota") ? undefined : member.refusal;
   const pod = (member.pod ?? template)?.spec as PodResources | undefined;
   if (pod || coming.backupVolume) refuse(await quotaSumProblems(cluster, pod));
   refuse(refusal && CERTAIN.test(refusal) ? [memberProblem(cluster, refusal)] : []);
+  refuse(await openShiftProblems(cluster, refusal));
   return [
+    ...(template ? await openShiftWarnings(cluster, member.pod) : []),
     ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal}`] : []),
     ...(job.refusal
       ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal}. ${jobAdvice(job.refusal)}`]
       : []),
     ...(await memberMeshWarnings(cluster, member.pod)),
-    ...jobMeshWarnings(job.pod),
+    ...jobMeshWarnings(job.pod, ofJob?.spec.containers),
   ];
 }
 
 function jobAdvice(refusal: string): string {
+  if (isSccRefusal(refusal)) return OPENSHIFT_ADVICE;
   if (!refusal.includes("exceeded quota")) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
   return `Have the quota raised${/requested: \S*(cpu|memory)/.test(refusal) ? ", or lower what it names in etcd:jobs.resources" : ""}`;
 }

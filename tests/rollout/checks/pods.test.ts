@@ -26,8 +26,9 @@ const injecting =
   (pod) => ({ ...pod, spec: { ...pod.spec, [list]: [...(pod.spec[list] ?? []), { name }] } });
 
 /** The warnings of a preview in a namespace that treats pods so. */
-async function warnings(from, to, admit): Promise<string[]> {
-  const { faults, state } = from ? await Scenario.settled(from) : new Scenario(to);
+async function warnings(from, to, admit, served?: string): Promise<string[]> {
+  const { faults, state, world } = from ? await Scenario.settled(from) : new Scenario(to);
+  if (served) world.served.add(served);
   return faults.run(async (ports) => {
     const apply = async (object, options) => {
       expect(options).toEqual({ dryRun: true });
@@ -165,4 +166,45 @@ test.each([
   const admit = (pod) => (pod.spec.restartPolicy === "Never" ? always(text)() : pod);
   const said = await warnings(plainSpec(), plainSpec(3, { backup }), admit).then((all) => all.join(), String);
   expect(said).toMatch(advice);
+});
+
+test("a sidecar of any name in the pods of snapshots is named", async () => {
+  const found = await warnings(plainSpec(), plainSpec(3, { backup }), injecting("vault-agent"));
+  expect(found.filter((each) => each.includes("sidecar"))).toEqual([
+    expect.stringMatching(/vault-agent.*etcd:jobs.labels/),
+  ]);
+});
+
+describe("OpenShift", () => {
+  const SCC = "security.openshift.io/v1 SecurityContextConstraints";
+  const advice = "runAsUser, runAsGroup and fsGroup to null";
+  const assigned = plainSpec(3, { pod: { securityContext: { runAsUser: null, runAsGroup: null, fsGroup: null } } });
+  const restricted = (pod) =>
+    pod.spec.securityContext.runAsUser
+      ? always("unable to validate against any security context constraint: []")()
+      : pod;
+  const admittedFor = (subject: string) => (pod) => ({
+    ...pod,
+    metadata: { annotations: { "security.openshift.io/validated-scc-subject-type": subject } },
+  });
+
+  test.each([
+    ["a new cluster", undefined],
+    ["members that ran without them", assigned],
+  ])("the default IDs for %s are refused, and an administrator is warned", async (_, from) => {
+    await expect(warnings(from, plainSpec(), restricted, SCC)).rejects.toThrow(advice);
+    expect(await warnings(from, plainSpec(), admittedFor("user"), SCC)).toEqual([expect.stringContaining(advice)]);
+  });
+
+  test("nothing is said once either advice is followed, or elsewhere", async () => {
+    expect(await warnings(undefined, assigned, restricted, SCC)).toEqual([]);
+    expect(await warnings(undefined, plainSpec(), admittedFor("serviceaccount"), SCC)).toEqual([]);
+    expect(await warnings(undefined, plainSpec(), (pod) => pod)).toEqual([]);
+  });
+
+  test("members that run with the default IDs can be restarted, and refused Jobs get the advice", async () => {
+    expect(await warnings(plainSpec(), plainSpec(3, restart), admittedFor("user"), SCC)).toEqual([]);
+    const found = await warnings(plainSpec(), plainSpec(3, { ...restart, backup }), restricted, SCC);
+    expect(found.find((each) => each.includes("restore snapshots"))).toContain(advice);
+  });
 });

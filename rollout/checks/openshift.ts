@@ -1,0 +1,44 @@
+import { type ConfigProblem, problem } from "../../config";
+import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+
+/** OpenShift assigns these from the namespace's range, unless a pod may use another SCC than `restricted-v2`. */
+const IDS = ["runAsUser", "fsGroup"] as const;
+
+/** Annotation of an admitted pod: whether its ServiceAccount may use the SCC, or only the user who has sent it. */
+const ADMITTED_FOR = "security.openshift.io/validated-scc-subject-type";
+
+export const OPENSHIFT_ADVICE =
+  "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
+
+/** The API server has no reason of its own for this. */
+export function isSccRefusal(refusal: string): boolean {
+  return refusal.includes("against any security context constraint");
+}
+
+/** `refusal`: that of a member's pod in a dry run. */
+export async function openShiftProblems(cluster: KubeCluster, refusal: string | undefined): Promise<ConfigProblem[]> {
+  if (!refusal || !isSccRefusal(refusal) || (await runsWithSameIds(cluster))) return [];
+  const rule = `OpenShift would refuse the members' pods: ${refusal}`;
+  return [problem("pod.securityContext", cluster.spec.pod?.securityContext, rule, OPENSHIFT_ADVICE)];
+}
+
+/** An administrator's dry run passes by the administrator's own SCCs, so it proves nothing. `admitted`: its pod. */
+export async function openShiftWarnings(cluster: KubeCluster, admitted: KubeObject | undefined): Promise<string[]> {
+  const security = podSecurity(cluster.spec.pod);
+  if (!IDS.some((id) => security[id] === DEFAULT_USER)) return [];
+  if (admitted?.metadata.annotations?.[ADMITTED_FOR] === "serviceaccount") return [];
+  if (await runsWithSameIds(cluster)) return [];
+  if (!(await cluster.ports.kube.serves("security.openshift.io/v1", "SecurityContextConstraints"))) return [];
+  return [
+    `this is OpenShift, which by default refuses pods with the user or group ${DEFAULT_USER}, so no member would start. ${OPENSHIFT_ADVICE}`,
+  ];
+}
+
+/** Whether the workload's controller has got such pods admitted before. */
+async function runsWithSameIds(cluster: KubeCluster): Promise<boolean> {
+  const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
+  if (!workload || !pods.some(({ revision }) => revision === workload.updateRevision)) return false;
+  const { template } = workload.object.spec as { template: { spec: { securityContext?: Record<string, unknown> } } };
+  return IDS.every((id) => template.spec.securityContext?.[id] === podSecurity(cluster.spec.pod)[id]);
+}

@@ -157,6 +157,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list]
+  # Optional, for a PetSet: the preview then refuses a placement policy under which members would get no pod.
+  - apiGroups: [apps.k8s.appscode.com]
+    resources: [placementpolicies]
+    verbs: [get]
   # Optional, for static volumes: a member is then removed only if a spare one is available.
   - apiGroups: [""]
     resources: [persistentvolumes]

@@ -3,6 +3,7 @@ import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manife
 import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { sourceOf } from "../sources";
+import { missingPolicy } from "./placement-policy";
 import { checkRights } from "./rights";
 import { checkBackupPlace } from "./snapshot-place";
 
@@ -31,7 +32,9 @@ export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSp
 export async function missingPrerequisites(cluster: Cluster): Promise<ConfigProblem[]> {
   if (!isOnKubernetes(cluster)) return unreadyHosts(cluster);
   const problems = await checkPrerequisites(cluster);
-  return problems.every(({ missing }) => missing) ? [...problems, ...(await missingObjects(cluster))] : [];
+  return problems.every(({ missing }) => missing)
+    ? [...problems, ...(await missingObjects(cluster)), ...(await missingPolicy(cluster))]
+    : [];
 }
 
 /** The further objects that the config names, and that a plan must read. */

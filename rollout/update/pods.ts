@@ -1,5 +1,5 @@
 import type { KubeAction } from "../action";
-import { placementWarnings, tryPods } from "../checks";
+import { checkPolicy, placementWarnings, tryPods } from "../checks";
 import { costOf } from "./cost";
 
 /** Asks whether Kubernetes admits the pods of the plan so far, and those of the schedule. */
@@ -16,7 +16,11 @@ export const checkPods: KubeAction = {
     const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
     const restores = steps.some(({ effect }) => effect === "replace-data");
     const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
-    const warnings = await tryPods(cluster, { members, restores, backupVolume });
+    const makesPods = members !== "none" || restores || steps.some(({ kind }) => kind === "start");
+    const warnings = [
+      ...(await checkPolicy(cluster, { makesPods, restores })),
+      ...(await tryPods(cluster, { members, restores, backupVolume })),
+    ];
     if (members === "none") return { warnings };
     // Members on new volumes go wherever the scheduler puts them.
     const staying = restores

@@ -1,7 +1,7 @@
 import { certificateName, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { hasUnusedSecrets } from "../certificates";
-import { demandRights, lastBackup, readTerms, spreadNotes } from "../checks";
+import { demandRights, lastBackup, readPolicy, readTerms, spreadNotes } from "../checks";
 import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
@@ -26,6 +26,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     readLedger(cluster, undefined),
     bootstrapDrift(cluster),
     lastBackup(cluster),
+    readPolicy(cluster),
     hasProbes(cluster),
     hasUnusedSecrets(cluster, spec),
     sourceOf(spec).problems(cluster),

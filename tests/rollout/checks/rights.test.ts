@@ -23,6 +23,7 @@ const objects = parseAllDocuments(readFileSync(path, "utf8")).map((document) => 
  * explicit provider need them.
  */
 const OPTIONAL = [
+  "ClusterRole get placementpolicies.apps.k8s.appscode.com",
   "ClusterRole get nodes",
   "ClusterRole list nodes",
   "Role list resourcequotas",

@@ -1,0 +1,77 @@
+import type { ConfigProblem } from "../../config";
+import { WORKLOAD_API_VERSION } from "../../manifests";
+import { type KubeCluster, refuse } from "../cluster";
+import { may } from "../data";
+import { type NodeAffinity, type NodeRule, type PolicyFault, type PolicyUse, ruleFaults } from "./placement-rules";
+
+const KIND = "PlacementPolicy";
+const PATH = "etcd:workload.podPlacementPolicy";
+const GET_POLICIES = { group: "apps.k8s.appscode.com", resource: "placementpolicies", verb: "get" };
+
+const MISSING = {
+  rule: `there is no such ${KIND}, and the PetSet controller makes no pod without it`,
+  fix: "Create it, or name one that `kubectl get placementpolicies` lists",
+};
+
+/** The node rules of the spec's policy. `none`: the workload or this Kubernetes has no policies. */
+export async function readPolicy(cluster: KubeCluster): Promise<NodeRule[] | "none" | "forbidden" | "missing"> {
+  const { kube } = cluster.ports;
+  const name = cluster.spec.workload.podPlacementPolicy;
+  if (name === undefined || !(await kube.serves(WORKLOAD_API_VERSION.PetSet, KIND))) return "none";
+  if (!(await may(cluster, GET_POLICIES))) return "forbidden";
+  const policy = await kube.get(WORKLOAD_API_VERSION.PetSet, KIND, undefined, name);
+  if (!policy) return "missing";
+  return (policy.spec as { affinity?: { nodeAffinity?: NodeRule[] } } | undefined)?.affinity?.nodeAffinity ?? [];
+}
+
+/** A policy that the cluster is to get, and that the program may still create. */
+export async function missingPolicy(cluster: KubeCluster): Promise<ConfigProblem[]> {
+  if ((await readPolicy(cluster)) !== "missing" || !(await isNewPolicy(cluster))) return [];
+  const rule = `${KIND} ${cluster.spec.workload.podPlacementPolicy} does not exist`;
+  return [{ path: PATH, rule, fix: MISSING.fix, missing: true }];
+}
+
+/** Throws `Refusal` if the update would leave a member without a pod. Faults that it does not bring about are returned as warnings. */
+export async function checkPolicy(
+  cluster: KubeCluster,
+  plan: Pick<PolicyUse, "makesPods" | "restores">,
+): Promise<string[]> {
+  const faults = await policyFaults(cluster, plan);
+  const value = cluster.spec.workload.podPlacementPolicy;
+  refuse(faults.filter(({ refuses }) => refuses).map(({ rule, fix }) => ({ path: PATH, value, rule, fix })));
+  return faults.map(({ rule, fix }) => `${PATH} = "${value}": ${rule}. ${fix}`);
+}
+
+async function policyFaults(
+  cluster: KubeCluster,
+  plan: Pick<PolicyUse, "makesPods" | "restores">,
+): Promise<PolicyFault[]> {
+  const rules = await readPolicy(cluster);
+  if (rules === "none" || rules.length === 0) return [];
+  const isNew = await isNewPolicy(cluster);
+  const matters = isNew || plan.makesPods;
+  if (rules === "missing") return [{ ...MISSING, refuses: matters }];
+  if (rules === "forbidden") {
+    const rule = "is not checked, because the user of the kubeconfig context may not get placementpolicies";
+    const fix =
+      "Grant that as in stacks/rbac.yaml of pulumi-etcd, or compare the policy with docs/petset.md (Placement policies)";
+    return matters ? [{ rule, fix, refuses: false }] : [];
+  }
+  const use = { ...plan, spec: cluster.spec, isNew, affinities: await memberAffinities(cluster) };
+  return rules.flatMap((rule) => ruleFaults(rule, use));
+}
+
+async function isNewPolicy(cluster: KubeCluster): Promise<boolean> {
+  const live = (await cluster.workload())?.object.spec as { podPlacementPolicy?: { name?: string } } | undefined;
+  return live?.podPlacementPolicy?.name !== cluster.spec.workload.podPlacementPolicy;
+}
+
+async function memberAffinities(cluster: KubeCluster): Promise<(NodeAffinity | undefined)[]> {
+  const [members, pods] = await Promise.all([
+    cluster.allPods(),
+    cluster.ports.kube.list("v1", "Pod", cluster.spec.namespace),
+  ]);
+  return pods
+    .filter(({ metadata }) => members.some(({ name }) => name === metadata.name))
+    .map(({ spec }) => (spec as { affinity?: { nodeAffinity?: NodeAffinity } }).affinity?.nodeAffinity);
+}

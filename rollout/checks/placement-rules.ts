@@ -1,0 +1,135 @@
+import type { EtcdSpec, RuleAndFix } from "../../config";
+
+/** An entry of a PlacementPolicy's `affinity.nodeAffinity`. A pod gets the first domain that existing pods have not filled. */
+export interface NodeRule {
+  topologyKey: string;
+  whenUnsatisfiable?: string;
+  domains: Domain[];
+}
+
+interface Domain {
+  values: string[];
+  /** A number, a CEL expression, or empty for any number. */
+  replicas?: string;
+}
+
+export interface NodeAffinity {
+  requiredDuringSchedulingIgnoredDuringExecution?: {
+    nodeSelectorTerms?: { matchExpressions?: { key: string; operator: string; values?: string[] }[] }[];
+  };
+}
+
+/** What an update does under a policy. */
+export interface PolicyUse {
+  spec: EtcdSpec;
+  /** Whether the cluster has not had this policy so far. */
+  isNew: boolean;
+  makesPods: boolean;
+  restores: boolean;
+  /** Of each member's pod. */
+  affinities: (NodeAffinity | undefined)[];
+}
+
+export interface PolicyFault extends RuleAndFix {
+  /** Whether this update would bring it about. */
+  refuses: boolean;
+}
+
+const SPREAD_INSTEAD = "Name a policy without nodeAffinity, such as one with zoneSpreadConstraint";
+
+/** What KubeDB's controller would make of a rule, to the members' harm. */
+export function ruleFaults(rule: NodeRule, use: PolicyUse): PolicyFault[] {
+  const fault =
+    tooFewPlaces(rule, use) ?? unreadablePods(rule, use) ?? severalDomains(rule, use) ?? movedPods(rule, use);
+  return [fault, strayVolume(rule, use)].filter((each) => each !== undefined);
+}
+
+function tooFewPlaces(
+  { topologyKey, domains }: NodeRule,
+  { spec, isNew, makesPods }: PolicyUse,
+): PolicyFault | undefined {
+  const places = domains.reduce((sum, domain) => sum + (placesIn(domain) ?? Infinity), 0);
+  if (places >= spec.replicas) return undefined;
+  return {
+    rule: `its rule for ${topologyKey} has room for ${places} of the ${spec.replicas} members, and the others get no pod`,
+    fix: 'Give the rule a single domain with replicas: ""',
+    refuses: isNew || makesPods,
+  };
+}
+
+/** To make a pod, the controller reads the node affinity of all the others, and does not check that they have one. */
+function unreadablePods(rule: NodeRule, use: PolicyUse): PolicyFault | undefined {
+  const isReadable = (affinity: NodeAffinity | undefined): boolean =>
+    (isRequired(rule) ? affinity?.requiredDuringSchedulingIgnoredDuringExecution : affinity) !== undefined;
+  if (Math.max(use.spec.replicas, use.affinities.length) === 1 || use.affinities.every(isReadable)) return undefined;
+  return {
+    rule: `it has a rule for ${rule.topologyKey}, but members run without such a node affinity. The PetSet controller then crashes when it has to make a pod`,
+    fix: `${SPREAD_INSTEAD}, and choose the nodes with etcd:pod.affinity`,
+    refuses: use.isNew || use.makesPods,
+  };
+}
+
+/** Members start in parallel, so the controller finds no pod in any domain when it makes them. */
+function severalDomains(rule: NodeRule, { spec, isNew, makesPods, affinities }: PolicyUse): PolicyFault | undefined {
+  const { topologyKey, domains } = rule;
+  if (domains.length < 2 || (placesIn(domains[0]!) ?? 0) >= spec.replicas) return undefined;
+  const isOverfull = (domain: Domain): boolean =>
+    affinities.filter((each) => isConfined(each, topologyKey, domain)).length > (placesIn(domain) ?? Infinity);
+  return {
+    rule: `its rule for ${topologyKey} has several domains. Members that start together all get the first one, and a restart then sends a member to another, where its volume may not be`,
+    fix: SPREAD_INSTEAD,
+    refuses: isRequired(rule) && (isNew || (makesPods && domains.some(isOverfull))),
+  };
+}
+
+function movedPods(rule: NodeRule, { spec, isNew, affinities }: PolicyUse): PolicyFault | undefined {
+  const domain = rule.domains[0]!;
+  if (!isRequired(rule) || staysAllowed(spec, rule)) return undefined;
+  if (affinities.every((each) => isConfined(each, rule.topologyKey, domain))) return undefined;
+  return {
+    rule: `it demands ${demandOf(rule)}, which the members were not started with. One whose volume is elsewhere stays Pending at its next restart`,
+    fix: `${SPREAD_INSTEAD}, and see docs/zones.md (Move a member)`,
+    refuses: isNew,
+  };
+}
+
+/** The controller adds the rule to the members' pods only, and a new volume is made where its first pod runs. */
+function strayVolume(rule: NodeRule, { spec, restores }: PolicyUse): PolicyFault | undefined {
+  if (!restores || !isRequired(rule) || staysAllowed(spec, rule)) return undefined;
+  return {
+    rule: `it demands ${demandOf(rule)}, but not of the Jobs that restore the data. They could make the first volume where no member may run`,
+    fix: "Demand the same in etcd:pod.nodeSelector or etcd:pod.affinity.nodeAffinity, in this update",
+    refuses: true,
+  };
+}
+
+/** Whether a member may run wherever `pod` allows. To a required affinity, the controller adds its rules as an alternative. */
+function staysAllowed({ pod }: EtcdSpec, { topologyKey, domains }: NodeRule): boolean {
+  const own = (pod?.affinity?.nodeAffinity as NodeAffinity | undefined)?.requiredDuringSchedulingIgnoredDuringExecution;
+  return own !== undefined || (domains[0]?.values ?? []).some((value) => value === pod?.nodeSelector?.[topologyKey]);
+}
+
+function isConfined(affinity: NodeAffinity | undefined, topologyKey: string, domain: Domain): boolean {
+  const terms = affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const confines = terms?.every(({ matchExpressions = [] }) =>
+    matchExpressions.some(
+      ({ key, operator, values = [] }) =>
+        key === topologyKey && operator === "In" && values.every((value) => domain.values.includes(value)),
+    ),
+  );
+  return confines === true;
+}
+
+/** Undefined for a CEL expression. */
+function placesIn({ replicas = "" }: Domain): number | undefined {
+  if (replicas === "" || replicas === "-1") return Infinity;
+  return /^\d+$/.test(replicas) ? Number(replicas) : undefined;
+}
+
+function isRequired({ whenUnsatisfiable = "DoNotSchedule" }: NodeRule): boolean {
+  return whenUnsatisfiable === "DoNotSchedule";
+}
+
+function demandOf({ topologyKey, domains }: NodeRule): string {
+  return `${topologyKey} in (${domains[0]?.values.join(", ") ?? ""})`;
+}

@@ -15,7 +15,7 @@ export {
   refuseForeign,
 } from "./ownership";
 export { placementWarnings } from "./placement";
-export { checkPolicy, readPolicy } from "./placement-policy";
+export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
 export { tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";

@@ -61,9 +61,28 @@ async function policyFaults(
   return rules.flatMap((rule) => ruleFaults(rule, use));
 }
 
+/** A member is replaced before the workload changes, so its pod is made under the policy that the update gives up. */
+export async function checkFormerPolicy(cluster: KubeCluster): Promise<void> {
+  const { spec } = cluster;
+  const value = spec.workload.podPlacementPolicy;
+  const former = value && (await livePolicy(cluster));
+  if (former === value) return;
+  const before = cluster.withSpec({ ...spec, workload: { ...spec.workload, podPlacementPolicy: former } });
+  const fault = (await policyFaults(before, { makesPods: true, restores: false })).find(({ refuses }) => refuses);
+  if (!fault) return;
+  const rule = `the member would still be replaced under "${former}": ${fault.rule}`;
+  refuse([
+    { path: PATH, value, rule, fix: "Change the policy in one update, and set etcd:rollout.replace in the next" },
+  ]);
+}
+
 async function isNewPolicy(cluster: KubeCluster): Promise<boolean> {
+  return (await livePolicy(cluster)) !== cluster.spec.workload.podPlacementPolicy;
+}
+
+async function livePolicy(cluster: KubeCluster): Promise<string | undefined> {
   const live = (await cluster.workload())?.object.spec as { podPlacementPolicy?: { name?: string } } | undefined;
-  return live?.podPlacementPolicy?.name !== cluster.spec.workload.podPlacementPolicy;
+  return live?.podPlacementPolicy?.name;
 }
 
 async function memberAffinities(cluster: KubeCluster): Promise<(NodeAffinity | undefined)[]> {

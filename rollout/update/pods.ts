@@ -1,5 +1,5 @@
 import type { KubeAction } from "../action";
-import { checkPolicy, placementWarnings, tryPods } from "../checks";
+import { checkFormerPolicy, checkPolicy, placementWarnings, tryPods } from "../checks";
 import { costOf } from "./cost";
 
 /** Asks whether Kubernetes admits the pods of the plan so far, and those of the schedule. */
@@ -16,6 +16,7 @@ export const checkPods: KubeAction = {
     const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
     const restores = steps.some(({ effect }) => effect === "replace-data");
     const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
+    if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
     const makesPods = members !== "none" || restores || steps.some(({ kind }) => kind === "start");
     const warnings = [
       ...(await checkPolicy(cluster, { makesPods, restores })),

@@ -78,6 +78,13 @@ test.each([
     tlsSpec(3, { workload: under("gone").workload }),
     "no such PlacementPolicy",
   ],
+  [
+    "a replacement before the policy changes",
+    under("gone"),
+    "",
+    under("default", { rollout: { replace: "db-1" } }),
+    "in the next",
+  ],
   ["a first required rule", under("default"), "", under("zone-a"), "crashes"],
   ["a first preferred rule", under("default"), "", under("rather-a"), "crashes"],
   ["a restart after a rule was added to the policy", under("zone-a"), "", under("zone-a", restart), "crashes"],

@@ -1,6 +1,7 @@
 import {
   accountStepText,
   droppedUsers,
+  expected,
   planAccounts,
   Refusal,
   type SecretVersions,
@@ -44,7 +45,7 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
 };
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {
-  if (!(error instanceof Refusal)) return;
+  if (!(error instanceof Refusal)) return void expected(error, "no-answer");
   // The program may create the Secret of a user.
   if (!awaits || !error.problems.every(({ missing }) => missing)) throw error;
   report.plan(error.problems.map(({ path, rule }) => `${path}: ${rule}. It must exist when the update needs it`));

@@ -1,10 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type EtcdSpec } from "../../config";
-import { awaitPrerequisites, type Claim, Cluster, missingPrerequisites, type Ports, Refusal } from "../../rollout";
+import {
+  awaitPrerequisites,
+  type Claim,
+  Cluster,
+  missingPrerequisites,
+  type Ports,
+  Refusal,
+  tolerate,
+} from "../../rollout";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
-import { viewOf, whenReached } from "./reached";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them needs no update. */
@@ -18,6 +25,19 @@ export interface CommonInputs {
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
   connection?: Connection;
   [key: string]: unknown;
+}
+
+/** Ports that can remember their answers. Those of hosts and of tests have neither method. */
+export interface Viewing {
+  /** To be called when a check has its result. */
+  checked?(): void;
+  /** Ports with a new `Memory`, as those of a check. */
+  view?(): this;
+}
+
+/** The ports as a view that asks each question once, if they have one. */
+export function viewOf<P>(ports: P): P {
+  return (ports as { view?(): P } | undefined)?.view?.() ?? ports;
 }
 
 /** The part of a dynamic provider that differs between the resources. `P`: the ports that it needs. */
@@ -69,8 +89,13 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const [before, wanted] = [parse(olds), parse(news)];
       checked.add(wanted.resourceUrn);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
-      const look = (ports: P): Promise<object> => methods.check(ports, before, inputs);
-      const result = await check(inputs, () => whenReached(() => open(inputs), look, inputs.dryRun === false));
+      const look = async (): Promise<object> => {
+        const ports = await open(inputs);
+        return methods.check(ports, before, inputs).finally(() => (ports as Viewing | undefined)?.checked?.());
+      };
+      // An update does not stop half-way for a short outage.
+      const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
+      const result = await check(inputs, inputs.dryRun === false ? patiently : look);
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       return { ...result, inputs: write(result.inputs) };
     },
@@ -93,10 +118,9 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async read(id: string, outputs: object) {
       const before = parse(outputs);
       const { read } = methods;
-      const openForRefresh = async (): Promise<P> => viewOf(await open(before));
-      const after = read
-        ? await whenReached(openForRefresh, (ports) => read(ports, before), false).catch(plainly)
-        : before;
+      const refresh = async (): Promise<object | undefined> =>
+        read ? read(viewOf(await open(before)), before) : before;
+      const after = await refresh().catch(plainly);
       if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },

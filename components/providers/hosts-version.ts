@@ -1,5 +1,5 @@
 import type { EtcdSpec, HostsAccess } from "../../config";
-import { Cluster, type Ports, reportedVersion } from "../../rollout";
+import { Cluster, type Ports, reportedVersion, tolerate } from "../../rollout";
 
 export interface VersionInputs {
   spec: EtcdSpec;
@@ -30,5 +30,5 @@ async function firstVersion(
   if (!isInDoubt) return spec.version;
   // The first release has stored its default whatever the binary was. The other checks report hosts that do not answer.
   const known = last ?? spec;
-  return reportedVersion(new Cluster(ports, known)).catch(() => known.version);
+  return (await reportedVersion(new Cluster(ports, known)).catch(tolerate("no-answer", "other"))) ?? known.version;
 }

@@ -17,15 +17,15 @@ import {
   markVolumes,
   Refusal,
   readTerms,
+  tolerate,
   trustOutputs,
   verifyMembership,
 } from "../../rollout";
 import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
-import type { CommonInputs, Methods } from "./base";
+import { type CommonInputs, type Methods, viewOf } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
-import { viewOf, whenReached } from "./reached";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -61,7 +61,9 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec));
-    const dated = early(cluster.retry("the dates of certificates and snapshots", () => readDates(ports, spec)));
+    const dated = early(
+      cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
+    );
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     const outputs = { drift: [], ...facts, ...(await dated) };
@@ -91,15 +93,6 @@ async function datedOutputs(cluster: KubeCluster): Promise<object> {
   return { ...trust, lastBackup: last };
 }
 
-/** The outputs take any failed read for a missing right. */
-function readDates(ports: ProviderPorts, spec: EtcdSpec): Promise<object> {
-  return whenReached(
-    () => viewOf(ports),
-    (view) => datedOutputs(new Cluster(view, spec)),
-    false,
-  );
-}
-
 /** Warns if snapshots are missing: that matters most before an update. */
 async function reportBackup(ports: ProviderPorts, spec: EtcdSpec): Promise<void> {
   const note = await backupNote(new Cluster(ports, spec));
@@ -118,7 +111,7 @@ function isOnlyRotated(before: EtcdSpec | undefined, spec: EtcdSpec): boolean {
   return same({ ...before, tls: { ...old, rotate: now.rotate } }, spec);
 }
 
-/** Looks several times: a problem that lasts less than some seconds is no drift, and neither is a failed request. */
+/** Looks several times: a problem that lasts less than some seconds is no drift. */
 async function findDrift(cluster: Cluster): Promise<string[]> {
   let reasons: string[] = [];
   for (let attempt = 0; attempt < 4; attempt++) {
@@ -131,7 +124,8 @@ async function findDrift(cluster: Cluster): Promise<string[]> {
 
 /** Reports until when members trust each other without an update; as a warning if an update is due. */
 async function reportHorizon(ports: ProviderPorts, spec: EtcdSpec): Promise<void> {
-  const note = horizonNote(await readTerms(new Cluster(ports, spec)).catch(() => []), ports.clock.now());
+  const terms = await readTerms(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
+  const note = horizonNote(terms ?? [], ports.clock.now());
   if (note?.urgent) ports.report.warn(note.text);
   else if (note) ports.report.plan([note.text]);
 }

@@ -11,10 +11,9 @@ import {
   WorkloadEvents,
 } from "../../rollout/adapters";
 import { configuredAccess } from "./access";
-import { isUnknown } from "./base";
+import { isUnknown, type Viewing } from "./base";
 import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
-import type { Viewing } from "./reached";
 import { EngineReport } from "./report";
 
 type OwnPorts = Omit<ProviderPorts, "report" | "view">;
@@ -91,19 +90,15 @@ async function open(connection: Connection | undefined): Promise<Opened> {
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
-  const viewing = (memory: Memory): OwnPorts => {
-    const cutOff: Error[] = [];
-    return {
-      kube: kube.remembering(memory, (error) => cutOff.push(error)),
-      etcd: etcd.remembering({ memory, cutOff: (error) => cutOff.push(error) }),
-      // Who waits wants to see what has changed.
-      clock: new SystemClock(
-        () => server.time,
-        () => memory.forget(),
-      ),
-      cutOff,
-    };
-  };
+  const viewing = (memory: Memory): OwnPorts => ({
+    kube: kube.remembering(memory),
+    etcd: etcd.remembering(memory),
+    // Who waits wants to see what has changed.
+    clock: new SystemClock(
+      () => server.time,
+      () => memory.forget(),
+    ),
+  });
   return { live, viewing, previewed: new Memory(), begun: new Set() };
 }
 

@@ -16,7 +16,6 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
-import { demandReached } from "./reached";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
 
@@ -58,7 +57,6 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     }
     const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
-    demandReached(ports);
     const page = withAccess(pageOf(news.spec, found), olds.spec, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });

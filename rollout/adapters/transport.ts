@@ -1,6 +1,6 @@
 import { createConnection } from "node:net";
 import type { Duplex } from "node:stream";
-import type { PodAddress } from "../ports";
+import type { FailureKind, PodAddress } from "../ports";
 
 /** Opens connections to pods. */
 export interface Transport {
@@ -18,10 +18,18 @@ export interface Transport {
 /** The pod's port cannot be reached: there is no such pod, nothing listens on the port, or the network is broken. */
 export class TransportError extends Error {
   override readonly name = "TransportError";
+  readonly kind: FailureKind = "no-answer";
 }
 
 /** The way to the cluster has failed, which says nothing about the pod. */
-export class LineError extends TransportError {}
+export class LineError extends TransportError {
+  override readonly kind = "unreached";
+}
+
+/** The user lacks the right to connect to pods. */
+export class ForbiddenLine extends TransportError {
+  override readonly kind = "forbidden";
+}
 
 /** Dials pods directly, from inside the pod network and in tests. */
 export class DirectTransport implements Transport {

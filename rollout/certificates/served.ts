@@ -2,7 +2,7 @@ import type { X509Certificate } from "node:crypto";
 import { type Alias, CLIENT_PORT, certificateOf, PEER_PORT } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Cluster, isOnKubernetes } from "../cluster";
-import type { ClientCredentials, LivePod, SecretMaterial } from "../ports";
+import { ANY_FAILURE, type ClientCredentials, expected, type LivePod, type SecretMaterial, tolerate } from "../ports";
 import { certificatesOf } from "../x509";
 import { podsMounting } from "./release";
 
@@ -44,7 +44,7 @@ export async function refreshApplications(cluster: Cluster): Promise<void> {
     );
   } catch (error) {
     ports.report.progress?.(
-      `applications may get their new files only within two minutes: ${(error as Error).message}`,
+      `applications may get their new files only within two minutes: ${expected(error, ...ANY_FAILURE).message}`,
     );
   }
 }
@@ -86,7 +86,7 @@ async function credentialsFor(
   cluster: Cluster,
   peer: SecretMaterial | undefined,
 ): Promise<Record<Port["alias"], ClientCredentials | undefined>> {
-  const client = await cluster.loadCredentials().catch(() => undefined);
+  const client = await cluster.loadCredentials().catch(tolerate("no-answer"));
   // Peers may be admitted by name (`peer-cert-allowed-cn`), and the client certificate does not have that name.
   const shown = client && peer && { ...client, certificate: peer.certificate, key: peer.key };
   return { server: client, peer: shown ?? client };
@@ -106,7 +106,7 @@ async function compare(
     if (served && served.fingerprint256 === leaf?.fingerprint256) return undefined;
     return `${pod.name}:${port.number} serves ${serialOf(served)}, but the Secret has ${serialOf(leaf)}`;
   } catch (error) {
-    return `${pod.name}:${port.number}: ${(error as Error).message}`;
+    return `${pod.name}:${port.number}: ${expected(error, "no-answer").message}`;
   }
 }
 

@@ -1,6 +1,6 @@
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError } from "../cluster";
-import type { KubePorts, LiveIssuer } from "../ports";
+import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
 
 /** cert-manager's annotation of its Secrets and CertificateRequests: the name of the Certificate. */
 export const ISSUED_FOR = "cert-manager.io/certificate-name";
@@ -111,7 +111,9 @@ function revisionOf({ metadata }: KubeObject): number {
 async function issuerTrouble(ports: KubePorts, namespace: string, request: KubeObject | undefined): Promise<string[]> {
   const { kind, name, group } = (request?.spec as { issuerRef?: RequestedIssuer } | undefined)?.issuerRef ?? {};
   if (!name || !kind) return [];
-  const issuer = await ports.kube.issuer(kind, namespace, name, group ?? "cert-manager.io").catch(() => undefined);
+  const issuer = await ports.kube
+    .issuer(kind, namespace, name, group ?? "cert-manager.io")
+    .catch(tolerate("forbidden", "not-found"));
   if (!issuer || issuer.ready) return [];
   return [notReady(`${kind} ${name}`, issuer)];
 }

@@ -9,7 +9,7 @@ import {
   refuse,
   showsCertificates,
 } from "../cluster";
-import type { Authentication, LivePod } from "../ports";
+import { type LivePod, tolerate } from "../ports";
 import { jwtProblems } from "./jwt";
 
 /**
@@ -31,8 +31,8 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
   if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
     .askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS))
-    .catch(() => ({ on: false }) as Authentication);
-  const problem = found.on ? userProblem(cluster.spec, found.denied) : undefined;
+    .catch(tolerate("no-answer"));
+  const problem = found?.on ? userProblem(cluster.spec, found.denied) : undefined;
   return problem ? [problem] : [];
 }
 

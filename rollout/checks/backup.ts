@@ -1,19 +1,20 @@
 import { oldestBackupSeconds } from "../../manifests";
 import type { KubeCluster } from "../cluster";
+import { tolerate } from "../ports";
 
 interface CronJobStatus {
   lastSuccessfulTime?: string;
 }
 
-/** When the last good snapshot was taken, RFC 3339; undefined if there is none, or if it cannot be read. */
+/** When the last good snapshot was taken, RFC 3339; undefined if there is none, or if the user may not read it. */
 export async function lastBackup(cluster: KubeCluster): Promise<string | undefined> {
-  return (await readCronJob(cluster).catch(() => undefined))?.last;
+  return (await readCronJob(cluster).catch(tolerate("forbidden", "not-found")))?.last;
 }
 
 /** A warning if the last good snapshot is older than the schedule allows: snapshots fail, or are not taken. */
 export async function backupNote(cluster: KubeCluster): Promise<string | undefined> {
   const { ports, spec } = cluster;
-  const found = await readCronJob(cluster).catch(() => undefined);
+  const found = await readCronJob(cluster).catch(tolerate("forbidden", "not-found"));
   if (!spec.backup || !found) return undefined;
   const { last, created } = found;
   const age = (ports.clock.now() - Date.parse(last ?? created)) / 1000;

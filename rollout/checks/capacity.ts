@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, problem, quantityValue, quotaOf } from "../../config";
 import { bytes, type Cluster, FULL, type Observation } from "../cluster";
-import type { LivePod } from "../ports";
+import { type LivePod, tolerate } from "../ports";
 
 /**
  * Whether the data fits the members of a spec. Each member, also a learner, compares its database file with its own quota,
@@ -23,7 +23,9 @@ export async function lowerQuotaProblems(
   const asked = pods
     .filter(({ ready }) => ready)
     .map(async (pod) => ({ member: pod.name, ...(await cluster.storage(pod)) }));
-  const answers = (await Promise.allSettled(asked)).flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+  const answers = (await Promise.all(asked.map((each) => each.catch(tolerate("no-answer"))))).flatMap(
+    (each) => each ?? [],
+  );
   if (answers.length === 0 && previous && wanted < quotaOf(previous)) {
     const rule = `lowers the quota to ${bytes(wanted)}, and no member tells whether its database fits`;
     return [quotaProblem(spec, rule, "Set it back, and lower it when the members answer")];
@@ -49,7 +51,7 @@ export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<C
 /** The status comes first: `storage` needs the metrics port, which members of somebody else may lack. */
 async function sizeOf(cluster: Cluster, pod: LivePod): Promise<number> {
   const status = await cluster.status(pod);
-  return status.size ?? (await cluster.storage(pod).catch(() => undefined))?.size ?? 0;
+  return status.size ?? (await cluster.storage(pod).catch(tolerate("no-answer")))?.size ?? 0;
 }
 
 function overQuota(spec: EtcdSpec, databases: Database[], shrink: string): ConfigProblem[] {

@@ -1,6 +1,6 @@
 import type { ConfigProblem } from "../../config";
 import { platformOf } from "../cluster";
-import type { Ports } from "../ports";
+import { ANY_FAILURE, type Ports, tolerate } from "../ports";
 
 /** A larger difference of the clocks is reported. */
 const TOLERATED_MS = 5 * 60_000;
@@ -34,7 +34,7 @@ export async function withClockSkew<T>(ports: Ports, run: () => Promise<T>): Pro
   try {
     return await run();
   } catch (error) {
-    const skew = await clockSkew(ports).catch(() => undefined);
+    const skew = await clockSkew(ports).catch(tolerate(...ANY_FAILURE));
     if (skew && error instanceof Error) error.message += `\n${skew.text}`;
     throw error;
   }

@@ -1,4 +1,5 @@
 import { type Cluster, DeadlineError, isOnKubernetes, type KubeCluster } from "../cluster";
+import { ANY_FAILURE, tolerate } from "../ports";
 
 /** If `run` has waited in vain and a member has no pod, adds the controller's reason to the error. */
 export async function withMissingPods<T>(cluster: Cluster, run: () => Promise<T>): Promise<T> {
@@ -6,7 +7,7 @@ export async function withMissingPods<T>(cluster: Cluster, run: () => Promise<T>
     return await run();
   } catch (error) {
     if (!(error instanceof DeadlineError) || !isOnKubernetes(cluster)) throw error;
-    const reason = await failedCreate(cluster).catch(() => undefined);
+    const reason = await failedCreate(cluster).catch(tolerate(...ANY_FAILURE));
     if (reason) error.message += `\nKubernetes cannot create the pod: ${reason}`;
     throw error;
   }

@@ -2,6 +2,7 @@ import type { ConfigProblem, EtcdSpec } from "../../config";
 import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manifests";
 import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
+import { expected } from "../ports";
 import { sourceOf } from "../sources";
 import { missingPolicy } from "./placement-policy";
 import { checkRights } from "./rights";
@@ -68,7 +69,7 @@ async function unreadyHosts({ platform }: Cluster): Promise<ConfigProblem[]> {
     await platform.members.ping();
     return [];
   } catch (error) {
-    const rule = (error as Error).message.replaceAll("\n", "; ");
+    const rule = expected(error, "no-answer", "other").message.replaceAll("\n", "; ");
     return [{ path: "etcd:hosts", rule, fix: "Wait until the hosts have started", missing: true }];
   }
 }

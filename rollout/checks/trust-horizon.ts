@@ -2,7 +2,7 @@ import { certificateName, type IssuerRef, type LeafSpec, ownCertificates } from 
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
-import type { KubePorts } from "../ports";
+import { expected, Failure, type KubePorts } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
 import { certificatesOf, chainsTo, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
 import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./horizon";
@@ -15,12 +15,12 @@ export interface TrustOutputs {
   trust: string[];
 }
 
-/** Reads the outputs. If something cannot be read, the update does not fail: the outputs contain the error. */
+/** Reads the outputs. If something is forbidden or damaged, the update does not fail: the outputs contain the error. */
 export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
   try {
     return outputsOf(await readTerms(cluster));
   } catch (error) {
-    return { trustHoldsUntil: "", trust: [`not known: ${(error as Error).message}`] };
+    return { trustHoldsUntil: "", trust: [`not known: ${expected(error, "forbidden", "invalid").message}`] };
   }
 }
 
@@ -120,8 +120,10 @@ async function caRenewal(
   if (!home || !secret || !name) return undefined;
   const [ca] = certificatesOf(decoded((secret.data as Record<string, string> | undefined)?.["tls.crt"]));
   const isAnchor = certificatesOf(anchor).some(({ fingerprint256 }) => fingerprint256 === ca?.fingerprint256);
-  const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", home.namespace, name).catch(() => "forbidden");
-  if (typeof certificate === "string") {
+  const certificate = await ports.kube
+    .get(CERT_MANAGER, "Certificate", home.namespace, name)
+    .catch((error) => expected(error, "forbidden"));
+  if (certificate instanceof Failure) {
     // Without the right to read the Certificate, cert-manager's defaults are assumed.
     return ca && { at: twoThirds(ca), rekeys: isAnchor };
   }

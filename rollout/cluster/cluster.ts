@@ -6,6 +6,7 @@ import {
   expected,
   Failure,
   type HostsPorts,
+  isFailure,
   type KubePorts,
   type LivePod,
   type LiveWorkload,
@@ -25,6 +26,7 @@ import { readCredentials, secretsShown, tlsOf } from "./credentials";
 import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
 import { platformOf } from "./platform";
+import { Refusal } from "./refusal";
 import { early, type Look, type WaitOptions, waitFor } from "./wait";
 
 /** Deadline of one call to one member, in milliseconds. */
@@ -83,7 +85,7 @@ export class Cluster<P extends Ports = Ports> {
   wait<T>(
     what: string,
     look: Look<T>,
-    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "work">> = {},
+    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "work" | "only">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
     const show = (line: string): void => this.ports.report.progress?.(line);
@@ -93,6 +95,11 @@ export class Cluster<P extends Ports = Ports> {
   /** Repeats a call that does no harm twice, until it succeeds. */
   retry<T>(what: string, call: () => Promise<T>): Promise<T> {
     return this.wait(what, async () => ({ done: await call() }));
+  }
+
+  /** Repeats a read while the API server is not reached. For updates: a preview fails instead. */
+  despiteOutage<T>(read: () => Promise<T>): Promise<T> {
+    return this.wait("the API server", async () => ({ done: await read() }), { only: "unreached" });
   }
 
   workload(): Promise<LiveWorkload | undefined> {
@@ -156,7 +163,8 @@ export class Cluster<P extends Ports = Ports> {
     if (isOnKubernetes(this)) this.user ??= readUser(this.ports, this.spec.namespace, auth);
     return this.user?.catch((error: Error) => {
       this.user = undefined;
-      throw error;
+      // No member can be asked then. The check of `auth` makes a refusal of it.
+      throw error instanceof Refusal ? new Failure("no-answer", error.message) : error;
     });
   }
 
@@ -165,7 +173,7 @@ export class Cluster<P extends Ports = Ports> {
     this.credentials ??= readCredentials(this, this.tls, this.bundle);
     return this.credentials.catch((error: Error) => {
       this.forgetCredentials();
-      throw error;
+      throw isFailure(error, "invalid") ? new Failure("no-answer", error.message) : error;
     });
   }
 

@@ -1,5 +1,5 @@
 import { chosenFlags, type EtcdSpec } from "../../config";
-import type { LivePod, Member, MemberAddress } from "../ports";
+import { expected, type LivePod, type Member, type MemberAddress, tolerate } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 
 /** The alarm that members have different data. Whichever member it names, all refuse clients and no pod is ready. */
@@ -20,7 +20,7 @@ export interface Corruption {
 /** Asks the pods although they are not ready. Undefined without the alarm, or without a quorum. */
 export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise<Corruption | undefined> {
   if (pods.some(({ ready }) => ready)) return undefined;
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
   const pod = pods.find((_, index) => vitals[index]?.leads && vitals[index].alarm !== undefined);
   if (!pod) return undefined;
   try {
@@ -33,8 +33,8 @@ export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise
     const isCertain = blamed.length === 1 && members.length > 2 && blamesByMajority(cluster.spec, version);
     const damaged = isCertain && othersRun ? members.find(({ id }) => id === blamed[0])?.name : undefined;
     return { members, leader: pod.name, blamed, damaged, address };
-  } catch {
-    return undefined;
+  } catch (error) {
+    return void expected(error, "no-answer");
   }
 }
 

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { LiveWorkload } from "../ports";
 import type { Cluster } from "./cluster";
 import { Refusal } from "./refusal";
-import { DeadlineError } from "./wait";
+import { overdue } from "./wait";
 
 /** By default, `kubectl delete` gives a pod 30 s to stop. The members of a deleted workload stop at the same time. */
 const DELETION_DEADLINE_MS = 45_000;
@@ -27,7 +27,8 @@ export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | und
     };
     return await cluster.wait(what, look, { deadlineMs: DELETION_DEADLINE_MS, intervalMs: 1000 });
   } catch (error) {
-    throw error instanceof DeadlineError ? new Refusal([stuck(cluster.spec, first)]) : error;
+    overdue(error);
+    throw new Refusal([stuck(cluster.spec, first)]);
   }
 }
 

@@ -33,6 +33,6 @@ export {
   writeBundle,
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
-export { DeadlineError, early, FatalError, lastingProblem, type Work, waitFor } from "./wait";
+export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
 export { volumeWords, wordsFor } from "./words";
 export { dataSize, followingMembers, timeFor } from "./work";

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { PLAIN_READS, type Ports } from "../ports";
+import { ANY_FAILURE, expected, PLAIN_READS, type Ports } from "../ports";
 import { leaseName, platformOf } from "./platform";
 import { FatalError, waitFor } from "./wait";
 
@@ -80,7 +80,7 @@ class Lease {
   private async renew(): Promise<void> {
     if (!this.isDue()) return;
     const again = async (error: Error): Promise<void> => {
-      if (error instanceof FatalError) throw error;
+      expected(error, ...ANY_FAILURE);
       await this.write(await this.readOwn());
     };
     // The first write fails if anybody has changed the Lease, which includes this update's annotations. If the answer to
@@ -117,8 +117,9 @@ class Lease {
       const live = await this.read();
       if (live?.spec.holderIdentity !== this.holder) return;
       await platformOf(this.ports).lock.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
-    } catch {
+    } catch (error) {
       // The Lease expires by itself.
+      expected(error, ...ANY_FAILURE);
     }
   }
 

@@ -1,5 +1,6 @@
+import { ANY_FAILURE, tolerate } from "../ports";
 import { type Cluster, isOnHosts } from "./cluster";
-import { FatalError } from "./wait";
+import { early } from "./wait";
 
 /** Waits for a call that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
 export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing?: string): Promise<T> {
@@ -7,16 +8,16 @@ export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing
   const start = clock.monotonic();
   let shown = 0;
   let isOpen = true;
-  const ended = call.finally(() => {
-    isOpen = false;
-  });
-  // Its failure is thrown below.
-  ended.catch(() => {});
+  const ended = early(
+    call.finally(() => {
+      isOpen = false;
+    }),
+  );
   while (isOpen) {
     // On hosts the Lease is the cheaper question.
-    await (isOnHosts(cluster) ? cluster.platform.lock.read(cluster.spec) : cluster.pods()).catch((error: Error) => {
-      if (error instanceof FatalError) throw error;
-    });
+    await (isOnHosts(cluster) ? cluster.platform.lock.read(cluster.spec) : cluster.pods()).catch(
+      tolerate(...ANY_FAILURE),
+    );
     await clock.sleep(250);
     const seconds = 10 * Math.floor((clock.monotonic() - start) / 10_000);
     if (doing && seconds > shown) report.progress?.(`${doing} (${seconds} s)`);

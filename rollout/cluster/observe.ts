@@ -1,6 +1,6 @@
 import { memberName, peerUrl, withoutToken } from "../../config";
 import { type MemberTls, peerScheme, type Stage } from "../../manifests";
-import type { KubePorts, LivePod, LiveWorkload, Member, Ports } from "../ports";
+import { expected, type KubePorts, type LivePod, type LiveWorkload, type Member, type Ports } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster, isOnKubernetes } from "./cluster";
 import { type Corruption, corruptionText, readCorruption } from "./corruption";
 import { tlsOf } from "./credentials";
@@ -69,8 +69,9 @@ async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePo
     const leader = members.find((member) => member.id === status.leader)?.name;
     return { members, ...(leader && { leader }) };
   } catch (error) {
+    const { message } = expected(error, "no-answer");
     const corruption = await readCorruption(cluster, pods);
-    return corruption ? duringAlarm(cluster, workload, corruption) : { silence: (error as Error).message };
+    return corruption ? duringAlarm(cluster, workload, corruption) : { silence: message };
   }
 }
 

@@ -1,4 +1,5 @@
-import type { Clock } from "../ports";
+import { ANY_FAILURE, type Clock, expected, type FailureKind, isFailure } from "../ports";
+import { Refusal } from "./refusal";
 
 /** A wait has reached its deadline. The message says what was awaited, and the last reason why it had not happened. */
 export class DeadlineError extends Error {
@@ -29,6 +30,8 @@ export interface WaitOptions {
   what: string;
   /** The deadline counts from the last time that this found some. */
   work?: (() => Promise<Work | undefined>) | undefined;
+  /** The one kind of failure that does not end the wait. Default: all kinds. */
+  only?: FailureKind;
   /** Shows the work to the user, and failed calls to Kubernetes. */
   show?: (line: string) => void;
 }
@@ -37,9 +40,8 @@ export interface WaitOptions {
 export type Look<T> = () => Promise<{ done: T } | string>;
 
 /**
- * Calls `look` until it is done. Throws `DeadlineError` with the last reason when the deadline has passed. An error
- * that `look` throws counts as a reason, because the API server may be unreachable for a moment; only `FatalError` ends
- * the wait.
+ * Calls `look` until it is done. Throws `DeadlineError` with the last reason when the deadline has passed. A
+ * failed call counts as a reason, because its cause may pass. `FatalError` or a programming error ends the wait.
  */
 export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T> {
   const { clock, deadlineMs, intervalMs = 250, soon, work } = options;
@@ -48,10 +50,14 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
   let asked = start;
   let shown: string | undefined;
   for (;;) {
+    let cause: Error | undefined;
     const outcome = await look().catch((error: Error) => {
+      if (options.only) expected(error, options.only);
       // Otherwise it would seem that a member is slow.
-      if (error.name === "KubeError" && error.message !== shown) options.show?.(`trying again: ${error.message}`);
+      if (isFailure(error, ...ANY_FAILURE) && error.kind !== "no-answer" && error.message !== shown)
+        options.show?.(`trying again: ${error.message}`);
       shown = error.message;
+      cause = error;
       return reasonOf(error);
     });
     if (typeof outcome !== "string") return outcome.done;
@@ -64,7 +70,9 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       }
     }
     if (clock.monotonic() >= end)
-      throw new DeadlineError(`waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`);
+      throw new DeadlineError(`waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`, {
+        cause,
+      });
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((clock.monotonic() - start) / 8));
     await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }
@@ -72,7 +80,19 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
 
 function reasonOf(error: Error): string {
   if (error instanceof FatalError) throw error;
-  return error.message;
+  return failedStep(error).message;
+}
+
+/** Returns the error of a wait that saw the cluster to its end. Throws any other again: an outage proves nothing. */
+export function overdue(error: unknown): DeadlineError {
+  if (error instanceof DeadlineError && !isFailure(error.cause, "unreached")) return error;
+  throw error;
+}
+
+/** Returns the error with which a step has failed. Throws a programming error again. */
+export function failedStep(error: unknown): Error {
+  const isOwn = error instanceof DeadlineError || error instanceof FatalError || error instanceof Refusal;
+  return isOwn ? error : expected(error, ...ANY_FAILURE);
 }
 
 /** A problem that ends within some seconds does not count. Returns what `check` has found last; undefined if it ended. */

@@ -1,5 +1,5 @@
 import { mostData } from "../../config";
-import type { Activity, LivePod } from "../ports";
+import { type Activity, type LivePod, tolerate } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Work } from "./wait";
 
@@ -20,8 +20,8 @@ export function timeFor(size: number): number {
 /** The size of the database, in bytes. If no member tells it, the largest that it can be. */
 export async function dataSize(cluster: Cluster): Promise<number> {
   const ready = (await cluster.allPods()).filter((pod) => pod.ready);
-  const answers = await Promise.allSettled(ready.map((pod) => cluster.status(pod)));
-  const sizes = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value.size ?? 0] : []));
+  const answers = await Promise.all(ready.map((pod) => cluster.status(pod).catch(tolerate("no-answer"))));
+  const sizes = answers.flatMap((answer) => (answer ? [answer.size ?? 0] : []));
   return sizes.length > 0 ? Math.max(...sizes) : mostData(cluster.spec);
 }
 
@@ -36,7 +36,7 @@ export function followingMembers(cluster: Cluster, member?: string): { work: () 
 }
 
 async function workOf(cluster: Cluster, pod: LivePod): Promise<Work | undefined> {
-  const vitals = await cluster.vitals(pod).catch(() => undefined);
+  const vitals = await cluster.vitals(pod).catch(tolerate("no-answer"));
   if (vitals?.activity) return { doing: `${pod.name} ${DOING[vitals.activity]}`, longestMs: LONGEST_REPORTED_MS };
   // etcd opens its ports only after it has read its whole database.
   if (vitals || !pod.starting) return undefined;

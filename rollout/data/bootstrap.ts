@@ -9,7 +9,7 @@ import {
   renderBootstrap,
 } from "../../manifests";
 import { type Cluster, isBeingDeleted, isOnKubernetes, type KubeCluster, leaseName, ordinalOf } from "../cluster";
-import type { Member } from "../ports";
+import { type Member, tolerate } from "../ports";
 import { holdsCluster } from "./volumes";
 
 /**
@@ -66,7 +66,7 @@ export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promis
   const live = await read(cluster);
   const closed = closedBootstrap(spec);
   if (same(live, closed)) return;
-  const started = await haveAllStarted(cluster);
+  const started = await cluster.despiteOutage(() => haveAllStarted(cluster));
   if (!started && isForNewMember(live)) return;
   const exists = started || (await holdsCluster(cluster)) || (!live && (await mayHaveData(cluster)));
   const wanted = exists ? closed : openBootstrap(spec, peer);
@@ -76,8 +76,8 @@ export async function guardBootstrap(cluster: Cluster, peer: PlaneStage): Promis
 /** Members that do not answer may still have data. One whose process runs has some. */
 async function mayHaveData(cluster: KubeCluster): Promise<boolean> {
   const pods = (await cluster.pods()).filter(({ terminating }) => !terminating);
-  const answers = await Promise.allSettled(pods.map((pod) => cluster.identity(pod)));
-  return pods.some(({ ready }) => ready) || answers.some(({ status }) => status === "fulfilled");
+  const answers = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
+  return pods.some(({ ready }) => ready) || answers.some((id) => id !== undefined);
 }
 
 /**
@@ -85,7 +85,7 @@ async function mayHaveData(cluster: KubeCluster): Promise<boolean> {
  * time. Undefined if none answers.
  */
 async function haveAllStarted(cluster: KubeCluster): Promise<boolean | undefined> {
-  const members = await cluster.members(await cluster.pods()).catch(() => undefined);
+  const members = await cluster.members(await cluster.pods()).catch(tolerate("no-answer"));
   if (!members) return undefined;
   const isLast = (member: Member) => ordinalOf(cluster.spec, member) === cluster.spec.replicas - 1;
   // Closed settings would turn a member that is joining into a learner for good.

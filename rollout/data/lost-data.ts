@@ -1,6 +1,6 @@
 import { type EtcdSpec, peerUrl } from "../../config";
 import { type Cluster, wordsFor } from "../cluster";
-import type { ExitCause, LivePod } from "../ports";
+import { type ExitCause, type LivePod, tolerate } from "../ports";
 
 /** How to replace a member whose data is gone. */
 export function replaceAdvice(spec: EtcdSpec): string {
@@ -61,21 +61,16 @@ export async function fixedByRestart(cluster: Cluster, down: { name: string }[])
 /** Whether the member was removed and added again. Such a member has no name until it has started. */
 async function wasAddedAgain(cluster: Cluster, pods: LivePod[], { ordinal }: LivePod): Promise<boolean> {
   const urls = (["http", "https"] as const).map((scheme) => peerUrl(cluster.spec, ordinal, scheme));
-  const members = await cluster.members(pods).catch(() => []);
+  const members = (await cluster.members(pods).catch(tolerate("no-answer"))) ?? [];
   return members.some(({ name, peerUrls }) => name === "" && peerUrls.some((url) => urls.includes(url)));
 }
 
 /** Whether the member that runs in a pod is not in the member list: it has lost its data and started a new cluster. */
 export async function isUnknownMember(cluster: Cluster, name: string): Promise<boolean> {
-  try {
-    const pods = await cluster.pods();
-    const pod = pods.find((candidate) => candidate.name === name);
-    if (!pod) return false;
-    const id = await cluster.identity(pod);
-    const members = await cluster.members(pods);
-    return !members.some((member) => member.id === id);
-  } catch {
-    // No answer says nothing about the member.
-    return false;
-  }
+  const pods = await cluster.pods();
+  const pod = pods.find((candidate) => candidate.name === name);
+  const id = pod && (await cluster.identity(pod).catch(tolerate("no-answer")));
+  if (id === undefined) return false;
+  const members = await cluster.members(pods).catch(tolerate("no-answer"));
+  return members?.every((member) => member.id !== id) ?? false;
 }

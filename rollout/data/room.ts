@@ -1,12 +1,15 @@
 import { type ConfigProblem, problem, quantityValue } from "../../config";
 import { bytes, CALL_DEADLINE_MS, type Observation } from "../cluster";
+import { tolerate } from "../ports";
 
 /** The problem that a new volume of this size could not take the data: somebody may have grown the present ones by hand. */
 export async function roomProblem({ cluster, pods }: Observation, size: string): Promise<ConfigProblem | undefined> {
   // The status has the size, too, and needs no second port.
-  const database = await cluster
-    .askAny(pods, (address) => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS))
-    .catch(() => cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
+  const database =
+    (await cluster
+      .askAny(pods, (address) => cluster.ports.etcd.storage(address, CALL_DEADLINE_MS))
+      .catch(tolerate("no-answer"))) ??
+    (await cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
   if (database.size === undefined || database.size < quantityValue(size)!) return undefined;
   const rule = `a new volume of ${size} is too small for the database, which has ${bytes(database.size)}`;
   return problem("storage.size", size, rule, `Raise etcd:storage.size to ${bytes(2 * database.size)} or more`);

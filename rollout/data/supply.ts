@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
-import type { LiveWorkload, Right } from "../ports";
+import { type LiveWorkload, type Right, tolerate } from "../ports";
 import { type Claim, isLess, keptOrdinals, readClaim } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
 
@@ -92,7 +92,7 @@ async function defaultClass({ ports, spec }: KubeCluster, workload: LiveWorkload
   const claim = claimFromTemplate(workload, `${spec.name}-default-class`, { size: spec.storage.size });
   const admitted: (KubeObject & Claim) | undefined = await ports.kube
     .apply(claim, { dryRun: true })
-    .catch(() => undefined);
+    .catch(tolerate("forbidden", "invalid", "not-found", "other"));
   return admitted?.spec?.storageClassName;
 }
 

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { Claim } from "../checks";
 import { FatalError, withLease } from "../cluster";
-import type { HostFacts, HostsPorts } from "../ports";
+import { expected, type HostFacts, type HostsPorts } from "../ports";
 import { GUIDE } from "./health";
 import { keptOn } from "./kept";
 import { otherOwner } from "./owner";
@@ -23,7 +23,8 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
 }
 
 async function ownHosts({ hosts, report }: HostsPorts, claim: Claim): Promise<HostFacts[]> {
-  const facts = await hosts.survey().catch(({ message }: Error) => {
+  const facts = await hosts.survey().catch((error) => {
+    const { message } = expected(error, "no-answer", "other");
     throw new FatalError(
       `${message}\nNo host was changed: destroy again when all answer. If the ssh settings have changed, correct them and run pulumi up first. If a host is gone for good, give it \`gone: true\` in hosts and run pulumi up first (${GUIDE})`,
     );

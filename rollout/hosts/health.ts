@@ -1,6 +1,6 @@
 import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
 import { type Cluster, DeadlineError, FatalError, type HostsCluster, lastingProblem } from "../cluster";
-import type { HostFacts, HostsPorts } from "../ports";
+import { ANY_FAILURE, type HostFacts, type HostsPorts, isFailure, tolerate } from "../ports";
 import { type Request, unused } from "../requests";
 import { isForming, isJoining } from "./bootstrap";
 
@@ -45,7 +45,7 @@ function lossLines(spec: EtcdSpec, seen: Seen): string[] {
 /** `hasRun`: whether the stack's state has the cluster. */
 export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): Promise<void> {
   await members.ping().catch((error: Error) => {
-    if (hasRun && /\bSSH(:| connection)/.test(error.message))
+    if (hasRun && isFailure(error, "no-answer"))
       error.message += `\nIf a machine is gone for good, remove it from etcd:hosts, or give its host another address and name it in etcd:rollout.replace (${GUIDE})`;
     throw error;
   });
@@ -59,8 +59,8 @@ export function demandData(spec: EtcdSpec, seen: Seen): void {
 
 /** Any wait can end at a member without data, and most cannot tell that from one that is slow. */
 export async function blameLostData({ ports, spec }: HostsCluster, seen: Seen, error: Error): Promise<never> {
-  if (error instanceof DeadlineError && !error.message.includes("rollout.replace")) {
-    const facts = await ports.hosts.survey().catch(() => []);
+  if (error instanceof DeadlineError) {
+    const facts = (await ports.hosts.survey().catch(tolerate(...ANY_FAILURE))) ?? [];
     error.message = [error.message, ...lossLines(spec, { ...seen, facts })].join("\n");
   }
   throw error;
@@ -89,7 +89,7 @@ export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promi
   const pods = await cluster.pods();
   const parts = known.map(async ({ name, clusterId }) => {
     const pod = pods.find((each) => each.name === name);
-    const { revision = "unknown" } = (pod && (await cluster.vitals(pod).catch(() => undefined))) ?? {};
+    const { revision = "unknown" } = (pod && (await cluster.vitals(pod).catch(tolerate("no-answer")))) ?? {};
     return `${name} has the cluster ID ${clusterId} (revision ${revision})`;
   });
   const rule = `the members belong to different clusters: ${(await Promise.all(parts)).join(", ")}`;

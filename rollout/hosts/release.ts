@@ -1,6 +1,7 @@
 import { droppedHosts, type HostSpec, hostChanges } from "../../config";
 import type { Action } from "../action";
 import { FatalError, type PlanStep, untilAnswered } from "../cluster";
+import { expected } from "../ports";
 import { changeLedger, withUnsettled } from "../requests";
 import type { HostsWork } from "./actions";
 import { isOutOfPlace } from "./equip";
@@ -14,7 +15,9 @@ export const release: Action<HostsWork> = {
     const { ports, spec } = cluster;
     for (const host of droppedHosts(previous, spec)) {
       const releasing = untilAnswered(cluster, ports.hosts.release(host, request.owner));
-      const failure = await releasing.then(() => undefined).catch(({ message }: Error) => message);
+      const failure = await releasing
+        .then(() => undefined)
+        .catch((error) => expected(error, "no-answer", "other").message);
       journal.note(releaseStep(host), failure ?? "", "UpdateDatabase");
       if (failure !== undefined)
         ports.report.warn?.(

@@ -8,7 +8,7 @@ import {
   upgradesToSupported,
 } from "../../config";
 import { Cluster, observe, refuse } from "../cluster";
-import type { HostsPorts, Member } from "../ports";
+import { ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../walk";
 
 /**
@@ -23,14 +23,14 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
     // The upgrade comes first: it may need other flags than those that the problems name.
     const versions = await observe(new Cluster(ports, spec))
       .then(({ cluster, pods }) => readVersions(cluster, pods))
-      .catch(() => undefined);
+      .catch(tolerate(...ANY_FAILURE));
     refuse(versions ? tooOldProblems(spec, versions) : []);
     refuse(takeover.problems);
   }
   const { cluster, pods, members } = await observe(new Cluster(ports, spec));
   refuse(versionProblems(spec, await readVersions(cluster, pods)));
   if (members) {
-    const ids = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(() => undefined)));
+    const ids = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
     refuse(memberProblems(members, new Map(pods.map(({ name }, i) => [name, ids[i]]))));
   }
   await refuseUnhealthy(cluster);

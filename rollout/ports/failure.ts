@@ -8,7 +8,7 @@ export type FailureKind =
   | "not-found"
   /** Somebody else has written the object since it was read. */
   | "conflict"
-  /** The API server does not accept this object. */
+  /** The API server does not accept this object, or its content cannot be parsed. */
   | "invalid"
   /** Any other error of the API server, or of a command on a host. */
   | "other";
@@ -25,6 +25,9 @@ export class Failure extends Error {
 }
 
 type Kinds = [FailureKind, ...FailureKind[]];
+
+/** For a clean-up, or a detail of an error that is thrown anyway. Never for a read on which a decision rests. */
+export const ANY_FAILURE: Kinds = ["no-answer", "unreached", "forbidden", "not-found", "conflict", "invalid", "other"];
 
 export function isFailure(error: unknown, ...kinds: Kinds): error is Failure {
   return error instanceof Failure && kinds.includes(error.kind);

@@ -1,7 +1,7 @@
 import { TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
-import type { LivePod, LiveWorkload } from "../ports";
+import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { awaitTemplate, evaluateGate, hashOf, refuseForeignTemplate, renderStage } from "../walk";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
@@ -47,7 +47,7 @@ class RepairWalker {
       if (!this.repair.pauses) {
         await this.awaitReady(pods.filter(({ name }) => !left.includes(name)).map(({ name }) => name));
       }
-      const [next] = await repairOrder({ ...this.observation, pods }, left);
+      const [next] = await this.cluster.despiteOutage(() => repairOrder({ ...this.observation, pods }, left));
       const pod = pods.find(({ name }) => name === next);
       if (pod) await this.restart(pod, workload, left.length);
     }
@@ -109,7 +109,7 @@ class RepairWalker {
     const { clock } = this.cluster.ports;
     const { members } = this.repair;
     await this.demandVolume(pod);
-    const before = await this.cluster.vitals(pod).catch(() => undefined);
+    const before = await this.cluster.despiteOutage(() => this.cluster.vitals(pod).catch(tolerate("no-answer")));
     const wasLeader = before?.leads === true;
     if (wasLeader) this.journal.leads(pod.name);
     this.journal.progress(`repair: restarting ${pod.name} (${members.length - left + 1} of ${members.length})`);
@@ -153,7 +153,7 @@ class RepairWalker {
       if (pod.uid === uid) return "its old pod is still there";
       if (pod.revision !== revision) return `it came back on revision ${pod.revision} instead of ${revision}`;
       // Its startup probe fails until other members accept it. The metrics port answers before that.
-      const found = await this.cluster.vitals(pod).catch(() => undefined);
+      const found = await this.cluster.vitals(pod).catch(tolerate("no-answer"));
       return found ? { done: found.id } : withAdvice(this.cluster.spec, pod, "its process does not answer yet");
     });
     if (before === undefined || before === id) return;

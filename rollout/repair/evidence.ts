@@ -3,7 +3,7 @@ import type { KubeObject } from "../../manifests";
 import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
-import type { LivePod, Right, Vitals } from "../ports";
+import { type LivePod, type Right, tolerate, type Vitals } from "../ports";
 import { imageOf } from "../walk";
 
 /** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
@@ -47,7 +47,7 @@ async function memberSigns(observation: Observation): Promise<string[]> {
   const found = await Promise.all(
     pods
       .filter(({ name }) => name !== lost)
-      .map(async (pod) => ({ pod, vitals: await cluster.vitals(pod).catch(() => undefined) })),
+      .map(async (pod) => ({ pod, vitals: await cluster.vitals(pod).catch(tolerate("no-answer")) })),
   );
   const releases = found.flatMap(({ vitals }) => (vitals?.version === undefined ? [] : [minorOf(vitals.version)]));
   // The template gets another release only after the steps that prepare the cluster for it.

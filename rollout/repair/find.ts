@@ -11,7 +11,7 @@ import {
   startedBundle,
 } from "../cluster";
 import { lostMember } from "../data";
-import type { LivePod, SecretMaterial } from "../ports";
+import { type LivePod, type SecretMaterial, tolerate } from "../ports";
 import { evaluateGate, type Rendering, StepWording } from "../walk";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
@@ -210,11 +210,7 @@ export async function repairOrder({ cluster, pods }: Observation, names: string[
   const turns = await Promise.all(
     left.map(async (pod) => {
       if (!pod.ready || pod.terminating) return 0;
-      const leads = await cluster.vitals(pod).then(
-        (found) => found.leads,
-        () => false,
-      );
-      return leads ? 2 : 1;
+      return (await cluster.vitals(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
     }),
   );
   const turnOf = new Map(left.map(({ name }, index) => [name, turns[index]!]));

@@ -1,7 +1,7 @@
 import { type Alias, certificateName } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { type CertificateObject, hasFailed, issueDeadlineMs } from "../certificates";
-import { DeadlineError, type KubeCluster } from "../cluster";
+import { type KubeCluster, overdue } from "../cluster";
 
 /**
  * Waits until cert-manager has written a deleted Secret again. An update that did not wait for a slow issuer would restart
@@ -16,7 +16,5 @@ export async function awaitReissued(cluster: KubeCluster, secretName: string, al
     return !certificate || hasFailed(certificate) ? { done: undefined } : "cert-manager has not written it yet";
   };
   const options = { deadlineMs: issueDeadlineMs(cluster.spec) };
-  await cluster.wait(`Secret ${secretName} to be written again`, look, options).catch((error) => {
-    if (!(error instanceof DeadlineError)) throw error;
-  });
+  await cluster.wait(`Secret ${secretName} to be written again`, look, options).catch(overdue);
 }

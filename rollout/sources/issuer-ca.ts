@@ -15,7 +15,7 @@ import {
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificate, NO_FAILURE } from "../certificates";
 import { FatalError, type KubeCluster, type NamedCluster } from "../cluster";
-import type { KubePorts, Right, SecretMaterial } from "../ports";
+import { expected, type KubePorts, type Right, type SecretMaterial } from "../ports";
 import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
 
 /** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
@@ -194,9 +194,9 @@ async function peekIssuer(ports: KubePorts, namespace: string, ref: IssuerRef): 
     // An unreadable block throws here, not in the middle of a preview.
     if (seen) certificatesOf(`${seen.certificate}\n${seen.ca ?? ""}`);
     return seen;
-  } catch {
+  } catch (error) {
     // Missing rights and unreadable files are no error: the update then asks the issuer.
-    return undefined;
+    return void expected(error, "forbidden", "invalid");
   }
 }
 

@@ -2,7 +2,7 @@ import type { ConfigProblem, IssuerRef } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { notReady } from "../certificates";
 import type { KubeCluster } from "../cluster";
-import type { KubePorts, LiveIssuer } from "../ports";
+import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
 import { distinctIssuers, type NamedIssuer } from "./issuers";
 
 /**
@@ -48,7 +48,9 @@ async function missingIssuer(
   label: string,
 ): Promise<ConfigProblem> {
   const otherKind = ref.kind === "Issuer" ? "ClusterIssuer" : "Issuer";
-  const other = await ports.kube.issuer(otherKind, spec.namespace, ref.name, ref.apiGroup).catch(() => undefined);
+  const other = await ports.kube
+    .issuer(otherKind, spec.namespace, ref.name, ref.apiGroup)
+    .catch(tolerate("forbidden", "not-found"));
   if (other) {
     return {
       path: `${path}.kind`,
@@ -76,7 +78,8 @@ async function missingIssuer(
  * no hint.
  */
 async function issuerNamespaces(ports: KubePorts, name: string): Promise<string[]> {
-  const all = await ports.kube.list("cert-manager.io/v1", "Issuer", undefined).catch(() => []);
+  const all =
+    (await ports.kube.list("cert-manager.io/v1", "Issuer", undefined).catch(tolerate("forbidden", "not-found"))) ?? [];
   return all.flatMap((issuer) => (issuer.metadata.name === name ? [issuer.metadata.namespace ?? ""] : []));
 }
 

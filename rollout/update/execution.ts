@@ -27,7 +27,7 @@ export class Execution implements Running {
   ) {}
 
   async look(): Promise<State> {
-    this.state ??= await lookAt(this.cluster, this.request, this.previous);
+    this.state ??= await this.cluster.despiteOutage(() => lookAt(this.cluster, this.request, this.previous));
     return this.state;
   }
 

@@ -1,6 +1,6 @@
 import { finalStage, type KubeObject, TEMPLATE_HASH } from "../../manifests";
 import { contains, isOnKubernetes, type Observation } from "../cluster";
-import type { KubePorts, Ports } from "../ports";
+import { type KubePorts, type Ports, tolerate } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
 
 /**
@@ -34,20 +34,9 @@ async function isEdited({ kube }: KubePorts, live: KubeObject, rendering: Render
   if (hash === undefined || templateOf(live)?.metadata?.annotations?.[TEMPLATE_HASH] !== hash) return false;
   const wanted = renderStage(rendering, stage, false);
   if (contains(templateOf(live), templateOf(wanted))) return false;
-  const applied = await kube.apply(wanted, { dryRun: true }).catch((error: unknown) => {
-    // An API server that cannot be reached for a moment does not mean "no edit".
-    if (!isRefused(error)) throw error;
-    return undefined;
-  });
+  // A webhook may refuse every dry run. That shows no edit, and the real apply reports the problem.
+  const applied = await kube.apply(wanted, { dryRun: true }).catch(tolerate("invalid", "forbidden"));
   return applied !== undefined && !contains(templateOf(live), templateOf(applied));
-}
-
-/**
- * An admission webhook may refuse every dry run. That does not show whether the template was edited, and the real apply
- * reports the problem.
- */
-function isRefused(error: unknown): boolean {
-  return ["Invalid", "Forbidden"].includes((error as { reason?: string }).reason ?? "");
 }
 
 interface Template {

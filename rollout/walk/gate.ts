@@ -1,7 +1,7 @@
 import { memberName, peerUrl } from "../../config";
 import { type Cluster, corruptionText, early, isOnHosts, ordinalOf, readCorruption, wordsFor } from "../cluster";
 import { withAdvice } from "../data";
-import type { LivePod, LiveWorkload, Member, MemberStatus } from "../ports";
+import { expected, type LivePod, type LiveWorkload, type Member, type MemberStatus } from "../ports";
 import { workloadName } from "./template";
 
 export interface Verdict {
@@ -75,7 +75,7 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], exceptions: Excep
   try {
     return await checkVoters(cluster, pods, exceptions);
   } catch (error) {
-    return shut([`the cluster did not answer: ${(error as Error).message}`]);
+    return shut([`the cluster did not answer: ${expected(error, "no-answer").message}`]);
   }
 }
 
@@ -171,7 +171,7 @@ async function awaitStatuses(
       try {
         return { pod, status: await statuses.get(pod)! };
       } catch (error) {
-        reasons.push(`${pod.name}: does not answer on its client port (${(error as Error).message})`);
+        reasons.push(`${pod.name}: does not answer on its client port (${expected(error, "no-answer").message})`);
         return undefined;
       }
     }),

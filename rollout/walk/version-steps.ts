@@ -1,5 +1,5 @@
 import { describeProblem, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation, overdue } from "../cluster";
 import { evaluateGate } from "./gate";
 import type { Plan } from "./plan";
 import {
@@ -65,7 +65,9 @@ export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | unde
     const live = await askVersions(cluster);
     return live.members.length > 0 ? { done: live } : "no member answers";
   };
-  return cluster.wait("a member to answer", look, { ...POLL, deadlineMs: SILENT_MS }).catch(() => undefined);
+  return cluster
+    .wait("a member to answer", look, { ...POLL, deadlineMs: SILENT_MS })
+    .catch((error) => void overdue(error));
 }
 
 /** Waits for the members' versions: without an answer, no member may be restarted with another minor release. */

@@ -10,7 +10,7 @@ import {
   nextMinor,
 } from "../../config";
 import type { Cluster, Effect, PlanStep } from "../cluster";
-import type { LivePod, MemberVersions } from "../ports";
+import { type LivePod, type MemberVersions, tolerate } from "../ports";
 
 /** The versions that the members report, read at one moment. */
 export interface LiveVersions {
@@ -25,7 +25,7 @@ export async function readVersions(cluster: Cluster, pods: LivePod[]): Promise<L
   const answers = await Promise.all(
     names.map(async (name) => {
       const pod = pods.find((candidate) => candidate.name === name && candidate.ready && !candidate.terminating);
-      const versions = pod && (await cluster.versions(pod).catch(() => undefined));
+      const versions = pod && (await cluster.versions(pod).catch(tolerate("no-answer")));
       return versions ? { name, ...versions } : undefined;
     }),
   );

@@ -1,8 +1,18 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { remembered } from "../../config";
+import { Failure } from "../ports";
 import { type CertificateProfile, profileOf } from "./profile";
 
-const parsed = remembered(String, (block: string) => new X509Certificate(block));
+const parsed = remembered(String, (block: string) => parse(() => new X509Certificate(block)));
+
+/** A damaged PEM block in a Secret is a fact about the cluster, which a wait may outlast. */
+function parse<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new Failure("invalid", (cause as Error).message, { cause });
+  }
+}
 
 /** All certificates of a PEM text, in their order. */
 export function certificatesOf(pem: string): X509Certificate[] {
@@ -36,7 +46,7 @@ export function subjectAltNames(chainPem: string): string[] {
 
 /** Whether a private key belongs to the first certificate of a PEM text. */
 export function matchesKey(chainPem: string, keyPem: string): boolean {
-  return certificatesOf(chainPem)[0]?.checkPrivateKey(createPrivateKey(keyPem)) === true;
+  return certificatesOf(chainPem)[0]?.checkPrivateKey(parse(() => createPrivateKey(keyPem))) === true;
 }
 
 function issued(issuer: X509Certificate, certificate: X509Certificate): boolean {

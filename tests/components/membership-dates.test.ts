@@ -1,3 +1,4 @@
+import { Failure } from "../../rollout/ports";
 import "../world/quick";
 import { Scenario, tlsSpec } from "../world";
 import { Deployment } from "../world/pulumi";
@@ -6,8 +7,8 @@ test("an update whose read of the dates is cut off reads them again", async () =
   const { faults, state } = await Scenario.settled(tlsSpec());
   const { trust } = state.dynamic.outputs("membership");
   const outputs = await faults.run((ports) => {
-    const error = Object.assign(new Error("Unreachable"), { name: "KubeError" });
-    const views = [{ ...ports, kube: { get: () => Promise.reject(error) }, cutOff: [error] }, ports];
+    const error = new Failure("unreached", "Unreachable");
+    const views = [{ ...ports, kube: { ...ports.kube, get: () => Promise.reject(error) } }, ports];
     const run = new Deployment({ ...ports, view: () => views.shift() }, state.dynamic, false);
     return run.declare("membership", { spec: tlsSpec(), rolloutCompletedAt: "later" });
   });

@@ -1,3 +1,4 @@
+import { Failure } from "../../rollout/ports";
 import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { Cluster, observe } from "../../rollout/cluster";
@@ -87,7 +88,7 @@ test("a new member without a vote does not count while no member answers", async
   scenario.disturb([{ kind: "kill-before", at: "promote" }]);
   await expect(scenario.once(spec)).rejects.toThrow();
   const { size } = await scenario.faults.run((ports) => {
-    const etcd = override(ports.etcd, { memberList: () => Promise.reject(new Error("no leader")) });
+    const etcd = override(ports.etcd, { memberList: () => Promise.reject(new Failure("no-answer", "no leader")) });
     return observe(new Cluster({ ...ports, etcd }, spec));
   });
   expect(size).toEqual({ members: 3, pods: 4 });

@@ -140,7 +140,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
-    if (kind === "ResourceQuota") return [];
+    if (kind === "ResourceQuota" || kind === "Event") return [];
     if (kind === "Node") return [{ apiVersion: "v1", kind, metadata: { name: "node" } }];
     if (kind === "Issuer")
       return this.world.issuersElsewhere.map((metadata) => ({ apiVersion: "cert-manager.io/v1", kind, metadata }));

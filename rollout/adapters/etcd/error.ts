@@ -1,5 +1,5 @@
 import { Failure } from "../../ports";
-import { LineError } from "../transport";
+import { TransportError } from "../transport";
 
 export interface EtcdErrorDetails {
   /** Name of the member's pod. */
@@ -25,7 +25,7 @@ export class EtcdError extends Failure {
 
   constructor({ member, call, code, detail, deadlineMs }: EtcdErrorDetails, options?: ErrorOptions) {
     super(
-      options?.cause instanceof LineError ? "unreached" : "no-answer",
+      options?.cause instanceof TransportError ? options.cause.kind : "no-answer",
       `etcd member ${member}: ${call}: ${code}: ${detail.trim()} (deadline ${deadlineMs} ms)`,
       options,
     );

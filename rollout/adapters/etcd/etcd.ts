@@ -1,19 +1,21 @@
 import type { CallOptions } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import { CLIENT_PORT } from "../../../config";
-import type {
-  AccountChange,
-  Accounts,
-  Authentication,
-  ClientCredentials,
-  EtcdPort,
-  Member,
-  MemberAddress,
-  MemberStatus,
-  MemberStorage,
-  MemberVersions,
-  PodAddress,
-  Vitals,
+import {
+  type AccountChange,
+  type Accounts,
+  type Authentication,
+  type ClientCredentials,
+  type EtcdPort,
+  Failure,
+  type Member,
+  type MemberAddress,
+  type MemberStatus,
+  type MemberStorage,
+  type MemberVersions,
+  type PodAddress,
+  tolerate,
+  type Vitals,
 } from "../../ports";
 import type { Memory } from "../memory";
 import { LineError, type Transport } from "../transport";
@@ -34,12 +36,6 @@ export interface EtcdAdapterOptions {
   clientPort?: number;
 }
 
-export interface View {
-  memory: Memory;
-  /** Called if a read has failed on the way, so that nothing is known of the member. */
-  cutOff?(error: Error): void;
-}
-
 type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 
 /** How often a read is tried while the way to the cluster fails. */
@@ -51,7 +47,7 @@ const FAR_MS = 400;
 /**
  * etcd through its gRPC API. Each call goes to the given member only. A change runs once; a read is repeated if its
  * connection is to blame. Deadlines grow with the distance to the cluster. With https
- * it verifies that the member's certificate has the member's FQDN. All failures are `EtcdError`.
+ * it verifies that the member's certificate has the member's FQDN. Every error is a `Failure`.
  */
 export class EtcdAdapter implements EtcdPort {
   readonly #transport: Transport;
@@ -59,7 +55,7 @@ export class EtcdAdapter implements EtcdPort {
   #tokens = new Tokens();
   #channels: Channels;
   #pages: Pages;
-  #view: View | undefined;
+  #memory: Memory | undefined;
   /** Uids of the pods that `expect` dials now. */
   readonly #expected = new Set<string>();
 
@@ -71,10 +67,10 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   /** An adapter on the same connections that asks each question once, but for `status`: callers ask that to see progress. */
-  remembering(view: View): EtcdAdapter {
+  remembering(memory: Memory): EtcdAdapter {
     const adapter = new EtcdAdapter(this.#transport, { clientPort: this.#port });
     [adapter.#tokens, adapter.#channels, adapter.#pages] = [this.#tokens, this.#channels, this.#pages];
-    adapter.#view = view;
+    adapter.#memory = memory;
     return adapter;
   }
 
@@ -211,7 +207,7 @@ export class EtcdAdapter implements EtcdPort {
   /** Opens the missing connections to both ports of the member. A view leaves that to whoever reads ahead. */
   async expect(member: MemberAddress, deadlineMs: number): Promise<void> {
     const { uid } = member;
-    if (!uid || this.#view || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
+    if (!uid || this.#memory || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
     this.#expected.add(uid);
     await Promise.allSettled([
       this.#channels.has(member) ||
@@ -231,9 +227,9 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   async vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals> {
-    const [metrics, health] = await Promise.all([
+    const [metrics, health = ""] = await Promise.all([
       this.#page(pod, "/metrics", deadlineMs),
-      this.#page(pod, "/health?serializable=true", deadlineMs).catch(() => ""),
+      this.#page(pod, "/health?serializable=true", deadlineMs).catch(tolerate("no-answer")),
     ]);
     return { id: idIn(metrics, pod, deadlineMs), ...vitalsIn(metrics, health) };
   }
@@ -267,13 +263,15 @@ export class EtcdAdapter implements EtcdPort {
   async #ask<T>(question: unknown[] | undefined, ask: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await (this.#view && question ? this.#view.memory.recall(question, ask) : ask());
+        return await (this.#memory && question ? this.#memory.recall(question, ask) : ask());
       } catch (error) {
         const { cause } = error as Error;
         if (!(cause instanceof LineError)) throw error;
         if (attempt < ATTEMPTS) continue;
-        this.#view?.cutOff?.(cause);
-        throw error;
+        throw new Failure(
+          "unreached",
+          `the connection to the Kubernetes API server keeps failing, so the state of the members is not known (${cause.message}). Check the network, and that proxies let WebSockets pass`,
+        );
       }
     }
   }

@@ -35,11 +35,11 @@ export async function probeMember(
   deadlineMs: number,
 ): Promise<"accepted" | "refused" | "unreachable"> {
   const deadline = performance.now() + deadlineMs;
-  const fail = (code: string, detail: string) =>
-    new EtcdError({ member: member.pod, call: "probe", code, detail, deadlineMs });
+  const fail = (code: string, detail: string, cause?: Error) =>
+    new EtcdError({ member: member.pod, call: "probe", code, detail, deadlineMs }, { cause });
   const attempt = (scheme: Scheme) =>
     tryScheme(transport, { ...member, scheme }, port, deadline).catch((error: Error) => {
-      throw fail("INVALID_ARGUMENT", error.message);
+      throw fail(error instanceof TransportError ? "UNAVAILABLE" : "INVALID_ARGUMENT", error.message, error);
     });
   const { kind, distrust } = await attempt(member.scheme);
   if (distrust !== undefined) {
@@ -72,7 +72,7 @@ async function tryScheme(
   try {
     connection = await transport.connect(member, port, left);
   } catch (error) {
-    if (error instanceof TransportError) return { kind: "unreachable" };
+    if (error instanceof TransportError && error.kind === "no-answer") return { kind: "unreachable" };
     throw error;
   }
   try {

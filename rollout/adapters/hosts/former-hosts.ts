@@ -1,6 +1,6 @@
 import type { HostSpec, HostsSpec } from "../../../config";
 import { OWNER, placeIn } from "../../../manifests";
-import type { LivePod } from "../../ports";
+import { Failure, type LivePod } from "../../ports";
 import { releaseScript } from "./data-scripts";
 import type { Host } from "./host";
 
@@ -39,7 +39,7 @@ export class FormerHosts {
 
   private async ask<T>(name: string, question: (host: Host) => Promise<T>): Promise<T> {
     const host = this.hosts.find((each) => each.name === name);
-    if (!host) throw new Error("its SSH settings are not known");
+    if (!host) throw new Failure("other", "its SSH settings are not known");
     if (this.silent.has(name)) throw this.silent.get(name);
     return question(host).catch((error: Error) => {
       this.silent.set(name, error);

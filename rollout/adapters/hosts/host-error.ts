@@ -1,4 +1,4 @@
-import { Failure, type FailureKind } from "../../ports";
+import { Failure, type FailureKind, isFailure } from "../../ports";
 
 export type HostReason =
   /** The SSH server cannot be reached, or the connection broke. */
@@ -28,4 +28,10 @@ export class HostError extends Failure {
   ) {
     super(KINDS[reason] ?? "other", `${host}: ${detail}`);
   }
+}
+
+/** One failure with these lines, for calls to several hosts. It counts as no answer if one host gave none. */
+export function jointFailure(results: PromiseSettledResult<unknown>[], lines: string[]): Failure {
+  const isSilent = results.some((each) => each.status === "rejected" && isFailure(each.reason, "no-answer"));
+  return new Failure(isSilent ? "no-answer" : "other", lines.join("\n"));
 }

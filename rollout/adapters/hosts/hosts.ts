@@ -11,12 +11,21 @@ import {
   TRUST_REVISION,
   trustFiles,
 } from "../../../manifests";
-import type { HostsPorts, LivePod, LiveWorkload, MembersPort, Named, Platform } from "../../ports";
+import {
+  Failure,
+  type HostsPorts,
+  type LivePod,
+  type LiveWorkload,
+  type MembersPort,
+  type Named,
+  type Platform,
+} from "../../ports";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
 import { FormerHosts, formerPodName } from "./former-hosts";
 import { Host } from "./host";
+import { jointFailure } from "./host-error";
 import { Installation } from "./installation";
 import { LeaseFile } from "./lease-file";
 import { NotesFiles, newestNotes } from "./notes";
@@ -114,7 +123,7 @@ export class HostsAdapter implements MembersPort {
     const lines = found.flatMap((result) =>
       result.status === "rejected" ? [(result.reason as Error).message] : result.value,
     );
-    if (lines.length > 0) throw new Error(lines.join("\n"));
+    if (lines.length > 0) throw jointFailure(found, lines);
     // One host with a wrong clock does not count.
     this.#aheadMs = aheads.sort((a, b) => a - b)[aheads.length >> 1];
   }
@@ -187,7 +196,7 @@ export class HostsAdapter implements MembersPort {
   async #bundleOf(revision: string): Promise<Record<string, string>> {
     const key = memberBundleKey(revision);
     const pem = (await this.ports.certificates.bundle(this.#cluster))?.[key];
-    if (pem === undefined) throw new Error(`no host has revision ${revision} of the trust bundle`);
+    if (pem === undefined) throw new Failure("not-found", `no host has revision ${revision} of the trust bundle`);
     return { [key]: pem };
   }
 

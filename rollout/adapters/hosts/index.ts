@@ -18,7 +18,7 @@ export function openHosts(
   const etcd = new EtcdAdapter(hosts.transport());
   return {
     ...hosts.ports,
-    etcd: memory ? etcd.remembering({ memory }) : etcd,
+    etcd: memory ? etcd.remembering(memory) : etcd,
     clock: new SystemClock(
       () => hosts.serverTime,
       () => memory?.forget(),

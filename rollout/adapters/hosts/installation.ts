@@ -7,6 +7,7 @@ import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
 import type { FormerHosts } from "./former-hosts";
 import type { Host } from "./host";
+import { jointFailure } from "./host-error";
 import type { NotesFiles } from "./notes";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
 import { strangersOn } from "./strangers";
@@ -33,7 +34,7 @@ export class Installation implements HostsPort {
   async survey(): Promise<HostFacts[]> {
     const found = await Promise.allSettled(this.#hosts.map(readFacts));
     const errors = found.flatMap((each) => (each.status === "rejected" ? [(each.reason as Error).message] : []));
-    if (errors.length > 0) throw new Error(errors.join("\n"));
+    if (errors.length > 0) throw jointFailure(found, errors);
     return found.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   }
 

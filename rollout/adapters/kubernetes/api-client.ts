@@ -31,8 +31,6 @@ export interface ApiClientOptions {
   retryBudgetMs?: number;
   /** Answers reads that were made before. Default: every read asks the server. */
   memory?: Memory;
-  /** Called if a read from `memory` has failed on the way. Its caller may take that for a missing right or object. */
-  cutOff?: ((error: KubeError) => void) | undefined;
 }
 
 /** Server-side apply answers with status 500, not 400, if a field of the body has the wrong type. */
@@ -54,12 +52,10 @@ export class ApiClient {
   readonly #timeoutMs: number;
   readonly #retryBudgetMs: number;
   readonly #memory: Memory | undefined;
-  readonly #cutOff: ApiClientOptions["cutOff"];
 
   constructor(server: ApiServer, options: ApiClientOptions = {}) {
     this.#way = server;
     this.#memory = options.memory;
-    this.#cutOff = options.cutOff;
     this.server = server.address;
     this.#timeoutMs = options.timeoutMs ?? 15_000;
     this.#retryBudgetMs = options.retryBudgetMs ?? 20_000;
@@ -78,10 +74,7 @@ export class ApiClient {
   #recall<T>(how: string, request: ApiRequest, ask: () => Promise<T>): Promise<T> {
     const { method, path, query, body } = request;
     if (!this.#memory || !isRead(request)) return ask().finally(() => this.#memory?.forget());
-    return this.#memory.recall([how, method, path, query, body], ask).catch((error: Error) => {
-      if (error instanceof KubeError && error.kind === "unreached") this.#cutOff?.(error);
-      throw error;
-    });
+    return this.#memory.recall([how, method, path, query, body], ask);
   }
 
   async #repeat<T>(request: ApiRequest): Promise<T> {

@@ -59,8 +59,8 @@ export class KubeAdapter implements KubePort {
   }
 
   /** An adapter on the same connections that asks each question once. */
-  remembering(memory: Memory, cutOff?: ApiClientOptions["cutOff"]): KubeAdapter {
-    return new KubeAdapter(this.#server, { memory, cutOff }, this.#lasting);
+  remembering(memory: Memory): KubeAdapter {
+    return new KubeAdapter(this.#server, { memory }, this.#lasting);
   }
 
   /** The API server's present time, in milliseconds since 1970; undefined before its first answer. */

@@ -1,5 +1,5 @@
+import { expected } from "../../ports";
 import type { ApiClient } from "./api-client";
-import { KubeError } from "./error";
 import type { PodObject } from "./pod";
 
 interface Event {
@@ -28,13 +28,11 @@ export async function newestWarning(api: ApiClient, namespace: string, pod: PodO
       query: { fieldSelector: `involvedObject.uid=${uid},type=Warning` },
       verb: "list",
       object: `events of Pod ${namespace}/${name}`,
-      once: true,
     });
     const newest = items.sort((a, b) => seenAt(a) - seenAt(b)).at(-1);
     return newest && `${newest.reason}: ${newest.message?.trim()}`;
   } catch (error) {
-    if (error instanceof KubeError) return undefined;
-    throw error;
+    return void expected(error, "forbidden", "not-found");
   }
 }
 

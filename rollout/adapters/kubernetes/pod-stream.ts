@@ -104,8 +104,8 @@ export class PodStream extends Duplex {
 
   async #refusal(server: ApiServer, response: IncomingMessage): Promise<TransportError> {
     if (response.statusCode === 401) server.login.renew();
-    const { why, isOfLine } = await readRefusal(response);
-    return this.#error(why, isOfLine ? LineError : TransportError);
+    const { why, Kind } = await readRefusal(response);
+    return this.#error(why, Kind);
   }
 
   #error(why: string, Kind = TransportError): TransportError {

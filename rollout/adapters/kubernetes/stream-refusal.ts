@@ -1,12 +1,12 @@
 import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
+import { ForbiddenLine, LineError, TransportError } from "../transport";
 import { grant } from "./error";
 
 /** Why a port-forward was answered, but not opened. */
 export interface StreamRefusal {
   why: string;
-  /** Whether it says nothing about the pod. */
-  isOfLine: boolean;
+  Kind: typeof TransportError;
 }
 
 const NO_WEBSOCKET = /^Upgrade request required/;
@@ -23,14 +23,14 @@ export async function readRefusal(response: IncomingMessage): Promise<StreamRefu
   const message = statusMessage(await text(response).catch(() => ""));
   const isKubelet = [404, 500].includes(status) && !headers["content-type"]?.includes("html");
   if (message === undefined && !isKubelet)
-    return { why: `the API server, or a proxy before it, answers ${status}`, isOfLine: true };
+    return { why: `the API server, or a proxy before it, answers ${status}`, Kind: LineError };
   if (NO_RIGHT.test(message ?? "")) {
     const why = `Forbidden (403): a port-forward needs the verbs get and create on the resource pods/portforward. ${grant}`;
-    return { why, isOfLine: false };
+    return { why, Kind: ForbiddenLine };
   }
   return {
     why: `the API server answers ${status}${message ? `: ${message}` : ""}`,
-    isOfLine: [401, 403, 429, 502].includes(status) || NO_WEBSOCKET.test(message ?? ""),
+    Kind: [401, 403, 429, 502].includes(status) || NO_WEBSOCKET.test(message ?? "") ? LineError : TransportError,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { type Cluster, needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
+import { tolerate } from "../../ports";
 import { allSteps, memberStates, NO_SPACE } from "../../walk";
 import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
@@ -34,7 +35,7 @@ export async function planMaintenance(
 ): Promise<MaintenancePlan | undefined> {
   const { cluster, leader } = observation;
   const defragmented = await doneFor(cluster, task);
-  const alarms = task.disarms ? await cluster.alarms(observation.pods).catch(() => []) : [];
+  const alarms = task.disarms ? ((await cluster.alarms(observation.pods).catch(tolerate("no-answer"))) ?? []) : [];
   const present = { ...spec, replicas: cluster.spec.replicas };
   const from = maintenanceState(present, { ...observation, alarms, leader, defragmented });
   const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);

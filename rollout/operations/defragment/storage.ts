@@ -1,5 +1,5 @@
 import { bytes, type Cluster } from "../../cluster";
-import type { LivePod, MemberStorage } from "../../ports";
+import { type LivePod, type MemberStorage, tolerate } from "../../ports";
 
 const MIB = 1024 ** 2;
 
@@ -18,7 +18,7 @@ export async function readStorage(cluster: Cluster, pods: LivePod[]): Promise<Na
   const ready = pods.filter((pod) => pod.ready && !pod.terminating);
   const answers = await Promise.all(
     ready.map(async (pod) => {
-      const storage = await cluster.storage(pod).catch(() => undefined);
+      const storage = await cluster.storage(pod).catch(tolerate("no-answer"));
       return storage && { name: pod.name, ...storage };
     }),
   );

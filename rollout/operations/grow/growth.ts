@@ -10,6 +10,7 @@ import {
   ownStorage,
   readClaim,
 } from "../../data";
+import { expected } from "../../ports";
 
 /**
  * Applies nothing but the size. Another manager writes the marks: an apply of the marks alone would take the size away from
@@ -65,7 +66,7 @@ export async function growthProblems(
     try {
       await resize(cluster, ordinal, spec.storage.size, true);
     } catch (error) {
-      const rule = `PersistentVolumeClaim ${spec.namespace}/${claimName(spec, ordinal)} cannot grow: ${(error as Error).message}`;
+      const rule = `PersistentVolumeClaim ${spec.namespace}/${claimName(spec, ordinal)} cannot grow: ${expected(error, "forbidden", "invalid").message}`;
       const fix = `Set it back to what it was. If the storage system can grow volumes, set allowVolumeExpansion in the StorageClass to true`;
       return [{ path: "etcd:storage.size", value: spec.storage.size, rule, fix }];
     }

@@ -20,7 +20,7 @@ import {
   withFirstMember,
 } from "../../cluster";
 import { usedVolumes } from "../../data";
-import type { LivePod, LiveWorkload, Member } from "../../ports";
+import { expected, type LivePod, type LiveWorkload, type Member, tolerate } from "../../ports";
 import { learnerProblem, planSize, sizePlanStep } from "../resize";
 import { oldFlag } from "./old-flags";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
@@ -74,17 +74,13 @@ export async function planMigration(cluster: KubeCluster): Promise<{ steps: Plan
 }
 
 /** Before the first update with TLS, there is no certificate with which the other members could be asked. */
-function hasCredentials(cluster: KubeCluster): Promise<boolean> {
-  if (!cluster.spec.tls) return Promise.resolve(true);
-  return cluster.loadCredentials().then(
-    () => true,
-    () => false,
-  );
+async function hasCredentials(cluster: KubeCluster): Promise<boolean> {
+  return !cluster.spec.tls || (await cluster.loadCredentials().catch(tolerate("no-answer"))) !== undefined;
 }
 
 /** Without TLS, members answer anybody. */
 async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<ConfigProblem[]> {
-  const answer = await cluster.status({ ...pod, annotations: {} }).catch(() => undefined);
+  const answer = await cluster.status({ ...pod, annotations: {} }).catch(tolerate("no-answer"));
   return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
 }
 
@@ -158,13 +154,16 @@ interface Joinable {
 
 /** Whether the members of a new cluster can join the etcd of the other StatefulSet. */
 export async function joinProblems(cluster: KubeCluster): Promise<Joinable> {
-  return findJoinable(cluster).catch((error: Error) => ({ problems: [silence(cluster.spec, error)], members: [] }));
+  return findJoinable(cluster).catch((error: Error) => ({
+    problems: [silence(cluster.spec, expected(error, "no-answer"))],
+    members: [],
+  }));
 }
 
 /** The same in an update. The API server or a member may be unreachable for a moment: that is no reason to refuse. */
 export function awaitJoinable(cluster: KubeCluster): Promise<Joinable> {
   const what = `the members of StatefulSet ${cluster.spec.migrate!.statefulSet} to answer`;
-  const explain = (error: Error) => describeProblem(silence(cluster.spec, error));
+  const explain = (error: Error) => describeProblem(silence(cluster.spec, expected(error, "no-answer")));
   return cluster.wait(what, () => findJoinable(cluster).then((done) => ({ done }), explain), {
     deadlineMs: ANSWER_DEADLINE_MS,
   });

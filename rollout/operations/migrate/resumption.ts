@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { Cluster, type KubeCluster, ordinalOf, type PlanStep } from "../../cluster";
 import { claimNames, PEER_SCHEME } from "../../data";
+import { tolerate } from "../../ports";
 
 /** Recognizes a migration whose workload was deleted while its members were in the cluster. */
 
@@ -22,7 +23,7 @@ export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
 export async function mustResume(cluster: KubeCluster): Promise<boolean> {
   const { spec } = cluster;
   if (!spec.migrate || (await cluster.workload()) || !(await hasVoted(cluster))) return false;
-  const members = await cluster.members([]).catch(() => undefined);
+  const members = await cluster.members([]).catch(tolerate("no-answer"));
   return members?.some((member) => ordinalOf(spec, member) !== undefined) ?? true;
 }
 
@@ -33,7 +34,7 @@ export async function withLiveMigration(
 ): Promise<EtcdSpec | undefined> {
   if (!spec.migrate || !previous || previous.migrate) return previous;
   const cluster = new Cluster(ports, { ...previous, migrate: spec.migrate });
-  const members = await cluster.members(await cluster.allPods()).catch(() => []);
+  const members = (await cluster.members(await cluster.allPods()).catch(tolerate("no-answer"))) ?? [];
   const hasOld = (await cluster.oldPods()).some((pod) => members.some(({ name }) => name === pod.name));
   return hasOld && members.some((member) => ordinalOf(previous, member) !== undefined) ? cluster.spec : previous;
 }

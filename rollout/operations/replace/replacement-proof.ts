@@ -2,6 +2,7 @@ import { describeProblem, problem, withoutToken } from "../../../config";
 import {
   type Cluster,
   FatalError,
+  failedStep,
   type Journal,
   type KubeCluster,
   namedOrdinal,
@@ -44,7 +45,7 @@ export async function proveReplacement(
     await probeFor(cluster, workload, replacement).run(namedOrdinal(cluster.spec, replacement));
     await removeProbe(cluster);
   } catch (error) {
-    throw new FatalError(await giveUp(cluster, replacement, (error as Error).message));
+    throw new FatalError(await giveUp(cluster, replacement, failedStep(error).message));
   }
   await recordReplacement(cluster, { replacing: { ...replacement, proof: undefined } });
   journal.note(step, "", "UpdateDatabase");
@@ -69,7 +70,7 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   const ledger =
     reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));
   // The next update cleans up what this one cannot, and the reason above must not get lost.
-  await dropReplacement(cluster).catch(() => undefined);
+  await dropReplacement(cluster).catch(failedStep);
   if (ledger) return skipWarning(request, ledger, `${rule}. ${fix}`);
   return describeProblem(problem("storage.class", storage.className, rule, `${fix}, or set it back to what it was`));
 }

@@ -2,7 +2,7 @@ import { mostData, type RuleAndFix } from "../../../config";
 import type { TrialSource } from "../../../manifests";
 import { FatalError, type HostsCluster, timeFor, untilAnswered } from "../../cluster";
 import { claimNames } from "../../data";
-import type { HostTrial } from "../../ports";
+import { type HostTrial, tolerate } from "../../ports";
 import type { Trial, TrialTask } from "./site";
 import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
@@ -54,7 +54,7 @@ export async function startHostTrial(cluster: HostsCluster, { from, into = SCRAT
     // This also renews the Lease.
     const exit = await ports.snapshots.trialExit(host);
     if (exit) throw errorOf({ container: "etcd", ...exit }, spec.version);
-    const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(() => undefined);
+    const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
     return trial ? { done: { ...trial, host } } : NOT_STARTED;
   };
   const work = async () => ({ doing: "the trial restore reads its database", longestMs: timeFor(mostData(spec)) });

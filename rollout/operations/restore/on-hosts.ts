@@ -10,7 +10,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { claimName, claimNames } from "../../data";
-import type { HostsPorts } from "../../ports";
+import { expected, type HostsPorts } from "../../ports";
 import { dataRequest, requestProblem } from "../../requests";
 import { findSnapshot, SCRATCH, startHostTrial } from "./host-trial";
 import { demandWorkload } from "./restore-workload";
@@ -73,7 +73,8 @@ export const ON_HOSTS: Site<HostsPorts> = {
     const { templateAnnotations } = await cluster.retry("the hosts to answer", () => demandWorkload(cluster));
     const task = { id: randomUUID(), scheme: peerScheme(stageOf(templateAnnotations) ?? PLAIN), bump: String(bump) };
     const writing = ports.snapshots.write(host!, claim, writeFlags(spec, namedOrdinal(spec, { token: host! }), task));
-    await untilAnswered(cluster, writing, "writing the data").catch(({ message }: Error) => {
+    await untilAnswered(cluster, writing, "writing the data").catch((error) => {
+      const { message } = expected(error, "no-answer", "other");
       throw new FatalError(`${message}. The members stay stopped. Fix it and run the update again`);
     });
   },

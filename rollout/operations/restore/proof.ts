@@ -7,7 +7,8 @@ import {
   withoutToken,
 } from "../../../config";
 import type { TrialSource } from "../../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, type Observation, wordsFor } from "../../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation, wordsFor } from "../../cluster";
+import { isFailure } from "../../ports";
 import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
 import { restoreAccounts } from "../../users";
 import { makeFit } from "./fit";
@@ -108,7 +109,10 @@ export class Proof {
     const { cluster } = this;
     for (const other of this.state.survivors.filter(({ name }) => members.includes(name))) {
       const from = await cluster.retry(`the pod of ${other.name}`, () => this.site.sourceOf(cluster, other));
-      const found = await revisionOn(this.site, cluster, from).catch(({ message }: Error) => {
+      const found = await revisionOn(this.site, cluster, from).catch((error) => {
+        const { message } = failedStep(error);
+        // The advice below gives up data, and an outage says nothing about the volume.
+        if (isFailure(error.cause, "unreached")) throw error;
         const rule = `${other.name} may have newer data, but its ${wordsFor(cluster.spec).volume} cannot be read (${message})`;
         throw this.failure(rule, `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`);
       });

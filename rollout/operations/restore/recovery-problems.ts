@@ -1,5 +1,6 @@
 import { type RuleAndFix, withoutToken } from "../../../config";
 import { type Cluster, lastingProblem } from "../../cluster";
+import { tolerate } from "../../ports";
 import { dataRequest, type Ledger, unused } from "../../requests";
 import type { Survivor } from "./site";
 import { compareData } from "./survivors";
@@ -19,8 +20,8 @@ export async function quorumProblem(cluster: Cluster, silence?: string): Promise
 /** Members with a leader may still refuse every client, such as during the alarm CORRUPT. */
 export async function hasLeader(cluster: Cluster): Promise<boolean> {
   const pods = await cluster.allPods();
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
-  return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(() => undefined)) !== undefined;
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
+  return vitals.some((each) => each?.leads) || (await cluster.members(pods).catch(tolerate("no-answer"))) !== undefined;
 }
 
 /** Why the cluster must not continue with the data of this member, as far as that shows without a trial. */

@@ -10,7 +10,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { closeBootstrap, markVolumes } from "../../data";
-import type { LiveWorkload } from "../../ports";
+import { Failure, type LiveWorkload } from "../../ports";
 import { renderStage, templateHash } from "../../walk";
 
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
@@ -18,7 +18,7 @@ const RESTORE_MANAGER = "pulumi-etcd-restore";
 
 export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
   const workload = await cluster.workload();
-  if (!workload) throw new Error("there is no workload");
+  if (!workload) throw new Failure("not-found", "there is no workload");
   return workload;
 }
 

@@ -3,12 +3,14 @@ import {
   type Cluster,
   DeadlineError,
   FatalError,
+  failedStep,
   followingMembers,
   type Journal,
   type Observation,
   refuse,
 } from "../../cluster";
 import { claimName, claimNames } from "../../data";
+import { tolerate } from "../../ports";
 import {
   changeLedger,
   dataRequest,
@@ -82,7 +84,7 @@ export class DataRestore {
       );
     for (const step of restoreSteps(state, spec)) {
       journal.progress(step.text);
-      const detail = await this.perform(step).catch((error: Error) => this.fail(step, error));
+      const detail = await this.perform(step).catch((error: Error) => this.fail(step, failedStep(error)));
       journal.note(step, detail ?? "", step.effect === "pause" ? "RestartEtcdPods" : "UpdateDatabase");
     }
   }
@@ -126,7 +128,9 @@ export class DataRestore {
     const { cluster } = this.observation;
     if (this.restore.phase === undefined) {
       const pods = await cluster.retry("the members' pods", () => cluster.allPods());
-      const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(() => undefined)));
+      const vitals = await cluster.despiteOutage(() =>
+        Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer")))),
+      );
       if (!isSnapshot(this.goal)) await this.proof.demandStillNeeded(this.staged!);
       const revision = highest(this.ledger.revision, ...vitals.map((each) => each?.revision));
       await this.enter("stopped", { revision: String(revision) });

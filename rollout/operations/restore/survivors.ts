@@ -1,7 +1,7 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { blamedIn, type Cluster, namedOrdinal } from "../../cluster";
 import { claimName, hasNoData } from "../../data";
-import type { LivePod, Vitals } from "../../ports";
+import { type LivePod, tolerate, type Vitals } from "../../ports";
 import { isPastReturn, type Restore } from "../../requests";
 import type { Site, Survivor } from "./site";
 
@@ -13,7 +13,7 @@ export async function readSurvivors(site: Site, cluster: Cluster, restore: Resto
     const claim = claimName(cluster.spec, ordinal);
     const pod = pods.find((each) => each.ordinal === ordinal);
     if (!(await site.hasVolume(cluster, claim))) continue;
-    const vitals = pod && (await cluster.vitals(pod).catch(() => undefined));
+    const vitals = pod && (await cluster.vitals(pod).catch(tolerate("no-answer")));
     if (!vitals && hasNoData(pod)) continue;
     const isCorrupt = pod !== undefined && vitals?.alarm !== undefined && (await isBlamed(cluster, pod, vitals));
     survivors.push({ name: memberName(cluster.spec, ordinal), claim, vitals, isCorrupt });
@@ -28,7 +28,7 @@ export function firstOf(spec: EtcdSpec, { first }: Restore): number {
 
 /** Every member reports the alarm, whichever has raised it. */
 async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
-  const { errors = [] } = (await cluster.status(pod).catch(() => undefined)) ?? {};
+  const { errors = [] } = (await cluster.status(pod).catch(tolerate("no-answer"))) ?? {};
   return blamedIn(errors).includes(id);
 }
 

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
+import { tolerate } from "../../ports";
 
 interface PodStatus {
   message?: string;
@@ -104,7 +105,7 @@ export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<str
   const said = unscheduled?.message ?? waiting?.state?.waiting?.message ?? pods.map(statusOf).at(-1)?.message;
   if (said !== undefined) return said;
   const uids = [job, ...pods].map(({ metadata }) => metadata.uid);
-  const events = await ports.kube.list("v1", "Event", spec.namespace).catch(() => []);
+  const events = (await ports.kube.list("v1", "Event", spec.namespace).catch(tolerate("forbidden", "not-found"))) ?? [];
   const isWarning = ({ type, involvedObject }: KubeObject) =>
     type === "Warning" && uids.includes((involvedObject as { uid?: string }).uid);
   return events.findLast(isWarning)?.message as string | undefined;

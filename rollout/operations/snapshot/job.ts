@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
+import { ANY_FAILURE, tolerate } from "../../ports";
 import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
 import { holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
@@ -69,8 +70,9 @@ export async function awaitJob<T>(
   try {
     return await cluster.wait(what, look, { work });
   } catch (error) {
-    const job = error instanceof DeadlineError ? await readJob(cluster, name).catch(() => undefined) : undefined;
-    const said = job && (await holdUp(cluster, job).catch(() => undefined));
+    const job =
+      error instanceof DeadlineError ? await readJob(cluster, name).catch(tolerate(...ANY_FAILURE)) : undefined;
+    const said = job && (await holdUp(cluster, job).catch(tolerate(...ANY_FAILURE)));
     throw said ? new DeadlineError(`${(error as Error).message}. Kubernetes says: ${said}`) : error;
   }
 }

@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { snapshotScript } from "../../../manifests";
 import { FatalError, type HostsCluster, type Observation, untilAnswered } from "../../cluster";
+import { expected } from "../../ports";
 import type { SnapshotJob } from "./job";
 
 /** Runs the script of the timer on the leader's host, which has the newest data. */
@@ -16,7 +17,7 @@ export async function saveOnHost(
     new FatalError(`${what} has failed, so ${consequence}: ${why}. ${advice}`);
   if (!pod) throw failure("no member is ready");
   const script = snapshotScript(wanted, wanted.backup!, pod.ordinal, keptAs);
-  await untilAnswered(cluster, snapshots.take(pod.name, script), what).catch(({ message }: Error) => {
-    throw failure(message);
+  await untilAnswered(cluster, snapshots.take(pod.name, script), what).catch((error) => {
+    throw failure(expected(error, "no-answer", "other").message);
   });
 }

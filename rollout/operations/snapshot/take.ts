@@ -9,6 +9,7 @@ import {
   type KubeObservation,
   type Observation,
 } from "../../cluster";
+import { Failure } from "../../ports";
 import { isDone, runJob, type SnapshotJob } from "./job";
 import { saveOnHost } from "./on-host";
 
@@ -63,7 +64,7 @@ async function saveData(
 /** The members may be on several stages: the snapshot comes from one that is ready, as it serves clients now. */
 async function startJob({ cluster }: KubeObservation, wanted: EtcdSpec, id: string, keptAs?: string): Promise<void> {
   const pod = (await cluster.pods()).find(({ ready }) => ready);
-  if (!pod || !wanted.backup) throw new Error("no member is ready");
+  if (!pod || !wanted.backup) throw new Failure("no-answer", "no member is ready");
   const isSecure = stageOf(pod.annotations)?.client === "tls";
   const { tls: _, ...spec } = cluster.spec;
   const member = { ...spec, backup: wanted.backup, ...(isSecure && cluster.tls && { tls: cluster.tls }) };

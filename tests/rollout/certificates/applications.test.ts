@@ -1,6 +1,7 @@
 import { parseSpec } from "../../../config";
 import { refreshApplications } from "../../../rollout/certificates";
 import { Cluster } from "../../../rollout/cluster";
+import { Failure } from "../../../rollout/ports";
 
 const pod = (name, volume, phase = "Running") => ({
   metadata: { name },
@@ -31,6 +32,6 @@ test.each([
 });
 
 test("a policy that forbids it does not stop the update", async () => {
-  const lines = await refresh([{ name: "orders" }], () => Promise.reject(new Error("denied")));
+  const lines = await refresh([{ name: "orders" }], () => Promise.reject(new Failure("forbidden", "denied")));
   expect(lines).toEqual([expect.stringMatching(/within two minutes: denied$/)]);
 });

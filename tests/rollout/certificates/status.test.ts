@@ -1,5 +1,5 @@
 import { explain, notIssued } from "../../../rollout/certificates/status";
-import type { Ports } from "../../../rollout/ports";
+import { Failure, type Ports } from "../../../rollout/ports";
 
 const certificate = (conditions: object[], status: object = {}) =>
   ({
@@ -43,7 +43,7 @@ test("a request that waits for its issuer is explained with the issuer's name an
   );
   expect(await explained(async () => ({ ready: true }))).toBe(waiting);
   // Without the right to read issuers, the rest is still reported.
-  expect(await explained(() => Promise.reject(new Error("Forbidden")))).toBe(waiting);
+  expect(await explained(() => Promise.reject(new Failure("forbidden", "Forbidden")))).toBe(waiting);
 });
 
 test("the newest request explains why a certificate is not issued", async () => {

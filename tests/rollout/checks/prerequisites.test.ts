@@ -3,6 +3,7 @@ import { checkPrerequisites, issuersOf } from "../../../rollout";
 import { checkOwnership } from "../../../rollout/checks/ownership";
 import { awaitPrerequisites, missingPrerequisites } from "../../../rollout/checks/prerequisites";
 import { Cluster } from "../../../rollout/cluster/cluster";
+import { Failure } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec, type World } from "../../world";
 import { override } from "../../world/override";
 
@@ -221,7 +222,7 @@ describe("hosts that the program itself creates", () => {
     const [began, progress] = [world.now(), [] as string[]];
     await faults.run(async (ports) => {
       const ping = async () => {
-        if (world.now() - began < startMs) throw new Error("a: no connection\nb: no etcd");
+        if (world.now() - began < startMs) throw new Failure("no-answer", "a: no connection\nb: no etcd");
         return undefined;
       };
       const report = override(ports.report, { progress: (line) => void progress.push(line) });

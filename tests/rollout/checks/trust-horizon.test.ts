@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config/types";
 import { readTerms, trustOutputs } from "../../../rollout/checks/trust-horizon";
 import { Cluster } from "../../../rollout/cluster/cluster";
-import type { Ports } from "../../../rollout/ports";
+import { Failure, type Ports } from "../../../rollout/ports";
 import { ownCaSpec, plainSpec, tlsSpec } from "../../world";
 import { Authority } from "../../world/pki";
 
@@ -87,7 +87,7 @@ describe("the terms of a CA", () => {
     ],
     [
       "whose Certificate may not be read have cert-manager's defaults",
-      { signer: root, caCertificate: new Error("forbidden") },
+      { signer: root, caCertificate: new Failure("forbidden", "forbidden") },
       { renewal: { at: Date.parse(BORN) + ((Date.parse("2036-01-01") - Date.parse(BORN)) * 2) / 3, rekeys: true } },
     ],
     [
@@ -159,8 +159,8 @@ describe("the outputs", () => {
   });
 
   test("contain the error if something cannot be read, and do not fail the update", async () => {
-    const kube = { configMapData: () => Promise.reject(new Error("the API server is away")) };
+    const kube = { configMapData: () => Promise.reject(new Failure("forbidden", "the user may not read it")) };
     const outputs = await trustOutputs(new Cluster({ kube } as unknown as Ports, tlsSpec(3)));
-    expect(outputs).toEqual({ trustHoldsUntil: "", trust: ["not known: the API server is away"] });
+    expect(outputs).toEqual({ trustHoldsUntil: "", trust: ["not known: the user may not read it"] });
   });
 });

@@ -1,6 +1,7 @@
 import { corruptionText } from "../../../rollout/cluster/corruption";
 import { dataSize } from "../../../rollout/cluster/work";
 import { readSurvivors } from "../../../rollout/operations/restore/survivors";
+import { Failure } from "../../../rollout/ports";
 import { plainSpec } from "../../world";
 
 const members = [{ id: "a", name: "db-0" }];
@@ -19,7 +20,7 @@ test("a recovery distrusts only the member that the alarm blames", async () => {
     allPods: async () => pods,
     vitals: async ({ ordinal }) => ({ id: String(ordinal + 1), alarm: "CORRUPT" }),
     status: async ({ ordinal }) => {
-      if (ordinal === 2) throw new Error("no answer");
+      if (ordinal === 2) throw new Failure("no-answer", "no answer");
       return { errors: ["memberID:2 alarm:CORRUPT "] };
     },
   };
@@ -29,7 +30,7 @@ test("a recovery distrusts only the member that the alarm blames", async () => {
 
 test("waits follow the largest database, or the quota if no member tells", async () => {
   const sizeWith = (...sizes) => {
-    const status = async ({ size }) => (size ? { size } : Promise.reject(new Error("no answer")));
+    const status = async ({ size }) => (size ? { size } : Promise.reject(new Failure("no-answer", "no answer")));
     return dataSize({ spec: plainSpec(), status, allPods: async () => sizes.map((size) => ({ size, ready: true })) });
   };
   expect(await sizeWith(5, undefined, 9)).toBe(9);

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../manifests";
 import { platformOf } from "../../../rollout/cluster";
 import { withLease } from "../../../rollout/cluster/lease";
 import { destroyHosts } from "../../../rollout/hosts";
-import type { HostsPorts, Ports } from "../../../rollout/ports";
+import { Failure, type HostsPorts, type Ports } from "../../../rollout/ports";
 
 const target = { name: "db", namespace: "data", rollout: { stepTimeoutSeconds: 60 } };
 
@@ -23,17 +23,18 @@ class Server {
     const kube = {
       get: async () => structuredClone(this.object),
       create: async (object: KubeObject) => {
-        if (this.object) throw new Error("Conflict: exists");
+        if (this.object) throw new Failure("conflict", "Conflict: exists");
         return this.#store(object);
       },
       replace: async (object: KubeObject) => {
         const { resourceVersion } = object.metadata as { resourceVersion?: string };
-        if (resourceVersion !== this.object?.metadata.resourceVersion) throw new Error("Conflict: changed");
+        if (resourceVersion !== this.object?.metadata.resourceVersion)
+          throw new Failure("conflict", "Conflict: changed");
         this.renewals += 1;
         const stored = this.#store(object);
         if (this.losesAnswer) {
           this.losesAnswer = false;
-          throw new Error("Conflict: it was sent again");
+          throw new Failure("conflict", "Conflict: it was sent again");
         }
         return stored;
       },

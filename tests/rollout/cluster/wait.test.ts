@@ -1,5 +1,5 @@
 import { DeadlineError, FatalError, waitFor } from "../../../rollout/cluster/wait";
-import type { Clock } from "../../../rollout/ports";
+import { type Clock, Failure } from "../../../rollout/ports";
 
 function clock(): Pick<Clock, "monotonic" | "sleep"> & { slept: number[] } {
   let now = 0;
@@ -43,11 +43,11 @@ test("the error at the deadline says what was awaited, how long, and the last re
 test("an error of `look` counts as a reason, and the wait goes on", async () => {
   let looks = 0;
   const look = async () => {
-    if (++looks < 3) throw new Error("connection refused");
+    if (++looks < 3) throw new Failure("no-answer", "connection refused");
     return { done: "ready" };
   };
   await expect(waitFor(options(), look)).resolves.toBe("ready");
-  const broken = async () => Promise.reject(new Error("connection refused"));
+  const broken = async () => Promise.reject(new Failure("no-answer", "connection refused"));
   await expect(waitFor(options(), broken)).rejects.toThrow("for db-1 to be ready: connection refused");
 });
 
@@ -74,8 +74,8 @@ test("what comes soon is asked for often at first, and at the usual pace later",
 
 test("a failed call to Kubernetes is shown once, and a member that is not ready yet is not", async () => {
   const shown = [];
-  const away = Object.assign(new Error("Unreachable"), { name: "KubeError" });
-  const outcomes = [new Error("no leader"), away, away, "not yet", { done: 1 }];
+  const away = new Failure("unreached", "Unreachable");
+  const outcomes = [new Failure("no-answer", "no leader"), away, away, "not yet", { done: 1 }];
   await waitFor(options({ intervalMs: 1, show: (line) => shown.push(line) }), async () => {
     const outcome = outcomes.shift();
     if (outcome instanceof Error) throw outcome;

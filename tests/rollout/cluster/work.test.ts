@@ -3,6 +3,7 @@ import { vitalsIn } from "../../../rollout/adapters/etcd/metrics";
 import { livePod } from "../../../rollout/adapters/kubernetes/pod";
 import { Cluster, followingMembers } from "../../../rollout/cluster";
 import { awaitJob } from "../../../rollout/operations/snapshot";
+import { Failure } from "../../../rollout/ports";
 
 const GI = 1024 ** 3;
 const { spec } = parseSpec({ name: "db", settings: { quota: "6Gi" } });
@@ -21,7 +22,7 @@ function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | u
     kube: { pods: async () => pods, list: async () => [{ metadata: {}, status: job }], get: async () => undefined },
     etcd: {
       status: async () => ({ size }),
-      vitals: async () => vitals(now / 1000) ?? Promise.reject(new Error("connection refused")),
+      vitals: async () => vitals(now / 1000) ?? Promise.reject(new Failure("no-answer", "connection refused")),
     },
   };
   const cluster = new Cluster(ports as never, spec);

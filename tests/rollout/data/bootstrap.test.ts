@@ -10,6 +10,7 @@ import {
 } from "../../../rollout";
 import { beginBootstrap, keepClosed } from "../../../rollout/data/bootstrap";
 import { PEER_SCHEME } from "../../../rollout/data/volumes";
+import { Failure } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 import { Stack } from "../../world/data";
 import { frozen } from "../../world/frozen";
@@ -112,7 +113,7 @@ test("members that wait for a deleted ConfigMap start when an update verifies th
 test("a deleted ConfigMap is not opened because running members do not answer", async () => {
   const scenario = await settled();
   scenario.world.configMaps.delete(NAME);
-  const silent = () => Promise.reject(new Error("no answer"));
+  const silent = () => Promise.reject(new Failure("no-answer", "no answer"));
   await scenario.faults.run((ports) => {
     const etcd = override(ports.etcd, { memberList: silent, identity: silent });
     // Volumes get their marks only when an update has verified the members.

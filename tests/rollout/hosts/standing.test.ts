@@ -5,6 +5,7 @@ import { memberTroubles, splitProblems } from "../../../rollout/hosts/health";
 import { installPlan } from "../../../rollout/hosts/install";
 import { keptOn, keptProblems } from "../../../rollout/hosts/kept";
 import { readStanding } from "../../../rollout/hosts/standing";
+import { Failure } from "../../../rollout/ports";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${ordinal + 1}` }));
 const specOf = (config = {}) => parseHosts({ name: "db", hosts, ...config }, []).spec;
@@ -78,7 +79,8 @@ describe("data that was kept", () => {
 test("two clusters are named with their revisions, as far as members answer", async () => {
   const cluster = {
     pods: async () => [{ name: "db-0" }, { name: "db-1" }],
-    vitals: async ({ name }) => (name === "db-0" ? { revision: 7 } : Promise.reject(new Error("no answer"))),
+    vitals: async ({ name }) =>
+      name === "db-0" ? { revision: 7 } : Promise.reject(new Failure("no-answer", "no answer")),
   };
   const problems = await splitProblems(cluster, factsOf({ clusterId: "a" }, { clusterId: "b" }, { clusterId: "b" }));
   expect(problems.map(describeProblem).join()).toMatch(

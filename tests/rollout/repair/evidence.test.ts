@@ -1,6 +1,6 @@
 import { Cluster } from "../../../rollout/cluster/cluster";
 import type { Observation } from "../../../rollout/cluster/observe";
-import type { LivePod, Ports, Vitals } from "../../../rollout/ports";
+import { Failure, type LivePod, type Ports, type Vitals } from "../../../rollout/ports";
 import { repairProblems } from "../../../rollout/repair/evidence";
 import { tlsSpec } from "../../world";
 
@@ -39,7 +39,7 @@ function observation(seen: Seen): Observation {
   const cluster = Object.assign(new Cluster((seen.hosts ? {} : { kube }) as unknown as Ports, spec), {
     vitals: async ({ name }: LivePod) => {
       if (name !== "db-1") return seen.others ?? up;
-      if (vitals === "silent") throw new Error("no connection");
+      if (vitals === "silent") throw new Failure("no-answer", "no connection");
       return vitals;
     },
   });

@@ -1,7 +1,7 @@
 import type { IssuerRef, TrustedCa } from "../../../config";
 import { Cluster } from "../../../rollout/cluster/cluster";
 import { readTrustedCas } from "../../../rollout/cluster/trusted-cas";
-import type { Ports } from "../../../rollout/ports";
+import { Failure, type Ports } from "../../../rollout/ports";
 import { deleteProbes, learnCa, peekCa } from "../../../rollout/sources/issuer-ca";
 import { Scenario, tlsSpec } from "../../world";
 import { Authority } from "../../world/pki";
@@ -191,7 +191,7 @@ describe("without a throwaway certificate, the CA", () => {
   test("is not known without the right to read the issuer", async () => {
     const { faults } = new Scenario(spec);
     const get = async () => {
-      throw new Error("Forbidden (403)");
+      throw new Failure("forbidden", "Forbidden (403)");
     };
     expect(await faults.run((ports) => peekCa(withKube(ports, { get }), "data", ref))).toBeUndefined();
   });

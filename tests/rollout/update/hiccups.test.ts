@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { carryOut, type Ports, previewRollout, Refusal } from "../../../rollout";
+import { Failure } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec, up } from "../../world";
 
 const plain = plainSpec(3);
@@ -22,7 +23,7 @@ function failing<P extends object>(
   let calls = 0;
   const own = (port as Record<string, (...args: unknown[]) => Promise<unknown>>)[method]!;
   const call = async (...args: unknown[]) => {
-    if (calls++ >= after && calls <= after + times) throw new Error(message);
+    if (calls++ >= after && calls <= after + times) throw new Failure("no-answer", message);
     return own.call(port, ...args);
   };
   return { port: { ...port, [method]: call }, failed: () => calls > after };

@@ -1,5 +1,6 @@
 import { type Ports, previewRollout, verifyMembership } from "../../../rollout";
 import { Cluster } from "../../../rollout/cluster/cluster";
+import { Failure } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 
 const tls = tlsSpec(3);
@@ -46,7 +47,7 @@ test.each([
     const live = scenario.world.workload!.object;
     const apply: Ports["kube"]["apply"] = async (object, options) => {
       if (!options?.dryRun) return ports.kube.apply(object, options);
-      if (!answers) throw Object.assign(new Error("admission webhook does not support dry run"), { reason: "Invalid" });
+      if (!answers) throw new Failure("invalid", "admission webhook does not support dry run");
       return live;
     };
     return previewRollout({ ...ports, kube: { ...ports.kube, apply } }, request(scenario), tls);
@@ -59,7 +60,7 @@ test("if the API server cannot be reached, the preview fails instead of missing 
   editAndRoll(scenario);
   const preview = scenario.faults.run((ports) => {
     const apply = async () => {
-      throw Object.assign(new Error("connect ECONNREFUSED"), { reason: "Unreachable" });
+      throw new Failure("unreached", "connect ECONNREFUSED");
     };
     return previewRollout({ ...ports, kube: { ...ports.kube, apply } }, request(scenario), tls);
   });

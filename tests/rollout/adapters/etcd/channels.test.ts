@@ -3,6 +3,7 @@ import { provider } from "../../../../components/providers/base";
 import { DirectTransport, EtcdAdapter, Memory } from "../../../../rollout/adapters";
 import { RoundTrip } from "../../../../rollout/adapters/round-trip";
 import { LineError, TransportError } from "../../../../rollout/adapters/transport";
+import { tolerate } from "../../../../rollout/ports";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
 
 jest.setTimeout(60_000);
@@ -106,14 +107,13 @@ describeWithEtcd("connections to a member", () => {
       { failures: [{ reason: expect.stringMatching(/is not known \(gone\)/) }] },
     ],
     ["a member that is down is one", TransportError, 1, { inputs: { drift: ["down"] }, failures: [] }],
-  ])("in a preview, %s", async (_, Failure, times, expected) => {
+  ])("in a preview, %s", async (_, Kind, times, expected) => {
     let left = times;
     transport.before = async () => {
-      if (left-- > 0) throw new Failure("gone");
+      if (left-- > 0) throw new Kind("gone");
     };
-    const cutOff = [];
-    const view = etcd.remembering({ memory: new Memory(), cutOff: (error) => cutOff.push(error) });
-    const check = async () => ({ drift: await view.alarms(pod, 5000).catch(() => ["down"]) });
-    expect(await provider(() => ({ cutOff }), { check }).check({}, {})).toMatchObject(expected);
+    const view = etcd.remembering(new Memory());
+    const check = async () => ({ drift: (await view.alarms(pod, 5000).catch(tolerate("no-answer"))) ?? ["down"] });
+    expect(await provider(() => ({}), { check }).check({}, {})).toMatchObject(expected);
   });
 });

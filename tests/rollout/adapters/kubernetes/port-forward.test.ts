@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { DirectTransport, EtcdAdapter, Memory, PodForward, TransportError } from "../../../../rollout/adapters";
-import type { MemberAddress } from "../../../../rollout/ports";
+import { DirectTransport, EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
+import { expected, type MemberAddress } from "../../../../rollout/ports";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";
 import { freePort } from "../etcd/free-port";
 import { FakeApiServer } from "./fake-api-server";
@@ -72,10 +72,9 @@ describe.each([
 ])("a refused read of %s", (_, read) => {
   async function countsAgainstMember(refusal): Promise<boolean> {
     fake.refusal = refusal;
-    const cutOff = [];
-    const etcd = new EtcdAdapter(forward).remembering({ memory: new Memory(), cutOff: (error) => cutOff.push(error) });
-    await expect(read(etcd)).rejects.toThrow(`answers ${refusal.status}`);
-    return cutOff.length === 0;
+    const error = await read(new EtcdAdapter(forward)).catch((thrown) => thrown);
+    expect(error.message).toContain(`answers ${refusal.status}`);
+    return expected(error, "no-answer", "unreached").kind === "no-answer";
   }
 
   test.each([
@@ -86,6 +85,11 @@ describe.each([
     ["an expired token", statusObject(401, "Unauthorized")],
   ])("says nothing about the member: %s", async (_, refusal) => {
     expect(await countsAgainstMember(refusal)).toBe(false);
+  });
+
+  test("names a missing right", async () => {
+    fake.refusal = statusObject(403, 'User "u" cannot get resource "pods/portforward"');
+    await expect(read(new EtcdAdapter(forward))).rejects.toMatchObject({ kind: "forbidden" });
   });
 
   test.each([

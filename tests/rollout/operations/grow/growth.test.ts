@@ -1,6 +1,6 @@
 import { Cluster, type Observation } from "../../../../rollout/cluster";
 import { growthProblems, growVolumes, smallVolumes } from "../../../../rollout/operations/grow/growth";
-import type { Ports } from "../../../../rollout/ports";
+import { Failure, type Ports } from "../../../../rollout/ports";
 import { plainSpec, Scenario } from "../../../world";
 
 const GI = (count: number) => ({ storage: `${count}Gi` });
@@ -38,7 +38,7 @@ async function withClaims<T>(
       },
     };
     const apply: Ports["kube"]["apply"] = async (object) => {
-      if (refuses !== undefined) throw new Error(refuses);
+      if (refuses !== undefined) throw new Failure("forbidden", refuses);
       Object.assign(claim.spec, object.spec);
       scenario.world.timeline.after(5000, () => {
         claim.status.capacity = claim.spec.resources.requests;

@@ -1,3 +1,4 @@
+import { Failure } from "../../../../rollout/ports";
 import "../../../world/quick";
 import type { EtcdSpec } from "../../../../config";
 import { type KubeObject, probeJob } from "../../../../manifests";
@@ -38,7 +39,8 @@ const neverRuns: Wrap = ({ kube }) => ({
 
 const noQuota: Wrap = ({ kube }) => ({
   kube: {
-    create: (object) => (object.kind === "Lease" ? kube.create(object) : Promise.reject(new Error("exceeded quota"))),
+    create: (object) =>
+      object.kind === "Lease" ? kube.create(object) : Promise.reject(new Failure("forbidden", "exceeded quota")),
   },
 });
 
@@ -101,7 +103,9 @@ describe.each(BOTH)("%s", (_, spec) => {
       kube: {
         list: async (...args) => (args[1] === volume.kind ? [volume] : kube.list(...args)),
         create: (object) =>
-          object.metadata.name === "db-probe" ? Promise.reject(new Error("used up")) : kube.create(object),
+          object.metadata.name === "db-probe"
+            ? Promise.reject(new Failure("forbidden", "used up"))
+            : kube.create(object),
       },
     }));
     expect(await update.then(() => "done", String)).toContain(works ? "done" : "no such PersistentVolume");

@@ -1,4 +1,4 @@
-import type { ExitCause } from "../ports";
+import type { ExitCause, ProgramExit } from "../ports";
 
 /** Log levels that say why etcd ended. */
 const GRAVE = new Set(["fatal", "panic", "error"]);
@@ -44,4 +44,18 @@ const CAUSES: [RegExp, ExitCause][] = [
 export function exitCause(log: string | undefined): ExitCause {
   const reason = exitReason(log);
   return CAUSES.find(([pattern]) => pattern.test(reason))?.[1] ?? "other";
+}
+
+/** How a program has failed that takes, restores or tries a snapshot. */
+export function programExit(code: number, reason: string): ProgramExit {
+  const exit = { code, reason };
+  if (reason.includes("no space left")) return { ...exit, cause: "no-space" };
+  // From 126 on, the program was killed or never ran.
+  if (
+    code >= 126 ||
+    /quota exceeded|permission denied|read-only file system|out of memory|cannot allocate/.test(reason)
+  )
+    return { ...exit, cause: "surroundings" };
+  if (reason.includes("expected sha256")) return { ...exit, cause: "wrong-checksum" };
+  return reason.includes("missing hash") ? { ...exit, cause: "no-checksum" } : exit;
 }

@@ -9,7 +9,7 @@ import {
   refuse,
   showsCertificates,
 } from "../cluster";
-import { type LivePod, tolerate } from "../ports";
+import { type Authentication, type LivePod, tolerate } from "../ports";
 import { jwtProblems } from "./jwt";
 
 /**
@@ -32,13 +32,13 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
   const found = await cluster
     .askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS))
     .catch(tolerate("no-answer"));
-  const problem = found?.on ? userProblem(cluster.spec, found.denied) : undefined;
+  const problem = found?.on ? userProblem(cluster.spec, found) : undefined;
   return problem ? [problem] : [];
 }
 
-function userProblem(spec: EtcdSpec, denied: string | undefined): ConfigProblem | undefined {
+function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): ConfigProblem | undefined {
   const { auth, namespace } = spec;
-  if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, denied);
+  if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, denied, lacksRole);
   if (denied === undefined && showsCertificates(spec)) return undefined;
   const why = denied ?? "the client certificate names a user, but connections without TLS have no certificate";
   return {
@@ -48,13 +48,12 @@ function userProblem(spec: EtcdSpec, denied: string | undefined): ConfigProblem 
   };
 }
 
-function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string): ConfigProblem {
-  const rights = /permission denied/.test(denied);
+function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string, lacksRole = false): ConfigProblem {
   return {
     path: AUTH_PATH,
     value: secretName,
     rule: `etcd refuses the user in Secret ${namespace}/${secretName}: ${denied}`,
-    fix: rights
+    fix: lacksRole
       ? "Grant it the role root (etcdctl user grant-role USER root), or name another user"
       : "Correct username and password in the Secret",
   };

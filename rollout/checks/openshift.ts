@@ -1,6 +1,7 @@
 import { type ConfigProblem, problem } from "../../config";
 import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
 import type { KubeCluster } from "../cluster";
+import type { Objection } from "../ports";
 
 /** OpenShift assigns these from the namespace's range, unless a pod may use another SCC than `restricted-v2`. */
 const IDS = ["runAsUser", "fsGroup"] as const;
@@ -11,15 +12,13 @@ const ADMITTED_FOR = "security.openshift.io/validated-scc-subject-type";
 export const OPENSHIFT_ADVICE =
   "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
 
-/** The API server has no reason of its own for this. */
-export function isSccRefusal(refusal: string): boolean {
-  return refusal.includes("against any security context constraint");
-}
-
 /** `refusal`: that of a member's pod in a dry run. */
-export async function openShiftProblems(cluster: KubeCluster, refusal: string | undefined): Promise<ConfigProblem[]> {
-  if (!refusal || !isSccRefusal(refusal) || (await runsWithSameIds(cluster))) return [];
-  const rule = `OpenShift would refuse the members' pods: ${refusal}`;
+export async function openShiftProblems(
+  cluster: KubeCluster,
+  refusal: Objection | undefined,
+): Promise<ConfigProblem[]> {
+  if (refusal?.rule !== "openshift-scc" || (await runsWithSameIds(cluster))) return [];
+  const rule = `OpenShift would refuse the members' pods: ${refusal.text}`;
   return [problem("pod.securityContext", cluster.spec.pod?.securityContext, rule, OPENSHIFT_ADVICE)];
 }
 

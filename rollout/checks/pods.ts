@@ -9,8 +9,9 @@ import {
 } from "../../manifests";
 import { type KubeCluster, refuse } from "../cluster";
 import { claimName, may } from "../data";
+import { expected, type Objection } from "../ports";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
-import { isSccRefusal, OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
+import { OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
 import { type PodResources, quotaSumProblems } from "./resource-quota";
 
 /** The pods that are to come. */
@@ -31,17 +32,16 @@ interface Template {
 /** The API server's answer to a dry run: the pod as it would be, or why not. Neither if the user may not ask. */
 interface Answer {
   pod?: KubeObject;
-  refusal?: string;
+  refusal?: Objection;
 }
 
+const QUOTAS: Objection["rule"][] = ["compute-quota", "other-quota"];
+
 /**
- * The words of ResourceQuota, LimitRange and Pod Security, which judge a pod the same whoever creates it. Other policies may
+ * The rules of ResourceQuota, LimitRange and Pod Security, which judge a pod the same whoever creates it. Other policies may
  * refuse only pods that no controller makes.
  */
-const CERTAIN = /(failed|exceeded) quota|usage per (Container|Pod)|limit to request ratio|violates PodSecurity/;
-
-/** What the program may create in the same update. */
-const NOT_YET = /error looking up service account|no PriorityClass with name/;
+const CERTAIN: Objection["rule"][] = [...QUOTAS, "minimum", "limits", "pod-security"];
 
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
@@ -49,33 +49,34 @@ export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
   // The dry run counts its pod beside the one that it replaces.
-  const refusal = coming.members === "again" && member.refusal?.includes("exceeded quota") ? undefined : member.refusal;
+  const refusal = coming.members === "again" && QUOTAS.includes(member.refusal?.rule) ? undefined : member.refusal;
   const pod = (member.pod ?? template)?.spec as PodResources | undefined;
   if (pod || coming.backupVolume) refuse(await quotaSumProblems(cluster, pod));
-  refuse(refusal && CERTAIN.test(refusal) ? [memberProblem(cluster, refusal)] : []);
+  refuse(refusal && CERTAIN.includes(refusal.rule) ? [memberProblem(cluster, refusal)] : []);
   refuse(await openShiftProblems(cluster, refusal));
   return [
     ...(template ? await openShiftWarnings(cluster, member.pod) : []),
-    ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal}`] : []),
+    ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal.text}`] : []),
     ...(job.refusal
-      ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal}. ${jobAdvice(job.refusal)}`]
+      ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal.text}. ${jobAdvice(job.refusal)}`]
       : []),
     ...(await memberMeshWarnings(cluster, member.pod)),
     ...jobMeshWarnings(job.pod, ofJob?.spec.containers),
   ];
 }
 
-function jobAdvice(refusal: string): string {
-  if (isSccRefusal(refusal)) return OPENSHIFT_ADVICE;
-  if (!refusal.includes("exceeded quota")) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
-  return `Have the quota raised${/requested: \S*(cpu|memory)/.test(refusal) ? ", or lower what it names in etcd:jobs.resources" : ""}`;
+function jobAdvice(refusal: Objection): string {
+  if (refusal.rule === "openshift-scc") return OPENSHIFT_ADVICE;
+  if (!QUOTAS.includes(refusal.rule)) return "Set etcd:jobs, such as etcd:jobs.resources.limits";
+  return `Have the quota raised${refusal.rule === "compute-quota" ? ", or lower what it names in etcd:jobs.resources" : ""}`;
 }
 
-function memberProblem({ spec }: KubeCluster, refusal: string): ConfigProblem {
-  const fix = refusal.includes("PodSecurity")
-    ? "Correct etcd:pod: the defaults fit the standard `restricted`"
-    : "Set etcd:resources to fit, or have the rule of the namespace changed";
-  return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal}`, fix);
+function memberProblem({ spec }: KubeCluster, refusal: Objection): ConfigProblem {
+  const fix =
+    refusal.rule === "pod-security"
+      ? "Correct etcd:pod: the defaults fit the standard `restricted`"
+      : "Set etcd:resources to fit, or have the rule of the namespace changed";
+  return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal.text}`, fix);
 }
 
 function memberTemplate({ spec }: KubeCluster): Template {
@@ -110,9 +111,9 @@ async function dryRun(cluster: KubeCluster, template: Template | undefined): Pro
       ),
     };
   } catch (error) {
-    const { reason = "", detail = "" } = error as { reason?: string; detail?: string };
-    // Such as a namespace that does not exist yet, or a webhook that is down: that tells nothing about the pod.
-    if (!["Forbidden", "Invalid"].includes(reason) || NOT_YET.test(detail)) return {};
-    return { refusal: detail.replace(/^pods? "[^"]*" is (forbidden|invalid): /i, "").replace(/\s+/g, " ") };
+    // A namespace that does not exist yet, or a webhook that is down, tells nothing about the pod.
+    const { objection } = expected(error, "forbidden", "invalid", "not-found", "other");
+    // The program may create it in the same update.
+    return objection?.rule === "missing-object" ? {} : { refusal: objection };
   }
 }

@@ -184,6 +184,6 @@ export interface EtcdUser {
 
 /**
  * Whether etcd's authentication is on. `denied`: why the user does not have the rights of the role root, in etcd's own
- * words.
+ * words. `lacksRole`: etcd knows the user, and has accepted its password.
  */
-export type Authentication = { on: boolean; denied?: undefined } | { on: true; denied: string };
+export type Authentication = { on: boolean; denied?: string; lacksRole?: true };

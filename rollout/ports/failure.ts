@@ -13,8 +13,29 @@ export type FailureKind =
   /** Any other error of the API server, or of a command on a host. */
   | "other";
 
+/** What the API server has against an object. */
+export interface Objection {
+  /** In its own words, for people. */
+  text: string;
+  /** Absent for any other rule, such as that of a webhook. */
+  rule?:
+    | "compute-quota"
+    | "other-quota"
+    /** A LimitRange wants larger pods. */
+    | "minimum"
+    /** A LimitRange or a ResourceQuota wants other requests or limits. */
+    | "limits"
+    | "pod-security"
+    | "openshift-scc"
+    /** The pod's ServiceAccount or PriorityClass does not exist. */
+    | "missing-object";
+}
+
 /** A failed call of a port. The engine decides by `kind`; the message is for people. */
 export class Failure extends Error {
+  /** Present if the API server has refused an object. */
+  objection?: Objection;
+
   constructor(
     readonly kind: FailureKind,
     message: string,

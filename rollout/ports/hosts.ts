@@ -125,7 +125,10 @@ export interface HostTrial {
 /** How a program has failed. */
 export interface ProgramExit {
   code: number;
+  /** For people. */
   reason: string;
+  /** `surroundings`: it was killed, never ran, or lacked memory, quota or access to its files. */
+  cause?: "no-space" | "surroundings" | "wrong-checksum" | "no-checksum";
 }
 
 /** What Jobs do on Kubernetes. The calls that run etcd's tools take as long as these. */

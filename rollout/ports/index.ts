@@ -1,8 +1,9 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { EtcdPort } from "./etcd";
+import type { Objection } from "./failure";
 
-import type { HostsCertificates, HostsLock, HostsPort, SnapshotsPort } from "./hosts";
+import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
 
 export type * from "./etcd";
@@ -36,6 +37,14 @@ export interface Right {
   namespace?: string;
 }
 
+/** An object, with what the adapter has read from its logs and messages. */
+export interface Listed extends KubeObject {
+  /** Of a Pod: the containers that have failed and do not run again, by name. */
+  exits?: Record<string, ProgramExit>;
+  /** Of a warning Event. */
+  objection?: Objection;
+}
+
 /** Which workload is meant. */
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
@@ -56,7 +65,7 @@ export interface KubePort {
   /** Server-side apply, forced, under the field manager `pulumi-etcd`. */
   apply(object: KubeObject, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
-  list(apiVersion: string, kind: string, namespace: string | undefined, labelSelector?: string): Promise<KubeObject[]>;
+  list(apiVersion: string, kind: string, namespace: string | undefined, labelSelector?: string): Promise<Listed[]>;
   /** Fails with `Conflict` if an object of that name exists. */
   create(object: KubeObject): Promise<KubeObject>;
   /** Fails with `Conflict` if the object has changed since its `metadata.resourceVersion`. */

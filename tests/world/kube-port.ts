@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
+import { listed } from "../../rollout/adapters/kubernetes/listed";
 import { type ApplyOptions, Failure, type KubePort, type Right } from "../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
 import { frozen } from "./frozen";
@@ -127,7 +128,9 @@ export class SimulatedKube implements KubePort {
     namespace: string | undefined,
     selector?: string,
   ): Promise<KubeObject[]> {
-    return this.all(kind, namespace).filter((object) => selects(selector, object));
+    return this.all(kind, namespace)
+      .filter((object) => selects(selector, object))
+      .map(listed);
   }
 
   private all(kind: string, namespace: string | undefined): KubeObject[] {

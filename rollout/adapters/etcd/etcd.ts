@@ -199,7 +199,12 @@ export class EtcdAdapter implements EtcdPort {
       });
       return await ask;
     } catch (error) {
-      if (error instanceof EtcdError && isDenial(error.detail)) return { on: true, denied: error.detail };
+      if (error instanceof EtcdError && isDenial(error.detail))
+        return {
+          on: true,
+          denied: error.detail,
+          ...(error.detail.includes("permission denied") && { lacksRole: true }),
+        };
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { HostsAccess, HostsSpec } from "../../../config";
 import { type HostFile, SNAPSHOT_SECONDS, type Tool, trialFiles, trialPlace } from "../../../manifests";
 import type { HostTrial, ProgramExit, SnapshotsPort } from "../../ports";
-import { lastError } from "../exit-reason";
+import { lastError, programExit } from "../exit-reason";
 import { expandHome } from "../home";
 import {
   endTrialScript,
@@ -100,5 +100,5 @@ function exitIn(output: string): ProgramExit | undefined {
   const { code, reason = "" } = sectionsOf(output);
   if (code === undefined) return undefined;
   const silent = `${Number(code) >= 126 ? "it was killed, or could not start" : "it gave no reason"} (exit code ${Number(code)})`;
-  return { code: Number(code), reason: lastError(reason) ?? linesOf(reason).at(-1) ?? silent };
+  return programExit(Number(code), lastError(reason) ?? linesOf(reason).at(-1) ?? silent);
 }

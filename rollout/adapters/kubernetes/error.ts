@@ -1,4 +1,5 @@
 import { Failure, type FailureKind } from "../../ports";
+import { objectionIn } from "./objection";
 
 /** Why a call to Kubernetes failed. */
 export type KubeErrorReason =
@@ -70,6 +71,7 @@ export class KubeError extends Failure {
     this.status = status;
     this.server = server;
     this.detail = detail;
+    if (reason === "Forbidden" || reason === "Invalid") this.objection = objectionIn(detail);
   }
 }
 

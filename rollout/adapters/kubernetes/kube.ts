@@ -3,6 +3,7 @@ import { FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION } from "../../../m
 import type {
   ApplyOptions,
   KubePort,
+  Listed,
   LiveIssuer,
   LivePod,
   LiveWorkload,
@@ -16,6 +17,7 @@ import type { ApiServer } from "./api-server";
 import { Discovery, type Resource, resourcePath } from "./discovery";
 import { KubeError } from "./error";
 import { type ClusterAccess, serverFor } from "./kubeconfig";
+import { listed } from "./listed";
 import { isHeldUp, livePod, type PodObject } from "./pod";
 import { newestWarning } from "./pod-events";
 import { missingRights } from "./rights";
@@ -150,12 +152,12 @@ export class KubeAdapter implements KubePort {
     kind: string,
     namespace: string | undefined,
     labelSelector?: string,
-  ): Promise<KubeObject[]> {
+  ): Promise<Listed[]> {
     const request = await this.#request("list", { apiVersion, kind, namespace });
     if (!request) return [];
     const query = { ...(labelSelector && { labelSelector }) };
     const { items = [] } = await this.#api.request<{ items?: KubeObject[] }>({ ...request, query });
-    return items.map((item) => ({ ...item, apiVersion, kind }));
+    return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
 
   /** Deletes the object and its dependents in the background. An object that does not exist counts as deleted. */

@@ -141,7 +141,7 @@ function probeTrouble(pod: PodObject): string | undefined {
   return words("ContainersNotReady", text);
 }
 
-function containers(pod: PodObject): ContainerStatus[] {
+export function containers(pod: PodObject): ContainerStatus[] {
   return [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
 }
 

@@ -36,15 +36,15 @@ function leave({ reason }: Replacement): string {
 }
 
 /** The same rules hold for the member of a new host. */
-function worded({ reason }: Replacement, rule: string): string {
-  return reason === "new" ? rule.replace("is replaced", "is added") : rule;
+function verbOf({ reason }: Replacement): string {
+  return reason === "new" ? "added" : "replaced";
 }
 
 export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
   const why = observation.silence ?? "no member answers";
   if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
   const { overview, volumes, lostMajority } = wordsFor(observation.cluster.spec);
-  const rule = worded(replacement, `a member is replaced only while more than half of the members answer: ${why}`);
+  const rule = `a member is ${verbOf(replacement)} only while more than half of the members answer: ${why}`;
   const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set etcd:rollout.recover instead, see ${lostMajority}`;
   return problem(observation, replacement, rule, fix);
 }
@@ -96,7 +96,7 @@ export async function unhealthyProblem(
   return problem(
     observation,
     replacement,
-    worded(replacement, `${name} is replaced only while all other members are healthy: ${rule}`),
+    `${name} is ${verbOf(replacement)} only while all other members are healthy: ${rule}`,
     fix,
   );
 }

@@ -62,9 +62,7 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   const { token, reason, storage = cluster.spec.storage } = replacement;
   // First of all: the next update would continue a replacement that counts as begun.
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
-  // The Job is gone before anybody could follow the hints on how to inspect it.
-  const why = failure.replace(/\. `kubectl .*?(?=\. Kubernetes says|$)/s, "");
-  const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${why}`;
+  const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${failure}`;
   const fix = "Check the StorageClass, and that nodes and quotas have room for one more volume and a small pod";
   const request: Request = { kind: "replace", value: token };
   const ledger =

@@ -3,7 +3,7 @@ import { probeJob, probeMetadata } from "../../../manifests";
 import { claimFromTemplate, FatalError, type KubeCluster } from "../../cluster";
 import { claimName, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
 import type { LiveWorkload } from "../../ports";
-import { removeJob, runJob } from "../snapshot";
+import { HeldUp, removeJob, runJob } from "../snapshot";
 
 const CLAIM = "PersistentVolumeClaim";
 
@@ -42,8 +42,7 @@ export class VolumeProbe {
     if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
     if (!isStatic) await this.createClaim();
     await this.runPod(!isStatic, false).catch((error: Error) => {
-      // The words of a LimitRange that wants larger pods.
-      if (!/minimum \S+ usage per/.test(error.message)) throw error;
+      if (!(error instanceof HeldUp) || error.objection.rule !== "minimum") throw error;
       return this.runPod(!isStatic, true);
     });
     if (isStatic === undefined) await this.demandProvisioned();
@@ -88,7 +87,7 @@ export class VolumeProbe {
         probeJob(this.workload.object, { id, mounts, isFullSize }, this.cluster.spec.jobs),
       );
     };
-    const texts = { what: "a pod on a new volume", consequence: "the member stays", advice: "" };
+    const texts = { what: "a pod on a new volume", consequence: "the member stays" };
     return runJob(this.cluster, { name: this.name, id, start, ...texts });
   }
 }

@@ -49,11 +49,11 @@ export async function startHostTrial(cluster: HostsCluster, { from, into = SCRAT
   const client = await trialClient(cluster);
   const restoring = ports.snapshots.startTrial({ host, ...source, into, clientCa: client.ca });
   const rejection = await untilAnswered(cluster, restoring, "the trial restore");
-  if (rejection) throw errorOf({ container: "restore", ...rejection }, spec.version);
+  if (rejection) throw errorOf({ container: "restore", ...rejection }, spec);
   const look = async (): Promise<{ done: Trial } | string> => {
     // This also renews the Lease.
     const exit = await ports.snapshots.trialExit(host);
-    if (exit) throw errorOf({ container: "etcd", ...exit }, spec.version);
+    if (exit) throw errorOf({ container: "etcd", ...exit }, spec);
     const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
     return trial ? { done: { ...trial, host } } : NOT_STARTED;
   };

@@ -57,10 +57,6 @@ export class Proof {
       };
       return { staged, changes: [...alarms.map((alarm) => `ended its alarm ${alarm}`), ...users] };
     }).catch((error: Error) => {
-      if (error.message.includes("no space left") && !cluster.spec.hosts)
-        throw new FatalError(
-          `${error.message}. The data must fit into etcd:storage.size (${cluster.spec.storage.size})`,
-        );
       if (!(error instanceof UnusableData) || !this.named) throw error;
       throw this.failure(error.message, `Name another member. ${this.site.givingUp(cluster, this.named)}`);
     });

@@ -15,7 +15,7 @@ export async function startTrialJob(cluster: KubeCluster, task: TrialTask): Prom
     if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: client.ca }));
     const pods = job?.metadata.annotations?.[SNAPSHOT_FOR] === id ? await ownPods(cluster, job) : [];
     const exit = lastExit(pods);
-    if (exit) throw errorOf(exit, spec.version);
+    if (exit) throw errorOf(exit, spec);
     const failure = job && failureOf(job);
     if (failure !== undefined) throw new FatalError(`the trial restore has failed: ${failure}`);
     const running = pods.find(isRunning);

@@ -1,4 +1,4 @@
-import { CLIENT_PORT, restoreJobName } from "../../../config";
+import { CLIENT_PORT, type EtcdSpec, restoreJobName } from "../../../config";
 import { TRIAL_HOST, type TrialSource } from "../../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, ROOT } from "../../cluster";
 import type { MemberAddress } from "../../ports";
@@ -47,20 +47,17 @@ export async function meetTrial({ ports, spec }: Cluster, name: string, { root }
   return { address, revision };
 }
 
-/** Failures of the surroundings. */
-const NOT_THE_DATA =
-  /no space left|quota exceeded|permission denied|read-only file system|out of memory|cannot allocate/;
-
-export function errorOf({ container, code, reason }: Exit, version: string): FatalError {
-  if (container === "fetch") return new FatalError(`${reason}. Check the name and the place of the snapshot`);
-  // From 126 on, the program was killed or never ran.
-  if (code >= 126 || NOT_THE_DATA.test(reason)) return new FatalError(`the trial restore has failed: ${reason}`);
+export function errorOf({ container, cause, reason }: Exit, { version, hosts, storage }: EtcdSpec): FatalError {
+  const room = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
+  if (container === "fetch") return new FatalError(`${reason}. Check the name and the place of the snapshot${room}`);
+  if (cause === "no-space" || cause === "surroundings")
+    return new FatalError(`the trial restore has failed: ${reason}${room}`);
   if (container === "etcd") {
     const advice = "Data of a newer minor release needs that release in etcd:version";
     return new UnusableData(`etcd ${version} does not start on this data (${reason}). ${advice}`);
   }
-  if (reason.includes("expected sha256")) return new UnusableData("the snapshot is damaged: its checksum is wrong");
-  if (reason.includes("missing hash"))
+  if (cause === "wrong-checksum") return new UnusableData("the snapshot is damaged: its checksum is wrong");
+  if (cause === "no-checksum")
     return new UnusableData("the file has no checksum: it is cut off, or was not made by `etcdctl snapshot save`");
   return new UnusableData(`the data is missing or damaged (${reason})`);
 }

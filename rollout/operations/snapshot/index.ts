@@ -2,7 +2,7 @@ import type { Action, Update } from "../../action";
 import type { PlanStep } from "../../cluster";
 import { hasSnapshot, takeSnapshot } from "./take";
 
-export { awaitJob, readJob, removeJob, runJob } from "./job";
+export { awaitJob, HeldUp, readJob, removeJob, runJob } from "./job";
 export { failureOf } from "./job-outcome";
 export { type Exit, isRunning, lastExit, ownPods } from "./job-pods";
 export { keepData } from "./take";

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
-import { tolerate } from "../../ports";
+import { type Listed, type Objection, type ProgramExit, tolerate } from "../../ports";
 
 interface PodStatus {
   message?: string;
@@ -14,23 +14,21 @@ interface ContainerStatus {
   state?: {
     running?: object;
     waiting?: { message?: string };
-    terminated?: { exitCode: number; reason?: string; message?: string; finishedAt?: string };
+    terminated?: { exitCode: number; finishedAt?: string };
   };
 }
 
 /** How a container has failed. */
-export interface Exit {
+export interface Exit extends ProgramExit {
   container: string;
-  code: number;
-  reason: string;
 }
 
-export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<KubeObject[]> {
+export function podsOfJob({ ports, spec }: KubeCluster, job: string): Promise<Listed[]> {
   return ports.kube.list("v1", "Pod", spec.namespace, `job-name=${job}`);
 }
 
 /** The pods of a Job, without the status of the containers that admission has added. */
-export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<KubeObject[]> {
+export async function ownPods(cluster: KubeCluster, job: KubeObject): Promise<Listed[]> {
   const own = (all: ContainerStatus[] = []): ContainerStatus[] => all.filter((each) => isOwn(job, each));
   return (await attemptsOf(cluster, job)).map((pod) => {
     const { initContainerStatuses: init, containerStatuses: main, ...rest } = statusOf(pod);
@@ -56,7 +54,7 @@ export async function endsBesideSidecars(cluster: KubeCluster, job: KubeObject):
 }
 
 /** The pods of a deleted Job with the same name may still be there. */
-async function attemptsOf(cluster: KubeCluster, { metadata: { name, uid } }: KubeObject): Promise<KubeObject[]> {
+async function attemptsOf(cluster: KubeCluster, { metadata: { name, uid } }: KubeObject): Promise<Listed[]> {
   const pods = await podsOfJob(cluster, name);
   return pods.filter(
     ({ metadata }) => (metadata as { ownerReferences?: { uid: string }[] }).ownerReferences?.[0]?.uid === uid,
@@ -74,41 +72,33 @@ export function isRunning(pod: KubeObject): boolean {
   return (statusOf(pod).containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
 }
 
-export function runningContainer(pods: KubeObject[]): string | undefined {
+export function runningContainer(pods: Listed[]): string | undefined {
   return pods.flatMap(containersOf).find(({ state }) => state?.running !== undefined)?.name;
 }
 
 /** The last container of these pods that has failed. */
-export function lastExit(pods: KubeObject[]): Exit | undefined {
-  const failed = pods.flatMap(containersOf).findLast(({ state }) => state?.terminated?.exitCode);
-  if (!failed?.state?.terminated) return undefined;
-  const { exitCode: code, reason = `exit code ${code}`, message = "" } = failed.state.terminated;
-  return { container: failed.name, code, reason: reason === "OOMKilled" ? reason : reasonIn(message) || reason };
-}
-
-/** etcd's programs print stacks and further log lines after the reason. */
-function reasonIn(log: string): string {
-  const lines = log.trim().split("\n");
-  const logged = /"error": ?"((?:[^"\\]|\\.)*)"/.exec(lines.findLast((line) => /fatal|panic/.test(line)) ?? "")?.[1];
-  const grave = /"level":"(?:fatal|panic)".*?"msg":"([^"]*)"/.exec(log)?.[1];
-  const printed = lines.findLast((line) => /^(Error|panic|fatal error): /.test(line));
-  return printed?.replace(/^Error: /, "") ?? logged?.replaceAll("\\", "") ?? grave ?? lines.at(-1)!;
+export function lastExit(pods: Listed[]): Exit | undefined {
+  return pods
+    .flatMap((pod) =>
+      containersOf(pod).flatMap(({ name }) => (pod.exits?.[name] ? { container: name, ...pod.exits[name] } : [])),
+    )
+    .at(-1);
 }
 
 /** What Kubernetes says about a Job that does not get on; undefined if nothing, or if its Events may not be read. */
-export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<string | undefined> {
+export async function holdUp(cluster: KubeCluster, job: KubeObject): Promise<Objection | undefined> {
   const { ports, spec } = cluster;
   const pods = await podsOfJob(cluster, job.metadata.name);
   const conditions = pods.flatMap((pod) => statusOf(pod).conditions ?? []);
   const unscheduled = conditions.find(({ type, status }) => type === "PodScheduled" && status === "False");
   const waiting = pods.flatMap(containersOf).find(({ state }) => state?.waiting?.message);
   const said = unscheduled?.message ?? waiting?.state?.waiting?.message ?? pods.map(statusOf).at(-1)?.message;
-  if (said !== undefined) return said;
+  if (said !== undefined) return { text: said };
   const uids = [job, ...pods].map(({ metadata }) => metadata.uid);
   const events = (await ports.kube.list("v1", "Event", spec.namespace).catch(tolerate("forbidden", "not-found"))) ?? [];
   const isWarning = ({ type, involvedObject }: KubeObject) =>
     type === "Warning" && uids.includes((involvedObject as { uid?: string }).uid);
-  return events.findLast(isWarning)?.message as string | undefined;
+  return events.findLast(isWarning)?.objection;
 }
 
 function statusOf({ status }: KubeObject): PodStatus {

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
-import { ANY_FAILURE, tolerate } from "../../ports";
+import { ANY_FAILURE, type Objection, tolerate } from "../../ports";
 import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
 import { holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
@@ -19,8 +19,19 @@ export interface SnapshotJob extends JobResult {
   what: string;
   /** What follows if it fails, such as `no member is restarted`, and what to do then. */
   consequence: string;
-  advice: string;
+  /** Absent if the Job is deleted after a failure, so that nobody can look at it. */
+  advice?: string;
   start: () => Promise<void>;
+}
+
+/** A Job has run out of time, and Kubernetes says why. */
+export class HeldUp extends DeadlineError {
+  constructor(
+    { message, cause }: Error,
+    readonly objection: Objection,
+  ) {
+    super(`${message}. Kubernetes says: ${objection.text}`, { cause });
+  }
 }
 
 /** Whether a Job has done its work, also in an earlier update that was interrupted. */
@@ -73,7 +84,7 @@ export async function awaitJob<T>(
     const job =
       error instanceof DeadlineError ? await readJob(cluster, name).catch(tolerate(...ANY_FAILURE)) : undefined;
     const said = job && (await holdUp(cluster, job).catch(tolerate(...ANY_FAILURE)));
-    throw said ? new DeadlineError(`${(error as Error).message}. Kubernetes says: ${said}`) : error;
+    throw said ? new HeldUp(error as Error, said) : error;
   }
 }
 
@@ -107,8 +118,10 @@ async function resultOf(
   return age <= freshMs ? outcome : undefined;
 }
 
-function notFinished({ namespace }: EtcdSpec, { name }: SnapshotJob): string {
-  return `Job ${namespace}/${name} has not finished. \`kubectl -n ${namespace} describe pods -l job-name=${name}\` shows why. If the database is large, raise etcd:rollout.stepTimeout`;
+function notFinished({ namespace }: EtcdSpec, { name, advice }: SnapshotJob): string {
+  const fact = `Job ${namespace}/${name} has not finished`;
+  if (advice === undefined) return fact;
+  return `${fact}. \`kubectl -n ${namespace} describe pods -l job-name=${name}\` shows why. If the database is large, raise etcd:rollout.stepTimeout`;
 }
 
 async function failure(
@@ -117,6 +130,8 @@ async function failure(
   reason: string,
 ): Promise<string> {
   const { namespace } = cluster.spec;
-  const said = lastExit(await podsOfJob(cluster, name).catch(() => []))?.reason ?? reason;
-  return `${what} has failed, so ${consequence}: ${said}. \`kubectl -n ${namespace} logs job/${name} --all-containers\` shows more. ${advice}`;
+  const said = lastExit(await podsOfJob(cluster, name))?.reason ?? reason;
+  const fact = `${what} has failed, so ${consequence}: ${said}`;
+  if (advice === undefined) return fact;
+  return `${fact}. \`kubectl -n ${namespace} logs job/${name} --all-containers\` shows more. ${advice}`;
 }

@@ -99,7 +99,11 @@ describe("if etcd's authentication is on,", () => {
   test("a preview is refused if the user lacks the role root, and the error names the role", async () => {
     const scenario = await authenticated(plainSpec());
     scenario.world.secrets.set("etcd-root", secret(USER));
-    const authentication = async () => ({ on: true as const, denied: "etcdserver: permission denied" });
+    const authentication = async () => ({
+      on: true as const,
+      denied: "etcdserver: permission denied",
+      lacksRole: true,
+    });
     const denying = (ports: Ports): Ports => ({
       ...ports,
       etcd: override(ports.etcd, { authentication }),

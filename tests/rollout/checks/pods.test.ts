@@ -1,4 +1,5 @@
 import { PLAIN, renderBackup, renderWorkload, renderWriteJob, TEMPLATE_HASH } from "../../../manifests";
+import { KubeError } from "../../../rollout/adapters/kubernetes/error";
 import { withMissingPods } from "../../../rollout/checks/missing-pods";
 import { Cluster, DeadlineError } from "../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
@@ -9,7 +10,7 @@ const backup = { schedule: "@daily" };
 const restart = { rollout: { restart: "1" } };
 const limits = { limits: { cpu: "1", memory: "1Gi" } };
 const refusal = (text: string) =>
-  Object.assign(new Error(text), { reason: "Forbidden", detail: `pods "db-dry-run" is forbidden: ${text}` });
+  new KubeError({ reason: "Forbidden", detail: `pods "db-dry-run" is forbidden: ${text}` });
 const containersOf = ({ spec }) => [...(spec.initContainers ?? []), ...spec.containers];
 
 function quota(pod) {

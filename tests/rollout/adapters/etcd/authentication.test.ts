@@ -74,7 +74,11 @@ describeWithEtcd("EtcdAdapter with three members after authentication was enable
     ["a user without the role root", reader, "etcdserver: permission denied"],
   ])("%s is denied with etcd's error", async (_, user, denied) => {
     const found = await etcd.authentication(address(first, user), DEADLINE_MS);
-    expect(found).toEqual({ on: true, denied: expect.stringContaining(denied) });
+    expect(found).toEqual({
+      on: true,
+      denied: expect.stringContaining(denied),
+      lacksRole: user === reader || undefined,
+    });
   });
 
   test("calls without a user fail before the deadline", async () => {
@@ -175,12 +179,12 @@ describeWithEtcd("EtcdAdapter with TLS and authentication", () => {
 
   test("a certificate that names no user is denied", async () => {
     const found = await etcd.authentication(withLeaf(leafOfNobody), DEADLINE_MS);
-    expect(found).toEqual({ on: true, denied: expect.stringContaining("etcdserver:") });
+    expect(found).toMatchObject({ on: true, denied: expect.stringContaining("etcdserver:") });
   });
 
   test("the user with the password counts, not the user in the certificate", async () => {
     expect(await etcd.authentication(withLeaf(leafOfNobody, root), DEADLINE_MS)).toEqual({ on: true });
     const worse = await etcd.authentication(withLeaf(leafOfRoot, reader), DEADLINE_MS);
-    expect(worse).toEqual({ on: true, denied: expect.stringContaining("permission denied") });
+    expect(worse).toEqual({ on: true, denied: expect.stringContaining("permission denied"), lacksRole: true });
   });
 });

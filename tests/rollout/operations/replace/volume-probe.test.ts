@@ -1,3 +1,4 @@
+import { listed } from "../../../../rollout/adapters/kubernetes/listed";
 import "../../../world/quick";
 import { hasSpareVolume } from "../../../../rollout/data";
 import { plainSpec, Scenario } from "../../../world";
@@ -31,8 +32,12 @@ test("a LimitRange that refuses the small pod gets one of a member's size", asyn
       get: async (...args) => {
         const found = await kube.get(...args);
         if (found?.kind !== "Job" || jobs > 1) return found;
-        return { ...found, status: { conditions: [{ type: "Failed", status: "True", message }] } };
+        return { ...found, metadata: { ...found.metadata, uid: "small" }, status: {} };
       },
+      list: async (...args) =>
+        args[1] === "Event"
+          ? [listed({ type: "Warning", message, involvedObject: { uid: "small" } })]
+          : kube.list(...args),
       apply: (object, options) => {
         if (object.kind === "Job" && !options?.dryRun) jobs += 1;
         return kube.apply(object, options);

@@ -1,5 +1,6 @@
 import { PLAIN, probeJob, renderWorkload, renderWriteJob } from "../../../../manifests";
 import { Cluster } from "../../../../rollout";
+import { listed } from "../../../../rollout/adapters/kubernetes/listed";
 import { isDone, runJob } from "../../../../rollout/operations/snapshot/job";
 import { isRunning, lastExit, ownPods } from "../../../../rollout/operations/snapshot/job-pods";
 import { plainSpec } from "../../../world";
@@ -26,7 +27,7 @@ function meshed(...pods: object[]) {
   const state = { now: 0, starts: 0, exists: false };
   const kube = {
     get: async () => (state.exists ? live : undefined),
-    list: async () => (live.spec.suspend ? [] : pods),
+    list: async () => (live.spec.suspend ? [] : pods.map(listed)),
     delete: async () => Object.assign(state, { exists: false }),
     apply: async ({ metadata, spec }) => {
       live.metadata.annotations = { ...live.metadata.annotations, ...metadata.annotations };

@@ -1,3 +1,4 @@
+import { listed } from "../../../../rollout/adapters/kubernetes/listed";
 import { holdUp, lastExit } from "../../../../rollout/operations/snapshot/job-pods";
 
 const ended = (terminated) => [{ status: { containerStatuses: [{ name: "save", state: { terminated } }] } }];
@@ -10,7 +11,11 @@ test.each([
   [{ exitCode: 2, message: '{"level":"panic","msg":"invalid database"}\ngoroutine 1' }, "invalid database"],
   [{ exitCode: 1, message: "first\nlast words\n" }, "last words"],
 ])("the reason of %j", (terminated, reason) => {
-  expect(lastExit(ended(terminated))).toEqual({ container: "save", code: terminated.exitCode, reason });
+  expect(lastExit(ended(terminated).map(listed))).toMatchObject({
+    container: "save",
+    code: terminated.exitCode,
+    reason,
+  });
 });
 
 const warning = (uid, message, type = "Warning") => ({ type, message, involvedObject: { uid } });
@@ -24,7 +29,7 @@ test.each([
   [{}, [warning("job", "quota"), warning("pod", "cannot mount"), warning("other", "not ours")], "cannot mount"],
   [{}, [warning("pod", "pulled", "Normal")], undefined],
 ])("what holds a Job up: %#", async (status, events, text) => {
-  const list = async (_, kind) => (kind === "Pod" ? [{ metadata: { uid: "pod" }, status }] : events);
+  const list = async (_, kind) => (kind === "Pod" ? [{ metadata: { uid: "pod" }, status }] : events.map(listed));
   const cluster = { spec: { namespace: "data" }, ports: { kube: { list } } };
-  expect(await holdUp(cluster, { metadata: { name: "db-backup", uid: "job" } })).toBe(text);
+  expect((await holdUp(cluster, { metadata: { name: "db-backup", uid: "job" } }))?.text).toBe(text);
 });

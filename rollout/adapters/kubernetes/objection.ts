@@ -1,0 +1,18 @@
+import type { Objection } from "../../ports";
+
+/** The API server gives all of these the reason Forbidden: only its words tell them apart. */
+const RULES: [RegExp, Objection["rule"]][] = [
+  [/error looking up service account|no PriorityClass with name/, "missing-object"],
+  [/exceeded quota.*requested: \S*(cpu|memory)/, "compute-quota"],
+  [/exceeded quota/, "other-quota"],
+  [/minimum \S+ usage per/, "minimum"],
+  [/failed quota|usage per (Container|Pod)|limit to request ratio/, "limits"],
+  [/violates PodSecurity/, "pod-security"],
+  [/against any security context constraint/, "openshift-scc"],
+];
+
+/** Reads the message of a refused request, or of an Event that quotes one. */
+export function objectionIn(message: string): Objection {
+  const text = message.replace(/^pods? "[^"]*" is (forbidden|invalid): /i, "").replace(/\s+/g, " ");
+  return { text, rule: RULES.find(([pattern]) => pattern.test(text))?.[1] };
+}

@@ -1,6 +1,6 @@
 const engine = (...folders) => folders.map((folder) => `rollout/${folder}`);
 const BASE = ["config", "manifests", "rollout/cluster"];
-const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "walk", "checks", "action")];
+const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "walk", "checks", "action")];
 
 /** The folders of rollout/operations, and the others that each may build on. */
 const OPERATIONS = {
@@ -29,7 +29,8 @@ const MAY_USE = {
   "rollout/users": ["config", "rollout/cluster", "rollout/requests"],
   "rollout/certificates": ["config", "manifests", "rollout/x509", "rollout/cluster"],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
-  "rollout/walk": ["config", "manifests", "rollout/cluster", "rollout/data"],
+  "rollout/members": [...BASE, "rollout/data"],
+  "rollout/walk": [...BASE, ...engine("data", "members")],
   "rollout/checks": [
     "config",
     "manifests",
@@ -46,6 +47,7 @@ const MAY_USE = {
     "rollout/cluster",
     "rollout/data",
     "rollout/certificates",
+    "rollout/members",
     "rollout/walk",
     "rollout/checks",
   ],
@@ -98,7 +100,14 @@ const DOORS = [
   "manifests",
   "manifests/hosts",
   ...engine("action", "cluster", "certificates", "checks", "data", "hosts", "repair", "requests", "sources", "tls"),
-  ...engine("update", "users", "walk", "x509", ...Object.keys(OPERATIONS).map((name) => `operations/${name}`)),
+  ...engine(
+    "members",
+    "update",
+    "users",
+    "walk",
+    "x509",
+    ...Object.keys(OPERATIONS).map((name) => `operations/${name}`),
+  ),
   ...["", "/etcd", "/hosts", "/kubernetes"].map((folder) => `rollout/adapters${folder}`),
   "components/providers",
   "command",

@@ -32,9 +32,6 @@ import { early, type Look, type WaitOptions, waitFor } from "./wait";
 /** Deadline of one call to one member, in milliseconds. */
 export const CALL_DEADLINE_MS = 3000;
 
-/** MoveLeader succeeds quickly or never. Proposals wait for at most this time. */
-const MOVE_LEADER_DEADLINE_MS = 4000;
-
 /**
  * One etcd cluster: its spec, its Kubernetes objects and its members.
  *
@@ -144,11 +141,6 @@ export class Cluster<P extends Ports = Ports> {
     await this.ports.etcd.expect?.(await this.address(pod), CALL_DEADLINE_MS);
   }
 
-  /** Asks the leader to hand over to another voter. A proposal in flight may be dropped. */
-  async moveLeader(leader: LivePod, heirId: string): Promise<void> {
-    return this.ports.etcd.moveLeader(await this.address(leader), heirId, MOVE_LEADER_DEADLINE_MS);
-  }
-
   async address(pod: LivePod): Promise<MemberAddress> {
     const scheme = clientScheme(stageOf(pod.presentAnnotations ?? pod.annotations));
     return {
@@ -210,6 +202,10 @@ export class Cluster<P extends Ports = Ports> {
   /** ID of the member that runs in a pod, even if the member does not serve clients. */
   identity(pod: LivePod): Promise<string> {
     return this.ports.etcd.identity(this.podAddress(pod), CALL_DEADLINE_MS);
+  }
+
+  peers(pod: LivePod): Promise<string[]> {
+    return this.ports.etcd.peers(this.podAddress(pod), CALL_DEADLINE_MS);
   }
 
   vitals(pod: LivePod): Promise<Vitals> {

@@ -34,5 +34,5 @@ export {
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
 export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
-export { volumeWords, wordsFor } from "./words";
+export { volumeWords, wordsFor, workloadName } from "./words";
 export { dataSize, followingMembers, timeFor } from "./work";

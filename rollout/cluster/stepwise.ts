@@ -12,8 +12,8 @@ export interface StepwiseChange<Seen, Step> {
   conditionOf(step: Step): ConditionType;
   /** Whether a step has had its effect. A text: it was done, and this is what is left to wait for. */
   shows(seen: Seen, step: Step): boolean | string;
-  /** Does a step. Returns why its result is not there yet. */
-  act(seen: Seen, step: Step): Promise<string>;
+  /** Does a step. Returns what there is to wait for; undefined if the next look should show the result. */
+  act(seen: Seen, step: Step): Promise<string | undefined>;
 }
 
 /** Observes the cluster, does the next step, and repeats this until no step is left. */
@@ -47,7 +47,7 @@ async function perform<Seen, Step>(
     const next = change.next(seen);
     // Another member leads now, or somebody else has changed the members.
     if (!next || change.textOf(next) !== text) return { done: false };
-    return change.act(seen, step);
+    return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
   };
   const isDone = await cluster.wait(`this step: ${text}`, look, followingMembers(cluster));
   if (isDone) journal.note(text, "", change.conditionOf(step));

@@ -11,6 +11,9 @@ const SHORTEST_PAUSE_MS = 40;
 /** Most waits are over before they ask for work. */
 const WORK_INTERVAL_MS = 10_000;
 
+/** An ordinary step is over before its wait says what it waits for. A longer one repeats that. */
+const EXPLAIN = { afterMs: 8000, everyMs: 15_000 };
+
 /** Something that goes on, and that takes longer the more data there is. */
 export interface Work {
   /** Such as `etcd-3 receives the data of the leader`. */
@@ -32,7 +35,7 @@ export interface WaitOptions {
   work?: (() => Promise<Work | undefined>) | undefined;
   /** The one kind of failure that does not end the wait. Default: all kinds. */
   only?: FailureKind;
-  /** Shows the work to the user, and failed calls to Kubernetes. */
+  /** Shows the user what is awaited, the work, and failed calls to Kubernetes. */
   show?: (line: string) => void;
 }
 
@@ -48,6 +51,7 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
   const start = clock.monotonic();
   let end = start + deadlineMs;
   let asked = start;
+  let explainAt = start + EXPLAIN.afterMs;
   let shown: string | undefined;
   for (;;) {
     let cause: Error | undefined;
@@ -66,6 +70,7 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       asked = clock.monotonic();
       if (typeof found === "object") {
         end = Math.max(end, Math.min(asked + deadlineMs, start + found.longestMs));
+        explainAt = asked + EXPLAIN.everyMs;
         options.show?.(`${found.doing} (${Math.round((asked - start) / 1000)} s)`);
       }
     }
@@ -73,6 +78,10 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       throw new DeadlineError(`waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`, {
         cause,
       });
+    if (clock.monotonic() >= explainAt) {
+      options.show?.(`waiting for ${options.what}: ${outcome}`);
+      explainAt = clock.monotonic() + EXPLAIN.everyMs;
+    }
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((clock.monotonic() - start) / 8));
     await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }

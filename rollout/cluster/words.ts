@@ -39,3 +39,8 @@ export function wordsFor({ hosts }: Pick<EtcdSpec, "hosts">): Words {
     lostMajority: "docs/hosts-recovery.md (Most members have lost their data)",
   };
 }
+
+/** For messages on a workload that is not there to tell its kind. */
+export function workloadName({ spec }: { spec: EtcdSpec }): string {
+  return `${spec.hosts ? "HostSet" : spec.workload.kind} ${spec.name}`;
+}

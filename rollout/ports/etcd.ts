@@ -130,6 +130,8 @@ export interface EtcdPort {
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** As `identity`, with more facts that a member reports even if it refuses every client. */
   vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals>;
+  /** IDs of the members to which the one in this pod is connected. Of two connected members, one may not report it. */
+  peers(pod: PodAddress, deadlineMs: number): Promise<string[]>;
   /** The leaf certificate that the pod serves on a port, PEM. It is not verified. */
   servedCertificate(
     pod: PodAddress,

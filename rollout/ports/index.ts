@@ -196,6 +196,7 @@ export const PLAIN_READS = {
     "expect",
     "identity",
     "vitals",
+    "peers",
     "servedCertificate",
   ],
   hosts: ["survey", "occupied", "takeover", "lostFolders", "formerPod"],

@@ -1,8 +1,9 @@
 import { TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
+import { evaluateGate } from "../members";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
-import { awaitTemplate, evaluateGate, hashOf, refuseForeignTemplate, renderStage } from "../walk";
+import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage } from "../walk";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
 import { type Repair, repairOrder, repairRendering, repairStage, repairSteps } from "./find";

@@ -11,8 +11,9 @@ import {
   startedBundle,
 } from "../cluster";
 import { lostMember } from "../data";
+import { evaluateGate } from "../members";
 import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { evaluateGate, type Rendering, StepWording } from "../walk";
+import { type Rendering, StepWording } from "../walk";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";

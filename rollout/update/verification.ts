@@ -2,8 +2,8 @@ import { certificateOf, clientUrl, memberHost, memberName, peerUrl, serviceUrl }
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { withClockSkew, withMissingPods } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, isOnKubernetes, ordinalOf, readBundle } from "../cluster";
+import { evaluateGate } from "../members";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
-import { evaluateGate } from "../walk";
 
 export interface MemberFacts {
   name: string;

@@ -1,7 +1,7 @@
 import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal, wordsFor } from "../cluster";
 import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
-import { evaluateGate, NO_SPACE } from "./gate";
+import { evaluateGate, NO_SPACE } from "../members";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
 

@@ -1,7 +1,6 @@
 export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
 export { detectEdits } from "./edits";
-export { evaluateGate, NO_SPACE } from "./gate";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { afterWalk, planWalk, walk } from "./passes";

@@ -3,36 +3,22 @@ import { type KubeObject, peerScheme } from "../../manifests";
 import {
   CALL_DEADLINE_MS,
   type Cluster,
-  DeadlineError,
-  early,
   FatalError,
   followingMembers,
   type Journal,
   type RestartRecord,
-  restoreFromCopy,
 } from "../cluster";
-import { fixedByRestart, guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
+import { fixedByRestart } from "../data";
+import { HealthCheck, moveLeader, type Verdict } from "../members";
 import type { ConditionType, LivePod, LiveWorkload, Member } from "../ports";
-import { evaluateGate, evaluateGateFor, type Verdict } from "./gate";
 import { type MemberState, memberStates } from "./member-states";
 import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
 import { type Pass, StepWording } from "./plan";
 import { templateHash } from "./render";
-import { awaitTemplate, refuseForeignTemplate } from "./template";
+import { MemberRestart } from "./restart";
+import { awaitTemplate } from "./template";
 import { SILENT_MS } from "./version-steps";
 import { startProblem } from "./versions";
-
-/**
- * The gate's answer is valid for this time. Registrations and a blocked eviction can take longer; the gate is then
- * asked again.
- */
-const GATE_HOLDS_MS = 2000;
-
-/** Reads that begin together count as one moment, unless one takes longer than this. */
-const ONE_MOMENT_MS = 500;
-
-/** A member that takes longer than this to return is not dialled before it is ready: it would save next to nothing. */
-const EXPECTED_MS = 30_000;
 
 /** The members at one moment. */
 interface Look {
@@ -46,19 +32,11 @@ interface Look {
 
 type Asked = Partial<Pick<Look, "members" | "silence">>;
 
-/** An answer of the open gate, and its time. */
-interface Opening {
-  verdict: Verdict;
-  /** The member that was not checked, because its restart may make the cluster healthy again. */
-  exempt: string | undefined;
-  at: number;
-}
-
-/** The next step, with the observations on which it is based. `opening`: absent if the step needs no gate. */
+/** The next step, with the observations on which it is based. `verdict`: absent if the step needs no gate. */
 interface Turn {
   step: NextStep;
   look: Look;
-  opening?: Opening;
+  verdict?: Verdict;
 }
 
 /** Carries out one pass: observes the members, does the next step, and repeats this until no step is left. */
@@ -67,7 +45,7 @@ export class PassWalker {
   private readonly target: PassTarget;
   /** The workload with the pass's template; absent until the template is set. */
   private workload: LiveWorkload | undefined;
-  private opened: Opening | undefined;
+  private readonly health: HealthCheck;
   /** The member from which the leadership was moved last. */
   private formerLeader: string | undefined;
   /**
@@ -82,6 +60,7 @@ export class PassWalker {
     private readonly manifest: KubeObject,
     private readonly journal: Journal,
   ) {
+    this.health = new HealthCheck(cluster);
     this.steps = new StepWording(pass.label, pass.to);
     const urlOf = (ordinal: number, scheme: Scheme) => peerUrl(cluster.spec, ordinal, scheme);
     this.target = { to: pass.to, hash: templateHash(manifest)!, peerUrl: urlOf };
@@ -108,15 +87,21 @@ export class PassWalker {
       const step = nextStep(look.state, this.target);
       if (!step) return look.silence ?? { done: undefined };
       if (step.when === "immediately") return this.notShownYet(step) ?? { done: { step, look } };
-      const opening = await this.openGate(await this.exemptMember(step, look.state));
-      if (typeof opening === "string") return opening;
+      const exempt = await this.exemptMember(step, look.state);
+      const verdict = await this.health.ask(exempt);
+      if (typeof verdict === "string") return verdict;
+      this.journal.leads(verdict.leader);
       if (look.silence) return look.silence;
       // Without a leader no member was ready. The step could leave out a registration, which is possible now.
       const wasReady = look.state.members.some(({ ready }) => ready);
-      if (!wasReady && opening.verdict.members.length > 0) return "the members have just become ready";
+      if (!wasReady && verdict.members.length > 0) return "the members have just become ready";
       // Another member may have become leader since the look.
-      const confirmed = nextStep({ ...look.state, leader: opening.verdict.leader }, this.target)!;
-      return this.notShownYet(confirmed) ?? { done: { step: confirmed, look, opening } };
+      const confirmed = nextStep({ ...look.state, leader: verdict.leader }, this.target)!;
+      if (confirmed.kind === "restart" && confirmed.member !== exempt) {
+        const connected = await this.health.askWithout(confirmed.member, exempt);
+        if (typeof connected === "string") return connected;
+      }
+      return this.notShownYet(confirmed) ?? { done: { step: confirmed, look, verdict } };
     };
     return this.cluster.wait("the cluster to be healthy", find, followingMembers(this.cluster));
   }
@@ -148,38 +133,23 @@ export class PassWalker {
     );
   }
 
-  /** Asks the gate, unless its last answer is still valid. Returns the reasons if the gate is shut. */
-  private async openGate(exempt: string | undefined): Promise<Opening | string> {
-    const { clock } = this.cluster.ports;
-    const opened = this.opened;
-    if (opened && opened.exempt === exempt && clock.monotonic() - opened.at <= GATE_HOLDS_MS) return opened;
-    return this.openingOf(await evaluateGate(this.cluster, exempt), exempt);
-  }
-
-  private openingOf(verdict: Verdict, exempt?: string): Opening | string {
-    if (!verdict.open) return verdict.reasons.join("; ");
-    this.journal.leads(verdict.leader);
-    this.opened = { verdict, exempt, at: this.cluster.ports.clock.monotonic() };
-    return this.opened;
-  }
-
   private notShownYet(step: NextStep): string | undefined {
     const { text } = this.steps.of(step);
     return this.registered === text ? `the member list does not show it yet: ${text}` : undefined;
   }
 
   /** Returns the verdict of the gate if the step ends with one. */
-  private async perform({ step, look, opening }: Turn): Promise<Verdict | undefined> {
+  private async perform({ step, look, verdict }: Turn): Promise<Verdict | undefined> {
     this.registered = undefined;
-    if (step.kind === "move-leader") return this.moveLeader(step, look, opening!.verdict);
-    if (step.kind === "restart") return this.restart(step, look, opening!);
+    if (step.kind === "move-leader") return this.moveLeader(step);
+    if (step.kind === "restart") return this.restart(step, look, verdict!);
     await (step.kind === "template" ? this.setTemplate(step, look) : this.register(step, look));
     return undefined;
   }
 
   /** Applies the member template. No pod restarts because of it, since the update strategy is OnDelete. */
   private async setTemplate(step: NextStep, { workload: before, pods }: Look): Promise<void> {
-    const patientUntil = this.patience();
+    const patientUntil = this.cluster.ports.clock.monotonic() + SILENT_MS;
     const seen = [pods];
     await this.cluster.wait("the members to accept the template's etcd version", async () => {
       return (await startProblem(this.cluster, patientUntil, seen.pop())) ?? { done: undefined };
@@ -212,51 +182,38 @@ export class PassWalker {
     this.record(step, "", "RestartEtcdPods");
   }
 
-  private async moveLeader(
-    step: NextStep & { kind: "move-leader" },
-    { pods }: Look,
-    { members }: Verdict,
-  ): Promise<Verdict> {
+  private async moveLeader(step: NextStep & { kind: "move-leader" }): Promise<Verdict> {
     const { member: name, heir } = step;
-    const heirId = members.find((member) => member.name === heir)?.id;
-    const leaderPod = pods.find((pod) => pod.name === name);
-    if (!heirId || !leaderPod) throw new FatalError(`${name} leads, and ${heir} cannot take over`);
     const verdict = await this.cluster.wait(`leadership to move from ${name} to ${heir}`, async () => {
-      let opening = await this.openGate(undefined);
-      if (typeof opening !== "string" && opening.verdict.leader === name) {
-        this.opened = undefined;
-        await this.cluster.moveLeader(leaderPod, heirId);
-        opening = await this.openGate(undefined);
-      }
-      if (typeof opening === "string") return opening;
-      if (opening.verdict.leader !== name) return { done: opening.verdict };
-      this.opened = undefined;
+      const after = (await moveLeader(this.health, step)) ?? (await this.health.ask());
+      if (typeof after === "string") return after;
+      if (after.leader !== name) return { done: after };
+      this.health.forget();
       return `${name} still leads`;
     });
+    this.journal.leads(verdict.leader);
     this.formerLeader = name;
     this.record(step, "", "RestartEtcdPods");
     return verdict;
   }
 
-  private async restart(step: NextStep & { member: string }, look: Look, opening: Opening): Promise<Verdict> {
+  private async restart(
+    step: NextStep & { member: string },
+    look: Look,
+    before: Verdict,
+  ): Promise<Verdict | undefined> {
     const { clock } = this.cluster.ports;
     const { member: name } = step;
     const { updateRevision } = this.workload!;
-    const leads = opening.verdict.leader === name && this.cluster.spec.replicas > 1;
+    const leads = before.leader === name && this.cluster.spec.replicas > 1;
     if (leads) throw new FatalError(`${name} leads, and no other ready voter can take over`);
     const restarted = look.pods.filter(({ revision }) => revision === updateRevision).length;
     this.journal.progress(`${this.pass.label}: restarting ${name} (${restarted + 1} of ${this.cluster.spec.replicas})`);
     const started = clock.monotonic();
-    const pod = look.pods.find((candidate) => candidate.name === name);
-    if (pod && !pod.terminating) await this.evict(pod, updateRevision, opening.at, look);
-    const seen = [await this.waitForPod(name, pod?.uid, updateRevision)];
-    this.opened = undefined;
-    const { at, verdict } = await this.cluster.wait("the cluster to be healthy", async () => {
-      const pods = seen.pop();
-      const open = pods ? this.openingOf(await evaluateGateFor(this.cluster, pods)) : await this.openGate(undefined);
-      return typeof open === "string" ? open : { done: open };
-    });
-    const durationMs = Math.round(at - started);
+    const verdict = await new MemberRestart(this.health, name, updateRevision, this.pass.to).run(look.pods);
+    if (!verdict) return undefined;
+    this.journal.leads(verdict.leader);
+    const durationMs = Math.round(clock.monotonic() - started);
     const wasLeader = this.formerLeader === name;
     const restart = { member: name, pass: this.pass.label, durationMs, wasLeader };
     this.record(step, `serving again after ${(durationMs / 1000).toFixed(1)} s`, "RestartEtcdPods", restart);
@@ -265,63 +222,6 @@ export class PassWalker {
 
   private record(step: NextStep, detail: string, condition: ConditionType, restart?: RestartRecord): void {
     this.journal.note(this.steps.of(step), detail, condition, restart);
-  }
-
-  /** Evicts a pod. Every attempt repeats the checks, because an eviction can be blocked for minutes. */
-  private async evict(pod: LivePod, revision: string, gatedAt: number, look: Look): Promise<void> {
-    const { clock } = this.cluster.ports;
-    let asked = gatedAt;
-    const seen = [look.pods];
-    const patientUntil = this.patience();
-    await this.cluster.wait(`the eviction of ${pod.name}`, async () => {
-      const begun = { at: clock.monotonic(), workload: early(this.cluster.workload()) };
-      const newer = await startProblem(this.cluster, patientUntil, seen.pop());
-      if (newer) return newer;
-      if (clock.monotonic() - asked > GATE_HOLDS_MS) {
-        const verdict = await evaluateGate(this.cluster, pod.ready ? undefined : pod.name);
-        if (!verdict.open) return verdict.reasons.join("; ");
-        asked = clock.monotonic();
-      }
-      const isFresh = clock.monotonic() - begun.at <= ONE_MOMENT_MS;
-      const unseen = refuseForeignTemplate(await (isFresh ? begun.workload : this.cluster.workload()), revision);
-      if (unseen) return unseen;
-      const answer = await this.cluster.platform.members.restart(this.cluster.spec, pod);
-      return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: undefined };
-    });
-  }
-
-  private patience(): number {
-    return this.cluster.ports.clock.monotonic() + SILENT_MS;
-  }
-
-  /** Returns the pods of all members as soon as this one is ready. */
-  private async waitForPod(name: string, oldUid: string | undefined, revision: string): Promise<LivePod[]> {
-    const { clock } = this.cluster.ports;
-    const expectedUntil = clock.monotonic() + EXPECTED_MS;
-    const look = async (): Promise<{ done: LivePod[] } | string> => {
-      const pods = await this.cluster.pods();
-      const pod = pods.find((candidate) => candidate.name === name);
-      if (!pod) return "its pod has not been created again";
-      if (pod.uid === oldUid) return "its old pod is still there";
-      if (pod.revision !== revision)
-        throw new FatalError(
-          `${name} came back on revision ${pod.revision} instead of ${revision}: somebody else has changed the workload; run the update again`,
-        );
-      if (clock.monotonic() < expectedUntil) void early(this.cluster.expect(pod));
-      // Somebody may have deleted it since the pass began.
-      if (await waitsForConfigMap(this.cluster, [pod])) {
-        await guardBootstrap(this.cluster, this.pass.to.peer);
-        await restoreFromCopy(this.cluster);
-      }
-      if (!pod.ready) return withAdvice(this.cluster.spec, pod, "its pod is not ready");
-      return { done: pods };
-    };
-    return this.cluster
-      .wait(`${name} to be ready`, look, followingMembers(this.cluster))
-      .catch(async (error: Error) => {
-        if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
-        throw new DeadlineError(`${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`);
-      });
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Cluster, FatalError, isOnKubernetes } from "../cluster";
+import { type Cluster, FatalError, workloadName } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
@@ -22,9 +22,4 @@ export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: 
   throw new FatalError(
     `${live.kind} ${live.object.metadata.name} has the template ${live.updateRevision} instead of ${revision}: somebody else has changed it; run the update again`,
   );
-}
-
-/** For messages on a workload that is not there to tell its kind. */
-export function workloadName(cluster: Cluster): string {
-  return `${isOnKubernetes(cluster) ? cluster.spec.workload.kind : "HostSet"} ${cluster.spec.name}`;
 }

@@ -1,6 +1,6 @@
 import { describeProblem, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation, overdue } from "../cluster";
-import { evaluateGate } from "./gate";
+import { evaluateGate } from "../members";
 import type { Plan } from "./plan";
 import {
   clusterRelease,

@@ -4,7 +4,7 @@ import * as certificates from "../../rollout/certificates/issued";
 import * as placeholders from "../../rollout/certificates/placeholders";
 import * as serving from "../../rollout/certificates/served";
 import type { Cluster } from "../../rollout/cluster/cluster";
-import * as gates from "../../rollout/walk/gate";
+import * as gates from "../../rollout/members/gate";
 import * as stages from "../../rollout/walk/stages";
 import * as turns from "../../rollout/walk/turns";
 import * as bundles from "../../rollout/x509/trust";
@@ -15,7 +15,10 @@ jest.mock("../../rollout/walk/stages", () => ({
   ...jest.requireActual("../../rollout/walk/stages"),
   __esModule: true,
 }));
-jest.mock("../../rollout/walk/gate", () => ({ ...jest.requireActual("../../rollout/walk/gate"), __esModule: true }));
+jest.mock("../../rollout/members/gate", () => ({
+  ...jest.requireActual("../../rollout/members/gate"),
+  __esModule: true,
+}));
 jest.mock("../../rollout/walk/turns", () => ({ ...jest.requireActual("../../rollout/walk/turns"), __esModule: true }));
 jest.mock("../../rollout/certificates/placeholders", () => ({
   ...jest.requireActual("../../rollout/certificates/placeholders"),

@@ -191,6 +191,13 @@ export class SimulatedEtcd implements EtcdPort {
     return this.find(address).member.id;
   }
 
+  /** Only the member that can dial the other one reports their connection. */
+  async peers(address: PodAddress) {
+    const { member } = this.find(address);
+    const { raft } = this.world;
+    return raft.members.filter((other) => other !== member && raft.reaches(member, other)).map(({ id }) => id);
+  }
+
   async vitals(address: PodAddress) {
     const { member, process } = this.find(address);
     const { version } = process;

@@ -252,7 +252,11 @@ export class Raft {
   /** Messages flow over whichever connection could be made, in either direction, or is open since earlier. */
   linked(a: RaftMember, b: RaftMember): boolean {
     if (a === b) return a.process !== undefined;
-    return this.canDial(a, b) || this.canDial(b, a) || this.isOpen(a, b);
+    return this.reaches(a, b) || this.reaches(b, a);
+  }
+
+  reaches(from: RaftMember, to: RaftMember): boolean {
+    return this.canDial(from, to) || this.isOpen(from, to);
   }
 
   /** Certificates are looked at when a connection is made: those between processes that run now outlive other leaves. */

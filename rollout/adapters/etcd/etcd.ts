@@ -25,6 +25,7 @@ import type { MemberCall } from "./client";
 import { EtcdError } from "./error";
 import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { Pages } from "./pages";
+import { PeerHistory } from "./peers";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
 import { compact, disarm, GET, nameOf, statusStorage } from "./storage";
@@ -58,6 +59,7 @@ export class EtcdAdapter implements EtcdPort {
   #memory: Memory | undefined;
   /** Uids of the pods that `expect` dials now. */
   readonly #expected = new Set<string>();
+  readonly #peers = new Map<string, PeerHistory>();
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
     this.#transport = transport;
@@ -237,6 +239,13 @@ export class EtcdAdapter implements EtcdPort {
       this.#page(pod, "/health?serializable=true", deadlineMs).catch(tolerate("no-answer")),
     ]);
     return { id: idIn(metrics, pod, deadlineMs), ...vitalsIn(metrics, health) };
+  }
+
+  async peers(pod: PodAddress, deadlineMs: number): Promise<string[]> {
+    const key = `${pod.host} ${pod.uid}`;
+    const history = this.#peers.get(key) ?? new PeerHistory();
+    this.#peers.set(key, history);
+    return history.connected(await this.#page(pod, "/metrics", deadlineMs), performance.now());
   }
 
   servedCertificate(

@@ -8,9 +8,9 @@ import {
   timeFor,
   untilAnswered,
 } from "../../cluster";
-import type { LivePod, Member } from "../../ports";
+import { evaluateGate, HealthCheck, moveLeader, NO_SPACE } from "../../members";
+import type { LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
-import { evaluateGate, NO_SPACE } from "../../walk";
 import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, type Task } from "./plan";
 import { writeProgress } from "./progress";
@@ -19,7 +19,7 @@ import { readStorage } from "./storage";
 /** The members at one moment, at which all of them are healthy. */
 interface Look {
   pods: LivePod[];
-  members: Member[];
+  health: HealthCheck;
   state: MaintenanceState;
 }
 
@@ -30,6 +30,7 @@ interface Look {
 export class Defragmentation {
   /** The members that are defragmented; absent as long as the history is not compacted. */
   private defragmented: string[] | undefined;
+  private announced: string | undefined;
 
   constructor(
     private readonly cluster: Cluster,
@@ -55,37 +56,48 @@ export class Defragmentation {
     if (typeof look === "string") return look;
     const step = nextMaintenanceStep(look.state);
     if (!step) return { done: false };
-    this.journal.progress(maintenanceStepText(step));
-    await this.perform(step, look);
-    return { done: true };
+    const text = maintenanceStepText(step);
+    if (text !== this.announced) this.journal.progress(text);
+    this.announced = text;
+    return (await this.perform(step, look)) ?? { done: true };
   }
 
   /** Returns the reasons if a member is not healthy. */
   private async look(): Promise<Look | string> {
-    const { open, reasons, members, leader } = await evaluateGate(this.cluster, undefined, [NO_SPACE]);
-    if (!open) return reasons.join("; ");
+    const health = new HealthCheck(this.cluster, () => evaluateGate(this.cluster, undefined, [NO_SPACE]));
+    const verdict = await health.ask();
+    if (typeof verdict === "string") return verdict;
+    const { members, leader } = verdict;
     this.journal.leads(leader);
     const pods = await this.cluster.pods();
     const alarms = this.task.disarms ? await this.cluster.alarms(pods) : [];
     const observed = { pods, members, leader, alarms, defragmented: this.defragmented };
-    return { pods, members, state: maintenanceState(this.cluster.spec, observed) };
+    return { pods, health, state: maintenanceState(this.cluster.spec, observed) };
   }
 
-  private async perform(step: MaintenanceStep, look: Look): Promise<void> {
+  /** Returns what there is to wait for; undefined if the step is done. */
+  private async perform(step: MaintenanceStep, look: Look): Promise<string | undefined> {
     const text = maintenanceStepText(step);
     switch (step.kind) {
       case "compact":
         await this.compact(step.keep, look);
         break;
-      case "move-leader":
-        await this.moveLeader(step, look);
+      case "move-leader": {
+        const obstacle = await moveLeader(look.health, step);
+        if (obstacle) return obstacle;
         break;
-      case "defragment":
-        return this.journal.defragmented(text, await this.defragment(step.member, look));
+      }
+      case "defragment": {
+        const verdict = await look.health.askWithout(step.member);
+        if (typeof verdict === "string") return verdict;
+        this.journal.defragmented(text, await this.defragment(step.member, look));
+        return undefined;
+      }
       case "disarm":
         await this.disarm(look);
     }
     this.journal.note(text, "", "UpdateDatabase");
+    return undefined;
   }
 
   private async compact(keep: number, { pods }: Look): Promise<void> {
@@ -112,13 +124,6 @@ export class Defragmentation {
       return isDone ? { done: undefined } : "a member still frees space in its database";
     };
     await this.cluster.wait("every member to compact its history", look, { intervalMs: 500, deadlineMs });
-  }
-
-  private async moveLeader({ member, heir }: { member: string; heir: string }, { pods, members }: Look): Promise<void> {
-    const leader = pods.find(({ name }) => name === member);
-    const next = members.find(({ name }) => name === heir);
-    if (!leader || !next) throw new Error(`${member} leads, and ${heir} cannot take over`);
-    await this.cluster.moveLeader(leader, next.id);
   }
 
   /** Returns the size of the database before and after. */

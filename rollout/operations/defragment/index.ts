@@ -1,5 +1,5 @@
 import { type Operation, wantedCluster } from "../../action";
-import { NO_SPACE } from "../../walk";
+import { NO_SPACE } from "../../members";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planMaintenance } from "./plan";
 import { probeWarnings } from "./probe";

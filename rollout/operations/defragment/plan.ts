@@ -1,7 +1,8 @@
 import type { EtcdSpec } from "../../../config";
 import { type Cluster, needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
+import { NO_SPACE } from "../../members";
 import { tolerate } from "../../ports";
-import { allSteps, memberStates, NO_SPACE } from "../../walk";
+import { allSteps, memberStates } from "../../walk";
 import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
 

@@ -1,9 +1,10 @@
 import { type HostSpec, hostChanges } from "../../../config";
 import type { HostsOperation, Update } from "../../action";
 import type { Observation, PlanStep, Replacement } from "../../cluster";
+import { memberAt } from "../../members";
 import { isSamePlace, readLedger } from "../../requests";
 import { planReplacements, readState, replaceEach, replacementPlanStep, replacementSteps } from "../replace";
-import { memberAt, TWO_MEMBERS } from "../resize";
+import { TWO_MEMBERS } from "../resize";
 
 /**
  * Gives a member to each host that is new, or whose data a restore has deleted. These are the last steps of a replacement,

@@ -1,14 +1,16 @@
+import { type HostsCluster, isRegisteredAt, type Journal, ordinalOf, type StepwiseChange } from "../../cluster";
 import {
-  CALL_DEADLINE_MS,
-  type HostsCluster,
-  isRegisteredAt,
-  type Journal,
-  ordinalOf,
-  type StepwiseChange,
-} from "../../cluster";
+  evaluateGate,
+  HealthCheck,
+  type Members,
+  memberAt,
+  moveLeader,
+  readMembers,
+  removeMember,
+} from "../../members";
 import type { ConditionType, LivePod, Member } from "../../ports";
 import type { Place } from "../../requests";
-import { handOver, type Members, memberAt, readMembers, type SizeStep, shutGate, sizePlanStep } from "../resize";
+import { type SizeStep, sizePlanStep } from "../resize";
 
 /** A member whose host is not in the config any more. */
 export interface Leaver {
@@ -53,18 +55,11 @@ export function afterDeparture(state: DepartureState, step: SizeStep): Departure
   return { ...state, leavers: state.leavers.filter(({ name }) => name !== step.member) };
 }
 
-/** Why the members that stay are not healthy. Hosts that have no vote yet get it afterwards. */
-export function shutForDeparture(
-  cluster: HostsCluster,
-  { leavers }: DepartureState,
-  members: Member[],
-): Promise<string | undefined> {
+/** The health of the members that stay. Hosts that have no vote yet get it afterwards. */
+export function healthOfStaying(cluster: HostsCluster, { leavers }: DepartureState, members: Member[]): HealthCheck {
   const joining = cluster.spec.hosts!.members.filter((_, i) => memberAt(cluster, i, members)?.isLearner ?? true);
-  return shutGate(
-    cluster,
-    undefined,
-    [...joining, ...leavers.map(({ entry }) => entry)].map(({ name }) => name),
-  );
+  const absent = [...joining, ...leavers.map(({ entry }) => entry)].map(({ name }) => name);
+  return new HealthCheck(cluster, () => evaluateGate(cluster, undefined, [], absent));
 }
 
 interface Look extends Members, DepartureState {
@@ -99,13 +94,10 @@ export class Departure implements StepwiseChange<Look, SizeStep> {
     return kind === "move-leader" ? leader !== member : !leavers.some(({ name }) => name === member);
   }
 
-  async act(look: Look, step: SizeStep): Promise<string> {
-    const { cluster } = this;
-    const shut = await shutForDeparture(cluster, look, look.members);
-    if (shut) return shut;
+  async act(look: Look, step: SizeStep): Promise<string | undefined> {
+    const health = healthOfStaying(this.cluster, look, look.members);
     const { entry, pod } = look.leavers.find(({ name }) => name === step.member)!;
-    if (step.kind === "move-leader") return handOver(cluster, step, look, pod);
-    await cluster.askAny(look.pods, (address) => cluster.ports.etcd.removeMember(address, entry.id, CALL_DEADLINE_MS));
-    return "it was removed a moment ago";
+    if (step.kind === "move-leader") return moveLeader(health, step, pod);
+    return removeMember(health, { ...entry, pod }, look.pods);
   }
 }

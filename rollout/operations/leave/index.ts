@@ -4,7 +4,7 @@ import { carryOutSteps, isRegisteredAt, lastingProblem, ordinalOf, Refusal, word
 import { type Place, readLedger } from "../../requests";
 import { allSteps } from "../../walk";
 import { sizePlanStep, TWO_MEMBERS } from "../resize";
-import { afterDeparture, Departure, nextDeparture, readDeparture, shutForDeparture } from "./departure";
+import { afterDeparture, Departure, healthOfStaying, nextDeparture, readDeparture } from "./departure";
 
 /** Removes the members of hosts that have left the config, through the members that stay. The work: these hosts. */
 export const leave: HostsOperation<Place[]> = {
@@ -33,7 +33,7 @@ export const leave: HostsOperation<Place[]> = {
     };
     if (!members) throw refusal(silence, `. If the quorum is lost for good, see ${lostMajority}`);
     const state = await readDeparture(cluster, dropped, { members, pods, leader });
-    const shut = await lastingProblem(cluster.ports.clock, () => shutForDeparture(cluster, state, members));
+    const shut = await lastingProblem(cluster.ports.clock, () => healthOfStaying(cluster, state, members).problem());
     if (shut) throw refusal(shut, ", and check that you have removed the right host");
     const left = members.filter((member) => !state.leavers.some(({ entry }) => entry === member));
     const { steps } = allSteps(state, nextDeparture, afterDeparture);

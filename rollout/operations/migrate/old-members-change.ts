@@ -1,6 +1,5 @@
 import type { EtcdSpec } from "../../../config";
 import {
-  CALL_DEADLINE_MS,
   carryOutSteps,
   isMigrated,
   type Journal,
@@ -10,8 +9,8 @@ import {
   type StepwiseChange,
   scaleOld,
 } from "../../cluster";
+import { HealthCheck, type Members, moveLeader, readMembers, removeMember } from "../../members";
 import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
-import { handOver, type Members, readMembers, shutGate } from "../resize";
 import {
   nextOldMemberStep,
   type OldMemberStep,
@@ -40,9 +39,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     const workload = await this.cluster.workload();
     if (!workload || isMigrated(workload, this.spec)) return;
     await carryOutSteps(this.cluster, this.journal, this);
-    await this.cluster.wait("the cluster to be healthy", async () => {
-      return (await shutGate(this.cluster)) ?? { done: undefined };
-    });
+    await new HealthCheck(this.cluster).untilHealthy();
     await recordMigration(this.cluster.ports.kube, workload, this.spec);
   }
 
@@ -74,24 +71,20 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     return oldPods.some(({ ordinal }) => ordinal >= needed) ? "its pod is still there" : true;
   }
 
-  async act(look: Look, step: OldMemberStep): Promise<string> {
-    if (step.kind === "move-leader")
-      return (await shutGate(this.cluster)) ?? handOver(this.cluster, step, { ...look, pods: look.oldPods });
+  async act(look: Look, step: OldMemberStep): Promise<string | undefined> {
+    if (step.kind === "move-leader") return moveLeader(new HealthCheck(this.cluster), step);
     return this.remove(look, step.member);
   }
 
-  /** A member that is down may leave as well. All others must be healthy. */
-  private async remove({ state, pods, old, oldPods }: Look, name: string): Promise<string> {
+  private async remove({ state, pods, old, oldPods }: Look, name: string): Promise<string | undefined> {
     const member = state.members.find((each) => each.name === name);
     if (member) {
-      const isUp = oldPods.some((pod) => pod.name === name && pod.ready && !pod.terminating);
-      const shut = await shutGate(this.cluster, isUp ? undefined : name);
-      if (shut) return shut;
-      const { etcd } = this.cluster.ports;
-      await this.cluster.askAny(pods, (address) => etcd.removeMember(address, member.id, CALL_DEADLINE_MS));
+      const leaving = { id: member.id, name, isLearner: false, pod: oldPods.find((pod) => pod.name === name) };
+      const obstacle = await removeMember(new HealthCheck(this.cluster), leaving, pods);
+      if (obstacle) return obstacle;
     }
     const needed = podsFor(state.members.filter((each) => each !== member));
     if (old && state.pods > needed) await scaleOld(this.cluster.ports.kube, old, needed);
-    return "it was removed a moment ago";
+    return undefined;
   }
 }

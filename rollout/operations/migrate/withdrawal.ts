@@ -1,6 +1,5 @@
 import { describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
 import {
-  CALL_DEADLINE_MS,
   carryOutSteps,
   FatalError,
   type Journal,
@@ -10,9 +9,8 @@ import {
   type StepwiseChange,
 } from "../../cluster";
 import { markLeft } from "../../data";
+import { HealthCheck, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
 import type { ConditionType, LivePod } from "../../ports";
-import { NO_SPACE } from "../../walk";
-import { handOver } from "../resize";
 import { hasVoted } from "./resumption";
 import {
   leaderOf,
@@ -123,17 +121,31 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     return kind === "remove" ? members.every(({ id }) => id !== member.id) : leaderOf(oldVoters(members)) !== undefined;
   }
 
-  async act(look: Look, step: WithdrawalStep): Promise<string> {
+  async act(look: Look, step: WithdrawalStep): Promise<string | undefined> {
     const { cluster } = this;
-    const danger = await this.danger(look);
-    if (danger) return danger;
-    const { id, name, ordinal, isLearner } = step.member;
-    if (step.kind === "move-leader") return handOver(cluster, { member: name, heir: step.heir.name }, look);
+    const health = new HealthCheck(cluster, () => this.verdict(look));
+    const { name, ordinal, isLearner } = step.member;
+    if (step.kind === "move-leader") return moveLeader(health, { member: name, heir: step.heir.name });
     // Its volume has no mark yet. If this run ends here, no update may start a new member on that data.
     if (isLearner) await markLeft(cluster, ordinal!);
     const old = look.pods.filter((pod) => oldVoters(look.members).some((voter) => voter.name === pod.name));
-    await cluster.askAny(old, (address) => cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
-    return "it was removed a moment ago";
+    return removeMember(health, { ...step.member, pod: look.pods.find((pod) => pod.name === name) }, old);
+  }
+
+  private async verdict(look: Look): Promise<Verdict> {
+    const { members, pods } = look;
+    const danger = await this.danger(look);
+    const leader = leaderOf(members);
+    const following = members.filter(({ isLearner, status }) => !isLearner && leader && status?.leader === leader.id);
+    const voters = following.map(({ id, name }) => ({ id, pod: pods.find((pod) => pod.name === name)! }));
+    return {
+      open: !danger,
+      reasons: danger ? [danger] : [],
+      members,
+      voters,
+      leader: leader?.name,
+      leaderId: leader?.id,
+    };
   }
 }
 

@@ -2,8 +2,8 @@ import { withoutToken } from "../../../config";
 import { bootstrapIn, closedBootstrap, joiningBootstrap } from "../../../manifests";
 import { type HostsCluster, isRegisteredAt, namedOrdinal, type Replacement } from "../../cluster";
 import type { VolumeState } from "../../data";
+import { type Members, notJoined } from "../../members";
 import type { HostFacts, LivePod, Member } from "../../ports";
-import { type Members, notJoined } from "../resize";
 import type { ReplacementState } from "./replacement-steps";
 import type { Seat } from "./seat";
 

@@ -20,8 +20,8 @@ import {
   type VolumeState,
   volumeState,
 } from "../../data";
+import { letJoin, type Members } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
-import { letJoin, type Members } from "../resize";
 import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
 import type { ReplacementState } from "./replacement-steps";
 import type { Seat } from "./seat";
@@ -31,6 +31,7 @@ const MOST_LOST_CLAIMS = 10;
 
 /** A pod, and its PersistentVolumeClaim. */
 export class PodSeat implements Seat {
+  readonly isBehindService = true;
   private readonly ordinal: number;
   /** Why the last claim could not be made, until the one in its place is deleted. */
   private refusal: string | undefined;

@@ -15,9 +15,9 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
+import { memberAt } from "../../members";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
-import { memberAt } from "../resize";
 import { readState, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";

@@ -18,7 +18,8 @@ import {
   wordsFor,
 } from "../../cluster";
 import { may, roomProblem } from "../../data";
-import { learnerProblem, shutWithout } from "../resize";
+import { learnerProblem } from "../resize";
+import { healthWithout } from "./health";
 import { isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
@@ -87,7 +88,7 @@ export async function unhealthyProblem(
   if (replacement.reason === "class") return undefined;
   const { cluster, members = [] } = observation;
   const name = withoutToken(replacement.token);
-  const shut = await lastingProblem(cluster.ports.clock, () => shutWithout(cluster, name, members));
+  const shut = await lastingProblem(cluster.ports.clock, () => healthWithout(cluster, name, members).problem());
   if (shut === undefined) return undefined;
   const { rule, fix } = othersDown(observation, name) ?? {
     rule: shut,

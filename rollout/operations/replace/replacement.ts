@@ -1,5 +1,4 @@
-import { peerUrl, withoutToken } from "../../../config";
-import { PLAIN, peerScheme, stageOf } from "../../../manifests";
+import { withoutToken } from "../../../config";
 import {
   CALL_DEADLINE_MS,
   type Cluster,
@@ -12,9 +11,19 @@ import {
   type StepwiseChange,
   wordsFor,
 } from "../../cluster";
-import type { ConditionType, MemberAddress } from "../../ports";
+import {
+  addLearner,
+  type HealthCheck,
+  type Members,
+  memberAt,
+  moveLeader,
+  promote,
+  readMembers,
+  removeMember,
+} from "../../members";
+import type { ConditionType } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
-import { handOver, lagOf, type Members, memberAt, readMembers, shutWithout } from "../resize";
+import { healthWithout } from "./health";
 import { recordReplacement } from "./replacement-proof";
 import {
   nextReplacementStep,
@@ -161,13 +170,13 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     }
   }
 
-  async act(look: Look, step: ReplacementStep): Promise<string> {
+  async act(look: Look, step: ReplacementStep): Promise<string | undefined> {
     switch (step.kind) {
       case "disarm":
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return (await this.shut(look)) ?? handOver(this.cluster, step, look, await this.seat.formerPod(look.pods));
+        return moveLeader(this.health(look), step, await this.seat.formerPod(look.pods));
       case "remove":
         return this.remove(look);
       case "delete-volume":
@@ -177,7 +186,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
           this.isStarting = true;
         });
       case "add":
-        return this.add(look);
+        return addLearner(this.health(look), this.ordinal, look);
       case "start":
         return this.seat.letJoin(look);
       case "promote":
@@ -185,58 +194,32 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     }
   }
 
-  private async remove(look: Look): Promise<string> {
-    const shut = await this.shut(look);
+  private async remove(look: Look): Promise<string | undefined> {
+    const health = this.health(look);
+    const shut = await health.problem();
     if (shut) return shut;
     // The former member may have been joining, with settings that would admit its pod too early.
     await this.seat.close();
-    const { id } = memberAt(this.cluster, this.ordinal, look.members)!;
-    await this.ask(look, (address) => this.cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
-    return "it was removed a moment ago";
+    const { name, seat } = this;
+    const member = {
+      ...memberAt(this.cluster, this.ordinal, look.members)!,
+      name,
+      pod: await seat.formerPod(look.pods),
+    };
+    return removeMember(health, { ...member, isBehindService: seat.isBehindService }, look.pods);
   }
 
-  /** The new pod starts on the template that the workload has now, also in the middle of a change of TLS. */
-  private async add(look: Look): Promise<string> {
-    const shut = await this.shut(look);
-    if (shut) return shut;
-    await this.cancelDowngrade(look);
-    const stage = stageOf(look.workload.templateAnnotations) ?? PLAIN;
-    const url = peerUrl(this.cluster.spec, this.ordinal, peerScheme(stage));
-    await this.ask(look, (address) => this.cluster.ports.etcd.addLearner(address, url, CALL_DEADLINE_MS));
-    return "it was added a moment ago";
-  }
-
-  /** While a downgrade is enabled, etcd lets no new member join. The walk enables it again if it is still needed. */
-  private cancelDowngrade(look: Look): Promise<void> {
-    const { etcd } = this.cluster.ports;
-    return this.ask(look, async (address) => {
-      const { downgradeTo } = await etcd.versions(address, CALL_DEADLINE_MS);
-      if (downgradeTo !== undefined) await etcd.setDowngrade(address, undefined, CALL_DEADLINE_MS);
-    });
-  }
-
-  private async promote(look: Look): Promise<string> {
+  private async promote(look: Look): Promise<string | undefined> {
     // From now on, the new member needs its data like any other.
     if (!this.marked) {
       await this.seat.close();
       await this.seat.settle?.();
       this.marked = true;
     }
-    const shut = (await this.shut(look)) ?? (await lagOf(this.cluster, this.ordinal, look));
-    if (shut) return shut;
-    const { id } = memberAt(this.cluster, this.ordinal, look.members)!;
-    await this.ask(look, (address) => this.cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
-    return "it was promoted a moment ago";
+    return promote(this.health(look), this.ordinal, look);
   }
 
-  /** Asks one of the other members. */
-  private ask({ pods }: Look, ask: (address: MemberAddress) => Promise<void>): Promise<void> {
-    const others = pods.filter(({ ordinal }) => ordinal !== this.ordinal);
-    return this.cluster.askAny(others, ask);
-  }
-
-  /** Why the others are not healthy; undefined if they are. */
-  private shut({ members }: Look): Promise<string | undefined> {
-    return shutWithout(this.cluster, this.name, members);
+  private health({ members }: Look): HealthCheck {
+    return healthWithout(this.cluster, this.name, members);
   }
 }

@@ -1,11 +1,12 @@
 import type { Journal, Observation, Replacement } from "../../cluster";
 import type { VolumeState } from "../../data";
+import type { Members } from "../../members";
 import type { LivePod, LiveWorkload, Member } from "../../ports";
-import type { Members } from "../resize";
 import type { ReplacementState } from "./replacement-steps";
 
 /** The place of one member during its replacement: a pod with its volume, or a host. */
 export interface Seat {
+  readonly isBehindService?: boolean;
   /** What the record of a new replacement needs of the former member's volume. */
   describe(observation: Observation): Promise<Pick<Replacement, "formerClaim" | "storage" | "proof">>;
   /** Whether this entry of the member list must go, although it is not the recorded one. */

@@ -1,7 +1,6 @@
-import { describeProblem, type EtcdSpec, memberName, peerUrl } from "../../../config";
-import { finalStage, peerScheme } from "../../../manifests";
+import { describeProblem, type EtcdSpec, memberName } from "../../../config";
+import { finalStage } from "../../../manifests";
 import {
-  CALL_DEADLINE_MS,
   carryOutSteps,
   FatalError,
   type Journal,
@@ -11,9 +10,19 @@ import {
   type StepwiseChange,
 } from "../../cluster";
 import { admitMember, closeBootstrap, makeVolume, markLeft, markVolumes, usedVolumes } from "../../data";
-import type { ConditionType, LiveWorkload, MemberAddress } from "../../ports";
+import {
+  addLearner,
+  HealthCheck,
+  letJoin,
+  type Members,
+  memberAt,
+  moveLeader,
+  promote,
+  readMembers,
+  removeMember,
+} from "../../members";
+import type { ConditionType, LiveWorkload } from "../../ports";
 import { awaitTemplate, type Rendering, renderStage, templateHash } from "../../walk";
-import { handOver, lagOf, letJoin, type Members, memberAt, readMembers, shutGate } from "./members";
 import { nextSizeStep, type SizeState, type SizeStep, sizeStepText } from "./next-step";
 
 const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
@@ -50,9 +59,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
 
   async run(): Promise<void> {
     await carryOutSteps(this.cluster, this.journal, this);
-    await this.cluster.wait("the cluster to be healthy", async () => {
-      return (await this.shut(this.target)) ?? { done: undefined };
-    });
+    await this.health(this.target).untilHealthy();
   }
 
   async look(): Promise<Look> {
@@ -98,7 +105,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return ordinalOf(this.cluster.spec, { name: member, peerUrls: [] })!;
   }
 
-  async act(look: Look, step: SizeStep): Promise<string> {
+  async act(look: Look, step: SizeStep): Promise<string | undefined> {
     switch (step.kind) {
       case "add":
         return this.add(this.ordinal(step), look);
@@ -107,7 +114,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
       case "promote":
         return this.promote(this.ordinal(step), look);
       case "move-leader":
-        return (await this.shut(look.state.members)) ?? handOver(this.cluster, step, look);
+        return moveLeader(this.health(look.state.members), step);
       case "remove":
         return this.remove(this.ordinal(step), look);
       case "stop":
@@ -115,17 +122,15 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     }
   }
 
-  private async add(ordinal: number, look: Look): Promise<string> {
-    const shut = await this.shut(look.state.members);
+  private async add(ordinal: number, look: Look): Promise<string | undefined> {
+    const health = this.health(look.state.members);
+    const shut = await health.problem();
     if (shut) return shut;
     const [problem] = await usedVolumes(this.cluster.ofSize(ordinal + 1), ordinal, look.state.pods);
     if (problem) throw new FatalError(describeProblem(problem));
     // The settings name the members of the cluster: the new one is not among them until its promotion.
     await closeBootstrap(this.cluster.ofSize(ordinal));
-    const { spec } = this.rendering;
-    const url = peerUrl(spec, ordinal, peerScheme(finalStage(spec)));
-    await this.ask(look, (address) => this.cluster.ports.etcd.addLearner(address, url, CALL_DEADLINE_MS));
-    return "it was added a moment ago";
+    return addLearner(health, ordinal, look);
   }
 
   private async start(ordinal: number, look: Look): Promise<string> {
@@ -136,7 +141,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return "its pod was created a moment ago";
   }
 
-  private async promote(ordinal: number, look: Look): Promise<string> {
+  private async promote(ordinal: number, look: Look): Promise<string | undefined> {
     const { members } = look.state;
     // From now on, the new member needs its data like any other.
     if (this.marked !== ordinal) {
@@ -144,30 +149,20 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
       await markVolumes(this.cluster.ofSize(ordinal + 1));
       this.marked = ordinal;
     }
-    const shut = (await this.shut(members)) ?? (await lagOf(this.cluster, ordinal, look));
-    if (shut) return shut;
-    const { id } = memberAt(this.cluster, ordinal, look.members)!;
-    await this.ask(look, (address) => this.cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
-    return "it was promoted a moment ago";
+    return promote(this.health(members), ordinal, look);
   }
 
-  /** A member that is down may leave as well. All others must be healthy. A learner that leaves changes no majority. */
-  private async remove(ordinal: number, look: Look): Promise<string> {
+  private async remove(ordinal: number, look: Look): Promise<string | undefined> {
     const { members, joining } = look.state;
     if (joining) {
       await closeBootstrap(this.cluster.ofSize(members));
       // Its volume has no mark yet. If this update ends here, the next one must not start a new member on this data.
       await markLeft(this.cluster, ordinal);
     }
-    const isUp = look.pods.some((pod) => pod.ordinal === ordinal && pod.ready && !pod.terminating);
-    const shut = joining
-      ? undefined
-      : await this.shut(members, isUp ? undefined : memberName(this.cluster.spec, ordinal));
-    if (shut) return shut;
-    const { id } = memberAt(this.cluster, ordinal, look.members)!;
-    const others = { ...look, pods: look.pods.filter((pod) => pod.ordinal !== ordinal) };
-    await this.ask(others, (address) => this.cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
-    return "it was removed a moment ago";
+    const name = memberName(this.cluster.spec, ordinal);
+    const pod = look.pods.find((each) => each.name === name);
+    const member = { ...memberAt(this.cluster, ordinal, look.members)!, name, pod, isBehindService: true };
+    return removeMember(this.health(members), member, look.pods);
   }
 
   private async stop(ordinal: number, { workload, state }: Look): Promise<string> {
@@ -191,12 +186,8 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     await awaitTemplate(this.cluster);
   }
 
-  private ask(look: Look, ask: (address: MemberAddress) => Promise<void>): Promise<void> {
-    return this.cluster.askAny(look.pods, ask);
-  }
-
-  /** Why the gate is shut for a cluster of so many members; undefined if it is open. */
-  private shut(members: number, exempt?: string): Promise<string | undefined> {
-    return shutGate(this.cluster.ofSize(members), exempt);
+  /** The health of a cluster of so many members. */
+  private health(members: number): HealthCheck {
+    return new HealthCheck(this.cluster.ofSize(members));
   }
 }

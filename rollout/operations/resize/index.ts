@@ -9,17 +9,6 @@ import { sizePlanStep } from "./next-step";
 import { afterResize, planSize, type SizePlan } from "./plan";
 import { sizeProblems } from "./problems";
 
-export {
-  handOver,
-  lagOf,
-  letJoin,
-  type Members,
-  memberAt,
-  notJoined,
-  readMembers,
-  shutGate,
-  shutWithout,
-} from "./members";
 export { type SizeStep, sizePlanStep } from "./next-step";
 export { planSize, TWO_MEMBERS } from "./plan";
 export { learnerProblem } from "./problems";

@@ -1,6 +1,6 @@
 import { Cluster } from "../../../rollout/cluster/cluster";
+import { evaluateGate, type Verdict } from "../../../rollout/members/gate";
 import type { MemberStatus, Ports } from "../../../rollout/ports";
-import { evaluateGate, type Verdict } from "../../../rollout/walk/gate";
 import { plainSpec, Scenario } from "../../world";
 import { override } from "../../world/override";
 

@@ -1,8 +1,22 @@
 import { memberName, peerUrl } from "../../config";
-import { type Cluster, corruptionText, early, isOnHosts, ordinalOf, readCorruption, wordsFor } from "../cluster";
+import {
+  type Cluster,
+  corruptionText,
+  early,
+  isOnHosts,
+  ordinalOf,
+  readCorruption,
+  wordsFor,
+  workloadName,
+} from "../cluster";
 import { withAdvice } from "../data";
 import { expected, type LivePod, type LiveWorkload, type Member, type MemberStatus } from "../ports";
-import { workloadName } from "./template";
+
+/** A voter that has answered. */
+export interface Voter {
+  id: string;
+  pod: LivePod;
+}
 
 export interface Verdict {
   open: boolean;
@@ -11,6 +25,9 @@ export interface Verdict {
   members: Member[];
   /** Name of the leader. */
   leader?: string;
+  leaderId?: string;
+  /** The voters that follow this leader, and the leader itself, as far as they were asked. */
+  voters?: Voter[];
   /** Whether it stays shut until somebody acts. */
   isLasting?: boolean;
   /** What it is based on, so that callers need not read it again. An open gate has it. */
@@ -139,7 +156,8 @@ async function checkVoters(
   await checkCaughtUp(cluster, first, commit, reasons);
   reasons.push(...(await alarms).filter((alarm) => !tolerated.includes(alarm)).map(raised));
   const leaderName = named.find(({ voter }) => voter.id === leader)?.pod?.name;
-  return { open: reasons.length === 0, reasons, members, ...(leaderName && { leader: leaderName }) };
+  const found = { members, leaderId: leader, voters: first.map(({ pod, status }) => ({ id: status.id, pod })) };
+  return { open: reasons.length === 0, reasons, ...found, ...(leaderName && { leader: leaderName }) };
 }
 
 /**

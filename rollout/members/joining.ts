@@ -1,0 +1,81 @@
+import { memberName, peerUrl } from "../../config";
+import { PLAIN, peerScheme, stageOf } from "../../manifests";
+import { CALL_DEADLINE_MS, type Cluster, type KubeCluster, wordsFor } from "../cluster";
+import { admitMember, withAdvice } from "../data";
+import { expected, type LivePod } from "../ports";
+import type { HealthCheck } from "./health-check";
+import { type Members, memberAt } from "./read";
+
+/**
+ * Registers a new member without a vote. It will start on the template that the workload has now, also in the middle of a change
+ * of TLS. Returns what there is to wait for; undefined if it is registered.
+ */
+export async function addLearner(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
+  const { cluster } = health;
+  const { etcd } = cluster.ports;
+  const obstacle = await health.problem();
+  if (obstacle) return obstacle;
+  health.forget();
+  // While a downgrade is enabled, etcd lets no new member join. The walk enables it again if it is still needed.
+  const own = others(found, ordinal).filter(({ ready }) => ready);
+  if (own.length > 0)
+    await cluster.askAny(own, async (address) => {
+      const { downgradeTo } = await etcd.versions(address, CALL_DEADLINE_MS);
+      if (downgradeTo !== undefined) await etcd.setDowngrade(address, undefined, CALL_DEADLINE_MS);
+    });
+  const url = peerUrl(cluster.spec, ordinal, peerScheme(stageOf(found.workload.templateAnnotations) ?? PLAIN));
+  await cluster.askAny(own, (address) => etcd.addLearner(address, url, CALL_DEADLINE_MS));
+  return undefined;
+}
+
+/** Lets the process of a new member join the cluster. Returns why it has not joined yet. */
+export async function letJoin(
+  cluster: KubeCluster,
+  ordinal: number,
+  { pods, members }: Pick<Members, "pods" | "members">,
+): Promise<string> {
+  const isAdmitted = await admitMember(cluster, ordinal, members);
+  const pod = pods.find((each) => each.ordinal === ordinal);
+  // A pod that was there before could not join, and Kubernetes would wait for minutes before the next attempt.
+  if (pod && isAdmitted) await cluster.ports.kube.evict(cluster.spec.namespace, pod.name, pod.uid);
+  return notJoined(pod);
+}
+
+export function notJoined(pod: LivePod | undefined): string {
+  return `its process has not joined the cluster yet${pod?.trouble ? ` (${pod.trouble})` : ""}`;
+}
+
+/** Gives a vote to a learner that has caught up. Returns what there is to wait for; undefined if it votes. */
+export async function promote(health: HealthCheck, ordinal: number, found: Members): Promise<string | undefined> {
+  const { cluster } = health;
+  const obstacle = (await health.problem()) ?? (await lagOf(cluster, ordinal, found));
+  if (obstacle) return obstacle;
+  health.forget();
+  const { id } = memberAt(cluster, ordinal, found.members)!;
+  await cluster.askAny(others(found, ordinal), (address) => cluster.ports.etcd.promote(address, id, CALL_DEADLINE_MS));
+  return undefined;
+}
+
+function others({ pods }: Members, ordinal: number): LivePod[] {
+  return pods.filter((pod) => pod.ordinal !== ordinal);
+}
+
+/** How far a learner is behind the leader; undefined if it has caught up. */
+async function lagOf(
+  cluster: Cluster,
+  ordinal: number,
+  { pods, leader: name }: Pick<Members, "pods" | "leader">,
+): Promise<string | undefined> {
+  const learner = pods.find((pod) => pod.ordinal === ordinal);
+  const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
+  if (!learner || !leader)
+    return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${wordsFor(cluster.spec).pod}`;
+  // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
+  if (cluster.spec.auth) return learner.exit ? withAdvice(cluster.spec, learner) : undefined;
+  const { raftIndex } = await cluster.status(leader);
+  // Its pod is not Ready before its promotion.
+  const answer = await cluster.status(learner).catch((error: unknown) => expected(error, "no-answer").message);
+  if (typeof answer === "string") return withAdvice(cluster.spec, learner, answer);
+  const { appliedIndex } = answer;
+  return appliedIndex < raftIndex ? `it has applied ${appliedIndex} of the leader's ${raftIndex} entries` : undefined;
+}

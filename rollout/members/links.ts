@@ -1,0 +1,58 @@
+import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
+import type { Cluster } from "../cluster";
+import { expected } from "../ports";
+import type { Verdict, Voter } from "./gate";
+
+/**
+ * Agreeing on a leader proves only the connections to that leader. Two followers that were restarted shortly after each other
+ * have none until DNS caches forget the old address of one of them.
+ */
+function followers({ voters = [], leaderId }: Verdict): Voter[] {
+  return voters.filter(({ id }) => id !== leaderId);
+}
+
+type Pair = [Voter, Voter];
+
+function pairsOf(voters: Voter[]): Pair[] {
+  return voters.flatMap((a, index) => voters.slice(index + 1).map((b): Pair => [a, b]));
+}
+
+const has = (pair: Pair, name: string): boolean => pair.some(({ pod }) => pod.name === name);
+
+/** Which voters this one is not connected to; undefined if there are none. */
+export function missingLinksOf(cluster: Cluster, verdict: Verdict, name: string): Promise<string | undefined> {
+  const pairs = pairsOf(followers(verdict)).filter((pair) => has(pair, name));
+  return missingLinks(cluster, pairs);
+}
+
+/** Which of the other voters are not connected to each other; undefined if all are. */
+export function missingLinksWithout(cluster: Cluster, verdict: Verdict, name: string): Promise<string | undefined> {
+  const pairs = pairsOf(followers(verdict)).filter((pair) => !has(pair, name));
+  return missingLinks(cluster, pairs);
+}
+
+/** A member that somebody else has set up may have no port for metrics. */
+function reportsPeers({ pod }: Voter): boolean {
+  return (pod.annotations[TEMPLATE_HASH] ?? FOREIGN_TEMPLATE) !== FOREIGN_TEMPLATE;
+}
+
+/** Messages flow both ways if either member can dial the other, and then only that one reports the connection. */
+async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | undefined> {
+  const asked = [...new Set(pairs.flat())].filter(reportsPeers);
+  let peers: string[][];
+  try {
+    peers = await Promise.all(asked.map(({ pod }) => cluster.peers(pod)));
+  } catch (error) {
+    return `the connections between the members are not known (${expected(error, "no-answer").message})`;
+  }
+  const sees = (a: Voter, b: Voter): boolean => peers[asked.indexOf(a)]?.includes(b.id) ?? false;
+  const missing = pairs.filter(([a, b]) => [a, b].some(reportsPeers) && !sees(a, b) && !sees(b, a));
+  if (missing.length === 0) return undefined;
+  const texts = missing.map((pair) =>
+    pair
+      .map(({ pod }) => pod.name)
+      .sort()
+      .join(" and "),
+  );
+  return `there is no connection between ${texts.sort().join(", or between ")}. After a restart, a DNS cache can delay it; if this lasts, check DNS and the network between their peer ports`;
+}

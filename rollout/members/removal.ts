@@ -1,0 +1,65 @@
+import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
+import { type LivePod, type Member, tolerate } from "../ports";
+import type { Verdict } from "./gate";
+import type { HealthCheck } from "./health-check";
+
+export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
+  /** Absent: it has none, or its machine does not answer. */
+  pod: LivePod | undefined;
+  /** Whether the cluster's Service sends clients to it. */
+  isBehindService?: boolean;
+}
+
+/**
+ * Removes a member from the cluster. A voter may be down, but all others must be healthy. A learner changes no majority.
+ *
+ * @param pods Those through which the call may go.
+ * @returns What there is to wait for; undefined if it is removed.
+ */
+export async function removeMember(health: HealthCheck, member: Leaving, pods: LivePod[]): Promise<string | undefined> {
+  const { cluster } = health;
+  const obstacle = member.isLearner ? undefined : await prepare(health, member);
+  if (obstacle) return obstacle;
+  health.forget();
+  const others = pods.filter(({ name }) => name !== member.name);
+  await cluster.askAny(others, (address) => cluster.ports.etcd.removeMember(address, member.id, CALL_DEADLINE_MS));
+  return undefined;
+}
+
+async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: Leaving): Promise<string | undefined> {
+  if (pod?.ready && !pod.terminating && (await answers(health.cluster, pod))) {
+    const verdict = await health.askWithout(name);
+    if (typeof verdict === "string") return verdict;
+    if (verdict.leaderId === id) return `${name} has just become the leader`;
+    if (!isBehindService || !keepsQuorumWithout(verdict, id)) return undefined;
+    await drain(health, pod);
+  }
+  const verdict = await health.ask(name);
+  return typeof verdict === "string" ? verdict : undefined;
+}
+
+function keepsQuorumWithout({ members, voters = [] }: Verdict, id: string): boolean {
+  return 2 * voters.filter((voter) => voter.id !== id).length > members.filter(({ isLearner }) => !isLearner).length;
+}
+
+/**
+ * A removed member fails the requests of its clients until its process ends. A pod that is stopped leaves the Service first, and
+ * then tells its clients to reconnect. A disruption budget that stays exhausted does not prevent the removal.
+ */
+async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
+  const { cluster } = health;
+  const isKept = await lastingProblem(cluster.ports.clock, async () => {
+    if (await health.problem()) return true;
+    return (await cluster.platform.members.restart(cluster.spec, pod)) === "blocked" || undefined;
+  });
+  health.forget();
+  if (isKept) return;
+  await cluster.wait(`the clients of ${pod.name} to move to other members`, async () => {
+    const [pods, isServing] = await Promise.all([cluster.allPods(), answers(cluster, pod)]);
+    return isServing && pods.some(({ uid }) => uid === pod.uid) ? "it has not stopped yet" : { done: undefined };
+  });
+}
+
+async function answers(cluster: Cluster, pod: LivePod): Promise<boolean> {
+  return (await cluster.status(pod).catch(tolerate("no-answer"))) !== undefined;
+}

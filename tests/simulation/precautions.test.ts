@@ -5,6 +5,7 @@ import * as placeholders from "../../rollout/certificates/placeholders";
 import * as serving from "../../rollout/certificates/served";
 import type { Cluster } from "../../rollout/cluster/cluster";
 import * as gates from "../../rollout/members/gate";
+import * as links from "../../rollout/members/links";
 import * as stages from "../../rollout/walk/stages";
 import * as turns from "../../rollout/walk/turns";
 import * as bundles from "../../rollout/x509/trust";
@@ -17,6 +18,10 @@ jest.mock("../../rollout/walk/stages", () => ({
 }));
 jest.mock("../../rollout/members/gate", () => ({
   ...jest.requireActual("../../rollout/members/gate"),
+  __esModule: true,
+}));
+jest.mock("../../rollout/members/links", () => ({
+  ...jest.requireActual("../../rollout/members/links"),
   __esModule: true,
 }));
 jest.mock("../../rollout/walk/turns", () => ({ ...jest.requireActual("../../rollout/walk/turns"), __esModule: true }));
@@ -91,6 +96,18 @@ describe("the engine with one of its precautions taken out", () => {
       () => ["evaluateGate", "evaluateGateFor"].map((name) => jest.spyOn(gates, name).mockImplementation(openGate)),
       drawn(["template"]),
       /is restarted while|was not reached/,
+    ],
+    [
+      "no look at the connections of the next leader",
+      () => jest.spyOn(links, "missingLinksOf").mockResolvedValue(undefined),
+      [{ ...undisturbed("template"), faults: [{ kind: "dns-cache", change: 0, call: 0 }] }],
+      /is made the leader while .* are not connected/,
+    ],
+    [
+      "no look at the connections of the members that remain",
+      () => jest.spyOn(links, "missingLinksWithout").mockResolvedValue(undefined),
+      [{ ...undisturbed("template"), replicas: 5, faults: [{ kind: "dns-cache", change: 0, call: 0 }] }],
+      /is restarted while .* are not connected/,
     ],
     [
       "no registration before the template",

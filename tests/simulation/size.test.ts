@@ -26,7 +26,7 @@ describe("the number of members is changed, and nothing interferes", () => {
         expect(planned.length).toBeGreaterThan(0);
         expect(recorded).toEqual(planned);
         // Members that stay are not restarted.
-        expect(evictions).toHaveLength(before);
+        expect(evictions.slice(before).filter((name) => Number(name.at(-1)) < replicas)).toEqual([]);
       }
       const again = await scenario.once(specOf(1));
       expect([...again.planned, ...again.recorded]).toEqual([]);

@@ -85,6 +85,7 @@ export class SimulatedEtcd implements EtcdPort {
     const { raft, pods } = this.world;
     const ordinal = raft.members.find((member) => member.id === id)?.ordinal;
     const pod = pods.find((each) => each.ordinal === ordinal);
+    this.world.onRemoving(id);
     raft.remove(id);
     // Its process ends, and does not start again.
     if (pod) this.world.crashContainer(pod);

@@ -49,6 +49,12 @@ export class Invariants {
     world.onWrongStart = (what) => this.fail(what);
     world.onEmptyStart = (what) => this.fail(what);
     world.onOldStopped = (name) => this.fail(`the pod of ${name} is deleted, which is still a member`);
+    world.onRemoving = (id) => {
+      const member = world.raft.voters.find((each) => each.id === id);
+      const pod = world.pods.find(({ name }) => name === member?.name);
+      if (pod?.ready && world.available(member))
+        this.checkLinks(`${pod.name} is removed`, (pair) => !pair.includes(pod.name));
+    };
     world.onLostLeaf = () => {
       this.ranOut = true;
     };
@@ -87,12 +93,17 @@ export class Invariants {
     const pod = this.world.pods.find((candidate) => candidate.name === name);
     if (!target || target.isLearner) return;
     if (this.isRefused(target)) return;
-    if (pod?.revision === this.world.workload?.observed.revision && !this.world.extraReadinessMs)
+    if (
+      pod?.revision === this.world.workload?.observed.revision &&
+      !this.world.extraReadinessMs &&
+      !this.isToLeave(target)
+    )
       this.fail(`${name} is restarted although it is on the newest revision`);
     for (const other of this.takenDown) {
       if (other !== target) this.fail(`${name} is restarted while ${other.name}, restarted before, is not back`);
     }
     if (this.world.available(target)) {
+      if (pod?.ready) this.checkLinks(`${name} is restarted`, (pair) => !pair.includes(name));
       for (const other of raft.voters) {
         if (other !== target && this.outageWasKnown(other)) {
           this.fail(`${name} is healthy and is restarted while ${other.name} is unavailable`);
@@ -107,6 +118,7 @@ export class Invariants {
     const { raft, disturbedAt } = this.world;
     this.noteAvailability();
     this.defragmentations.push(name);
+    this.checkLinks(`${name} is defragmented`, (pair) => !pair.includes(name));
     for (const other of raft.voters)
       if (other.name !== name && this.outageWasKnown(other))
         this.fail(`${name} is defragmented while ${other.name} is unavailable`);
@@ -127,6 +139,24 @@ export class Invariants {
 
   moved(from: string, to: string): void {
     this.moves.push({ from, to });
+    this.checkLinks(`${to} is made the leader`, (pair) => pair.includes(to));
+  }
+
+  /** These pairs of running voters are connected. Members of another StatefulSet do not tell it of each other. */
+  private checkLinks(deed: string, matters: (pair: string[]) => boolean): void {
+    const { raft, disturbedAt = 0 } = this.world;
+    if (this.world.now() - disturbedAt <= UNKNOWABLE_MS) return;
+    const up = raft.voters.filter((voter) => voter.process?.servingFrom <= this.world.now() && !this.isRefused(voter));
+    for (const [index, a] of up.entries())
+      for (const b of up.slice(index + 1))
+        if (matters([a.name, b.name]) && !(a.isOld && b.isOld) && !raft.linked(a, b))
+          this.fail(`${deed} while ${a.name} and ${b.name} are not connected`);
+  }
+
+  /** Such a member is stopped before it is removed. */
+  private isToLeave({ name, ordinal }: RaftMember): boolean {
+    const { data, workload } = this.world;
+    return ordinal >= data.update?.spec.replicas || workload?.isReplacingMember(name) === true;
   }
 
   /** The first time that a promise is broken is the one that tells something. */
@@ -184,6 +214,9 @@ export class Invariants {
     if (this.majoritySince === undefined) return;
     // Members that refuse each other are what an update repairs.
     if (raft.members.some((member) => this.isRefused(member))) this.majoritySince = now;
+    // A DNS cache alone is no excuse: the engine must wait for it.
+    const { network, disturbedAt } = this.world;
+    if (network.isCut || (network.isStale && now - disturbedAt <= network.dnsCacheMs)) this.majoritySince = now;
     const stalled = now - Math.max(this.majoritySince, raft.lastCommitAt);
     if (stalled > LONGEST_STALL_MS) this.fail("a majority of the members runs, but nothing can be written");
   }

@@ -39,6 +39,8 @@ export interface Pod {
   phase: "waiting" | "running" | "terminating";
   ready: boolean;
   trouble?: string;
+  /** Kubernetes keeps it while the container runs again. */
+  lastExit?: string;
   /** The kubelet says Ready no earlier than this. */
   readyFrom: number;
   /** Since when the probe has failed. */
@@ -123,6 +125,10 @@ export class Workload {
 
   get isReplacing(): boolean {
     return "pulumi-etcd/replacing" in this.records;
+  }
+
+  isReplacingMember(name: string): boolean {
+    return this.records["pulumi-etcd/replacing"]?.includes(`"${name}`) ?? false;
   }
 
   record(fieldManager: string, { metadata: { annotations = {} } }: KubeObject): void {

@@ -1,6 +1,7 @@
 import { clientUrl, type EtcdSpec, memberName, minorOf, peerUrl } from "../../config";
 import type { Stage } from "../../manifests";
 import { Failure } from "../../rollout/ports";
+import type { Network } from "./network";
 import type { Durations } from "./timeline";
 import { ClusterVersions, type MemberVersion, type VersionedData } from "./versions";
 
@@ -76,6 +77,7 @@ export class Raft {
     private readonly spec: EtcdSpec,
     private readonly handshakes: Handshakes,
     private readonly durations: Durations,
+    private readonly network: Network,
   ) {
     this.versions = new ClusterVersions(spec.version, durations);
     this.versions.snapshot = () => {
@@ -209,7 +211,7 @@ export class Raft {
 
   private demandHealthy(members: RaftMember[], least: number): void {
     const { leader } = this;
-    const there = members.filter((member) => leader && this.linked(leader, member));
+    const there = members.filter((member) => leader && (member === leader || this.reaches(leader, member)));
     if (there.length < least) throw new Failure("no-answer", "etcdserver: unhealthy cluster");
   }
 
@@ -228,7 +230,7 @@ export class Raft {
     this.leavesTurn = undefined;
   }
 
-  /** Whether `from` can open a connection to `to`. */
+  /** Whether `from` can open a connection to `to`, if the network lets it. */
   canDial(from: RaftMember, to: RaftMember): boolean {
     const pair = from.ordinal * 100 + to.ordinal;
     this.dials[pair] ??= this.dial(from, to);
@@ -256,7 +258,7 @@ export class Raft {
   }
 
   reaches(from: RaftMember, to: RaftMember): boolean {
-    return this.canDial(from, to) || this.isOpen(from, to);
+    return (this.canDial(from, to) || this.isOpen(from, to)) && this.network.carries(from.ordinal, to.ordinal);
   }
 
   /** Certificates are looked at when a connection is made: those between processes that run now outlive other leaves. */

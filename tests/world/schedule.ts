@@ -62,6 +62,9 @@ const KINDS: Record<FaultKind, number> = {
   "pod-deleted": 2,
   "pods-replaced": 1,
   "volume-lost": 1,
+  "dns-cache": 5,
+  "link-cut": 3,
+  "first-start-fails": 2,
   "leader-change": 2,
   "leader-at-eviction": 1,
   "late-readiness": 2,
@@ -102,7 +105,10 @@ const habits = fc.constantFrom<Habits>(
 
 /** `elsewhere`: whether a third state may be asked for after a kill. */
 export const schedule = (changes: Change[], elsewhere = false): fc.Arbitrary<Schedule> =>
-  anySchedule(changes, elsewhere).map((found) => ({ ...found, faults: found.faults.filter(fits(found)) }));
+  anySchedule(changes, elsewhere).map((found) => ({ ...found, faults: found.faults.filter(fits(found)).map(early) }));
+
+/** A DNS cache is there before the update. */
+const early = (fault: Fault): Fault => (fault.kind === "dns-cache" ? { ...fault, change: 0, call: 0 } : fault);
 
 /**
  * Not covered: so many months in a move between sources of certificates that the CA of an issuer gets another key before

@@ -12,6 +12,7 @@ import { nextGivenRenewal, renewGiven } from "./given";
 import { Jobs } from "./jobs";
 import { KUBELET_SYNC_MS, Kubelet } from "./kubelet";
 import { accepts, nextTurnOf } from "./leaves";
+import { Network } from "./network";
 import { OldSet } from "./old-set";
 import { People } from "./people";
 import { type Pod, secretsOf, variablesOf, Workload } from "./pods";
@@ -50,6 +51,7 @@ export class World {
   readonly timeline: Timeline;
   readonly durations: Durations;
   readonly raft: Raft;
+  readonly network: Network;
   readonly certManager: CertManager;
   readonly kubelet = new Kubelet(this);
   readonly volumes = new Volumes(this);
@@ -106,6 +108,8 @@ export class World {
   onLostLeaf: () => void = () => {};
   /** Called when a pod of somebody else's StatefulSet is deleted whose member is still in the cluster. */
   onOldStopped: (name: string) => void = () => {};
+  /** Called before a member is removed from the cluster. */
+  onRemoving: (id: string) => void = () => {};
   /** Called after everything that happens. */
   onStep: () => void = () => {};
   private uid = 1;
@@ -121,7 +125,8 @@ export class World {
       accepted: (bundle: string, leaf: string | undefined) => accepts(bundle, leaf, this.now()),
       unchangedUntil: (leaf: string | undefined) => nextTurnOf(leaf, this.now()),
     };
-    this.raft = new Raft(spec, handshakes, this.durations);
+    this.network = new Network(this.timeline, () => this.raft.changed());
+    this.raft = new Raft(spec, handshakes, this.durations, this.network);
     this.certManager = new CertManager(
       (run, atLeastMs = 0) => this.timeline.after(Math.max(atLeastMs, this.durations.between(50, 3000)), run),
       () => this.now(),
@@ -188,6 +193,7 @@ export class World {
   deletePod(pod: Pod): void {
     this.stop(pod);
     pod.phase = "terminating";
+    this.network.podDeleted(pod.ordinal);
     this.timeline.after(this.durations.between(50, 4000), () => {
       this.pods = this.pods.filter((other) => other !== pod);
       this.volumes.release(pod.ordinal);
@@ -265,6 +271,7 @@ export class World {
       this.timeline.after(1000, () => this.start(pod));
       return;
     }
+    if (pod.trouble?.startsWith("Error")) pod.lastExit = pod.trouble;
     delete pod.trouble;
     this.kubelet.refreshFiles(pod);
     const now = this.now();
@@ -315,6 +322,7 @@ export class World {
         return "Error: error validating peerURLs: unmatched member";
       const refusal = this.raft.versions.refusesToJoin(this.versionOf(pod));
       if (refusal) return refusal;
+      if (this.network.refusedJoins-- > 0) return `Error: ${NOBODY_REACHED}`;
     } else if (member.lost) this.onEmptyStart(`${member.name} begins anew with an empty volume`);
     this.volumes.write(pod.ordinal, member.id);
     this.raft.begin(member, (stageOf(pod.template.metadata.annotations) ?? PLAIN).client === "tls" ? "https" : "http");
@@ -378,7 +386,8 @@ export class World {
     const member = this.member(pod);
     // A new member is not ready before its promotion.
     if (member?.joins) {
-      pod.trouble = "ContainersNotReady: container etcd runs, its startup probe has not succeeded yet";
+      const earlier = pod.lastExit ? `; last exit: ${pod.lastExit}` : "";
+      pod.trouble = `ContainersNotReady: container etcd runs, its startup probe has not succeeded yet${earlier}`;
       return;
     }
     if (member && this.raft.leaderSeenBy(member)) {

@@ -22,6 +22,8 @@ export type HostFaultKind =
   | "disk-lost" // or the whole machine is reimaged; not if that would lose acknowledged writes
   | "unit-edited" // somebody edits the service file of a host, and restarts the service
   | "folder-deleted" // somebody deletes a certificate or the trust bundle on a host
+  | "link-cut"
+  | "first-start-fails"
   | "leader-change"
   | "late-readiness";
 
@@ -215,6 +217,8 @@ export class HostFaults {
       this.invariants.ranOut = true;
       machine.deleteFolder(choice >> 2);
     }
+    if (kind === "link-cut") world.network.cutAny(world.raft.members, choice);
+    if (kind === "first-start-fails") world.network.refusedJoins = 1 + (choice % 30);
     if (kind === "late-readiness") world.extraReadinessMs = 1000 * (choice % 40);
     if (kind === "leader-change" && member && world.raft.leads(member) && member.stored >= world.raft.committed)
       world.raft.moveLeader(member);

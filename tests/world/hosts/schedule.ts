@@ -61,6 +61,8 @@ const KINDS: Record<HostFaultKind, number> = {
   "disk-lost": 3,
   "unit-edited": 1,
   "folder-deleted": 1,
+  "link-cut": 2,
+  "first-start-fails": 1,
   "leader-change": 2,
   "late-readiness": 1,
 };

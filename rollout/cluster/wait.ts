@@ -12,7 +12,7 @@ const SHORTEST_PAUSE_MS = 40;
 const WORK_INTERVAL_MS = 10_000;
 
 /** An ordinary step is over before its wait says what it waits for. A longer one repeats that. */
-const EXPLAIN = { afterMs: 8000, everyMs: 15_000 };
+const EXPLAIN = { afterMs: WORK_INTERVAL_MS, everyMs: 15_000 };
 
 /** Something that goes on, and that takes longer the more data there is. */
 export interface Work {

@@ -16,6 +16,8 @@ import { expected, type LivePod, type LiveWorkload, type Member, type MemberStat
 export interface Voter {
   id: string;
   pod: LivePod;
+  /** The members that it is connected to, if it was asked for them in the same round trip. */
+  peers?: Promise<string[]> | undefined;
 }
 
 export interface Verdict {
@@ -63,10 +65,15 @@ export async function evaluateGate(
   return judge(cluster, workload, pods, () => checkMembers(cluster, pods, { exempt, tolerated, removed }));
 }
 
-/** The same without exceptions, for pods that have just been read: it takes one round trip less. */
-export async function evaluateGateFor(cluster: Cluster, pods: LivePod[]): Promise<Verdict> {
+/**
+ * The same without exceptions, for pods that have just been read: it takes one round trip less. `withPeers`: so does the check
+ * of the connections that follows.
+ */
+export async function evaluateGateFor(cluster: Cluster, pods: LivePod[], withPeers = false): Promise<Verdict> {
   const checked = early(checkMembers(cluster, pods, { exempt: undefined, tolerated: [], removed: [] }));
-  return judge(cluster, await cluster.workload(), pods, () => checked);
+  const peers = new Map(withPeers ? pods.map((pod) => [pod, early(cluster.peers(pod))]) : []);
+  const verdict = await judge(cluster, await cluster.workload(), pods, () => checked);
+  return { ...verdict, voters: verdict.voters?.map((voter) => ({ ...voter, peers: peers.get(voter.pod) })) };
 }
 
 async function judge(

@@ -38,9 +38,9 @@ export class HealthCheck {
     const { last } = this;
     if (typeof verdict === "string" || !last || last.mayStop === name) return verdict;
     const missing = await missingLinksWithout(this.cluster, verdict, name);
-    if (missing) return missing;
-    last.mayStop = name;
-    return verdict;
+    if (missing) this.forget();
+    else last.mayStop = name;
+    return missing ?? verdict;
   }
 
   /** Takes a verdict that the caller has just got. */

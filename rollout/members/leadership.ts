@@ -24,8 +24,8 @@ export async function moveLeader(
   const leader = pod ?? from?.pod;
   if (!leader || !to) return `${heir} cannot take over`;
   const missing = await missingLinksOf(cluster, verdict, heir);
-  if (missing) return missing;
   health.forget();
+  if (missing) return missing;
   await cluster.ports.etcd.moveLeader(await cluster.address(leader), to.id, DEADLINE_MS);
   return undefined;
 }

@@ -35,9 +35,17 @@ export class MemberRestart {
     const seen = [await this.waitForPod(pod?.uid)];
     return cluster.wait("the cluster to be healthy", async () => {
       const ready = seen.pop();
-      const verdict = ready ? health.keep(await evaluateGateFor(cluster, ready)) : await health.ask();
+      const verdict = ready
+        ? health.keep(await evaluateGateFor(cluster, ready, this.linksMatter(ready)))
+        : await health.ask();
       return typeof verdict === "string" ? verdict : { done: verdict };
     });
+  }
+
+  /** Whether the next step will ask for connections between followers. With three members, only that of the leader does. */
+  private linksMatter(pods: LivePod[]): boolean {
+    const left = pods.filter(({ revision }) => revision !== this.revision).length;
+    return pods.length > 3 ? left > 0 : left === 1;
   }
 
   /** Every attempt repeats the checks, because an eviction can be blocked for minutes. */

@@ -42,7 +42,8 @@ test.each([
   const vitals = (now: number) => vitalsIn(now < 1000 ? metric : metric.replace(/1$/, "0"), "");
   const { waitFor, shown } = clusterWith({ vitals });
   expect(await waitFor(1200)).toBe("done");
-  expect([shown[0], shown.at(-1)]).toEqual([`db-1 ${doing} (10 s)`, `db-1 ${doing} (990 s)`]);
+  expect([shown[0], shown[98]]).toEqual([`db-1 ${doing} (10 s)`, `db-1 ${doing} (990 s)`]);
+  expect(shown.slice(99)).toEqual(Array(13).fill("waiting for it: not yet"));
   expect(await clusterWith({ vitals }).waitFor(1400)).toBe("DeadlineError: waited 1290 s for it: not yet");
 });
 

@@ -62,6 +62,8 @@ export const goTools: GoTool[] = [
     copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
     seconds: 600,
   },
+  // It needs a module with another path, and shares most packages with the programs above.
+  { name: "cert-manager-webhook", packages: { ".": "cert-manager-webhook" }, seconds: 30 },
   { name: "etcd", packages: etcdPackages(""), seconds: 60 },
   {
     name: "pulumi-language-nodejs",

@@ -103,7 +103,7 @@ export function toolNames(): string[] {
 export const pulumiTools = ["pulumi-language-nodejs", "pulumi", "pulumi-resource-tls"];
 
 /** Tools for the local cluster. */
-export const clusterTools = ["debian", "cluster", "etcd"];
+export const clusterTools = ["debian", "cluster", "cert-manager-webhook", "etcd"];
 
 /** Further tools for the tests. */
 export const testTools = [

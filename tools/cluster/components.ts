@@ -34,7 +34,8 @@ export function kubeApiserver(settings: Settings): Component {
     "etcd-servers": "http://127.0.0.1:2379",
     "service-cluster-ip-range": fixed.serviceSubnet,
     "authorization-mode": "Node,RBAC",
-    "enable-admission-plugins": "NodeRestriction",
+    // The second demands further rights of those who set owners, as on OpenShift.
+    "enable-admission-plugins": "NodeRestriction,OwnerReferencesPermissionEnforcement",
     "client-ca-file": inside.pki("ca.crt"),
     "tls-cert-file": inside.pki("apiserver.crt"),
     "tls-private-key-file": inside.pki("apiserver.key"),
@@ -97,6 +98,14 @@ export function services(): Component[] {
       root: inside.data("volumes"),
     }),
     go("cert-manager-controller", { kubeconfig: inside.pki("cert-manager.kubeconfig") }),
+    go("cert-manager-webhook", {
+      kubeconfig: inside.pki("cert-manager.kubeconfig"),
+      "secure-port": String(fixed.webhookPort),
+      // The node's certificate is valid for 127.0.0.1.
+      "tls-cert-file": inside.pki("kubelet-server.crt"),
+      "tls-private-key-file": inside.pki("kubelet-server.key"),
+      "metrics-listen-address": "0",
+    }),
   ];
 }
 

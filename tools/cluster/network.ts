@@ -6,7 +6,7 @@ import { UserError } from "../errors.ts";
 import type { ProcessIdentity } from "../process-identity.ts";
 import { cloneNumber, paths } from "./clone.ts";
 import { runInside } from "./keeper.ts";
-import { fixed, type Settings } from "./settings.ts";
+import { firstNode, fixed, type Settings } from "./settings.ts";
 
 /** Chooses the two addresses of the link between machine and cluster: a /30 in 10.213.0.0/16 without a route. */
 export async function chooseAddresses(): Promise<Pick<Settings, "hostAddress" | "nodeAddress">> {
@@ -54,6 +54,8 @@ export async function connect(keeper: ProcessIdentity, settings: Settings): Prom
     "ip link set uplink up",
     // Without a route, the kernel refuses Service addresses before kube-proxy's rules apply.
     `ip route add ${fixed.serviceSubnet} dev uplink`,
+    // A pod that dials the address of a former pod gets no answer, instead of an error at once.
+    `ip route add blackhole ${firstNode(settings).podSubnet}`,
     "echo 1 > /proc/sys/net/ipv4/ip_forward",
   ];
   await runInside(keeper, "sh", ["-euc", commands.join("\n")]);

@@ -11,6 +11,9 @@ export const fixed = {
 
   serviceSubnet: "10.96.0.0/16",
 
+  /** The default of cert-manager's webhook is the API server's port. */
+  webhookPort: 10260,
+
   cgroup: `pulumi-etcd-${cloneId}`,
   /** At most 15 characters. */
   hostInterface: `petcd-${cloneId}`,

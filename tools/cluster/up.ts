@@ -25,6 +25,7 @@ import { weighPods } from "./pod-weight.ts";
 import { apiServerReady, dnsAnswers, everythingWorks, nodeReady } from "./ready.ts";
 import { firstNode, fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
 import { start } from "./supervisor.ts";
+import { registerWebhook } from "./webhook.ts";
 import { makeWorker, startWorker } from "./workers.ts";
 
 export interface ClusterOptions {
@@ -131,6 +132,7 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   if (settings.ready) {
     await run(...foundation, ...kubernetes, ...components.services());
     await Promise.all([apiServerReady(settings), importImages(settings, keeper, node)]);
+    await registerWebhook(settings);
     if (petSets) await definePetSets();
     return;
   }
@@ -145,6 +147,7 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   await run(...kubernetes);
   await step("applying the StorageClass and the CRDs of cert-manager", applyObjects);
   await run(...components.services());
+  await step("trying cert-manager's webhook", () => registerWebhook(settings));
   await step("waiting for the node and for DNS", () => Promise.all([nodeReady(settings, node), dnsAnswers(settings)]));
   await step("trying a volume, a pod and a certificate", () => everythingWorks(settings));
   settings.ready = true;

@@ -1,5 +1,5 @@
 import { chosenFlags, type EtcdSpec } from "../../config";
-import { expected, type LivePod, type Member, type MemberAddress, tolerate } from "../ports";
+import { expected, type LivePod, type Member, type MemberAddress, type MemberStatus, tolerate } from "../ports";
 import { CALL_DEADLINE_MS, type Cluster } from "./cluster";
 
 /** The alarm that members have different data. Whichever member it names, all refuse clients and no pod is ready. */
@@ -24,8 +24,8 @@ export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise
   const pod = pods.find((_, index) => vitals[index]?.leads && vitals[index].alarm !== undefined);
   if (!pod) return undefined;
   try {
-    const { errors, version } = await cluster.status(pod);
-    const blamed = blamedIn(errors);
+    const { alarms, version } = await cluster.status(pod);
+    const blamed = blamedIn(alarms);
     if (blamed.length === 0) return undefined;
     const address = await cluster.address(pod);
     const members = await cluster.ports.etcd.memberList(address, CALL_DEADLINE_MS);
@@ -38,11 +38,9 @@ export async function readCorruption(cluster: Cluster, pods: LivePod[]): Promise
   }
 }
 
-/** The IDs that the alarm names in the errors of a status. etcd prints them in decimal, and leaves 0 out. */
-export function blamedIn(errors: string[]): string[] {
-  return errors
-    .filter((error) => /\balarm:\s*CORRUPT/.test(error))
-    .map((error) => BigInt(/memberID:\s*(\d+)/.exec(error)?.[1] ?? 0).toString(16));
+/** The IDs that the alarm names. */
+export function blamedIn(alarms: MemberStatus["alarms"]): string[] {
+  return alarms.filter(({ name }) => name === CORRUPT).map(({ member }) => member);
 }
 
 /** The periodic check, and every check of 3.5, blames a member that differs from the leader, even if the leader is damaged. */

@@ -1,6 +1,7 @@
 import { memberName, peerUrl } from "../../config";
 import {
   type Cluster,
+  CORRUPT,
   corruptionText,
   early,
   isOnHosts,
@@ -24,6 +25,8 @@ export interface Verdict {
   open: boolean;
   /** Why the gate is shut, one line for each reason, with the member's name. */
   reasons: string[];
+  /** The alarms among them, each with one line. */
+  alarms?: string[];
   members: Member[];
   /** Name of the leader. */
   leader?: string;
@@ -93,7 +96,7 @@ async function judge(
 
 async function checkMembers(cluster: Cluster, pods: LivePod[], exceptions: Exceptions): Promise<Verdict> {
   const corruption = await readCorruption(cluster, pods);
-  if (corruption) return { ...shut([corruptionText(corruption)]), isLasting: true };
+  if (corruption) return { ...shut([corruptionText(corruption)]), alarms: [CORRUPT], isLasting: true };
   const podReasons = checkPods(cluster, pods, [exceptions.exempt, ...exceptions.removed]);
   if (podReasons.length > 0) return shut(podReasons);
   try {
@@ -157,14 +160,18 @@ async function checkVoters(
   const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no ${wordsFor(cluster.spec).pod}`);
   const asked = named.flatMap(({ pod }) => (pod && pod.name !== exempt ? [pod] : []));
   const first = await awaitStatuses(asked, statuses, reasons);
-  const leader = agree(first, reasons, tolerated);
-  if (reasons.length > 0 || !leader) return { open: false, reasons, members };
+  const leader = agree(first, reasons);
+  const shutting = (names: string[]): string[] => [...new Set(names)].filter((name) => !tolerated.includes(name));
+  const reported = shutting(first.flatMap(({ status }) => status.alarms.map(({ name }) => name)));
+  reasons.push(...reported.map(raised));
+  if (reasons.length > 0 || !leader) return { open: false, reasons, members, alarms: reported };
   const commit = first.find(({ status }) => status.id === leader)?.status.raftIndex ?? 0n;
   await checkCaughtUp(cluster, first, commit, reasons);
-  reasons.push(...(await alarms).filter((alarm) => !tolerated.includes(alarm)).map(raised));
+  const listed = shutting(await alarms);
+  reasons.push(...listed.map(raised));
   const leaderName = named.find(({ voter }) => voter.id === leader)?.pod?.name;
   const found = { members, leaderId: leader, voters: first.map(({ pod, status }) => ({ id: status.id, pod })) };
-  return { open: reasons.length === 0, reasons, ...found, ...(leaderName && { leader: leaderName }) };
+  return { open: reasons.length === 0, reasons, alarms: listed, ...found, ...(leaderName && { leader: leaderName }) };
 }
 
 /**
@@ -205,7 +212,7 @@ async function awaitStatuses(
 }
 
 /** All voters must report the same leader and term, and no error. Returns the leader's member ID. */
-function agree(answers: Answer[], reasons: string[], tolerated: string[]): string | undefined {
+function agree(answers: Answer[], reasons: string[]): string | undefined {
   const [head] = answers;
   if (!head) return undefined;
   for (const { pod, status } of answers) {
@@ -213,12 +220,7 @@ function agree(answers: Answer[], reasons: string[], tolerated: string[]): strin
     else if (status.leader !== head.status.leader || status.term !== head.status.term) {
       reasons.push(`${pod.name} and ${head.pod.name} disagree on leader or term`);
     }
-    for (const error of status.errors) {
-      // Every member reports every alarm, with the ID of the member that raised it.
-      const [, alarm] = /\balarm:(\w+)/.exec(error) ?? [];
-      if (!alarm) reasons.push(`${pod.name}: reports ${error}`);
-      else if (!tolerated.includes(alarm) && !reasons.includes(raised(alarm))) reasons.push(raised(alarm));
-    }
+    reasons.push(...status.errors.map((error) => `${pod.name}: reports ${error}`));
   }
   return head.status.leader;
 }

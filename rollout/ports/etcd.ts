@@ -44,6 +44,9 @@ export interface MemberStatus {
   appliedIndex: bigint;
   isLearner: boolean;
   version: string;
+  /** Every member reports every alarm. `member`: ID of the one that it names; `0` if etcd cannot tell. */
+  alarms: { name: string; member: string }[];
+  /** Its other errors, for people. */
   errors: string[];
   /** Size of the database file, in bytes. */
   size?: number;

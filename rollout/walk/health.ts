@@ -1,7 +1,7 @@
 import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal, wordsFor } from "../cluster";
 import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
-import { evaluateGate, NO_SPACE } from "../members";
+import { evaluateGate, NO_SPACE, type Verdict } from "../members";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
 
@@ -11,8 +11,8 @@ import { isCutOff } from "./next-step";
  * alarms that the update itself ends.
  */
 export async function refuseUnhealthy(cluster: Cluster, leaving?: string[], tolerated: string[] = []): Promise<void> {
-  const reasons = await lastingProblem(cluster.ports.clock, () => whatShuts(cluster, leaving, tolerated));
-  if (reasons) throw new Refusal([unhealthy(cluster.spec, reasons)]);
+  const verdict = await lastingProblem(cluster.ports.clock, () => whatShuts(cluster, leaving, tolerated));
+  if (verdict) throw new Refusal([unhealthy(cluster.spec, verdict)]);
 }
 
 /** Why the gate is shut; undefined if it is open, or if the update itself opens it. */
@@ -20,7 +20,7 @@ async function whatShuts(
   cluster: Cluster,
   leaving: string[] | undefined,
   tolerated: string[],
-): Promise<string[] | undefined> {
+): Promise<Verdict | undefined> {
   const { spec } = cluster;
   const latest = await observe(cluster);
   const down = memberStates(spec, latest).filter(({ ready }) => !ready);
@@ -32,24 +32,24 @@ async function whatShuts(
   if (await waitsForCertificate(cluster, latest.pods)) return undefined;
   // If one member is down, the update may be what fixes it.
   const exempt = leaving ? down.find(({ name }) => name === leaving[0])?.name : await fixedByRestart(cluster, down);
-  const { open, reasons } = await evaluateGate(cluster, exempt, tolerated);
-  return open ? undefined : reasons;
+  const verdict = await evaluateGate(cluster, exempt, tolerated);
+  return verdict.open ? undefined : verdict;
 }
 
-function unhealthy(spec: EtcdSpec, reasons: string[]): ConfigProblem {
+function unhealthy(spec: EtcdSpec, verdict: Verdict): ConfigProblem {
   return {
     path: "etcd:name",
     value: spec.name,
-    rule: `members cannot be restarted, defragmented, added or removed while the cluster is not healthy: ${reasons.join("; ")}`,
-    fix: fixFor(spec, reasons),
+    rule: `members cannot be restarted, defragmented, added or removed while the cluster is not healthy: ${verdict.reasons.join("; ")}`,
+    fix: fixFor(spec, verdict),
   };
 }
 
-function fixFor(spec: EtcdSpec, reasons: string[]): string {
-  if (reasons.every((reason) => reason.includes(NO_SPACE)))
+function fixFor(spec: EtcdSpec, { reasons, alarms = [], seen }: Verdict): string {
+  if (reasons.length === 1 && alarms.includes(NO_SPACE))
     return "Set etcd:maintenance.defragment to a new value in an update of its own, then run this update again";
-  if (reasons.some((reason) => reason.includes(CORRUPT))) return "Do that first, then run this update again";
-  if (!spec.tls && reasons.some((reason) => /secret "\S+" not found/.test(reason)))
+  if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";
+  if (!spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
     return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
   return `Fix these members first (${wordsFor(spec).inspection}), then run the update again`;
 }

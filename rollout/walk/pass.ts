@@ -10,7 +10,7 @@ import {
 } from "../cluster";
 import { fixedByRestart } from "../data";
 import { HealthCheck, moveLeader, type Verdict } from "../members";
-import type { ConditionType, LivePod, LiveWorkload, Member } from "../ports";
+import { type ConditionType, expected, type LivePod, type LiveWorkload, type Member } from "../ports";
 import { type MemberState, memberStates } from "./member-states";
 import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
 import { type Pass, StepWording } from "./plan";
@@ -110,7 +110,10 @@ export class PassWalker {
     const [workload, pods] = await Promise.all([this.cluster.workload(), this.cluster.pods()]);
     const asked: Asked = await this.cluster.members(pods).then(
       (members) => ({ members }),
-      (error: Error) => (pods.some(({ ready }) => ready) ? { silence: error.message } : {}),
+      (error) => {
+        const { message } = expected(error, "no-answer");
+        return pods.some(({ ready }) => ready) ? { silence: message } : {};
+      },
     );
     return this.lookOf({ workload, pods }, asked);
   }

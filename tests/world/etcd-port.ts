@@ -1,4 +1,5 @@
 import { minorOf } from "../../config";
+import { statusErrors } from "../../rollout/adapters/etcd/status-errors";
 import {
   type AccountChange,
   type Authentication,
@@ -50,7 +51,7 @@ export class SimulatedEtcd implements EtcdPort {
       appliedIndex: BigInt(Math.min(member.stored, raft.committed)),
       isLearner: member.isLearner,
       version: process.version,
-      errors: [...(leader ? [] : ["etcdserver: no leader"]), ...this.alarmErrors()],
+      ...statusErrors([...(leader ? [] : ["etcdserver: no leader"]), ...this.alarmErrors()]),
     };
   }
 

@@ -28,6 +28,7 @@ import { Pages } from "./pages";
 import { PeerHistory } from "./peers";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
+import { statusErrors } from "./status-errors";
 import { compact, disarm, GET, nameOf, statusStorage } from "./storage";
 import { isDenial, Tokens } from "./tokens";
 import { clusterVersion, setDowngrade, statusVersions } from "./versions";
@@ -88,7 +89,7 @@ export class EtcdAdapter implements EtcdPort {
         appliedIndex: BigInt(answer.raftAppliedIndex),
         isLearner: answer.isLearner,
         version: answer.version,
-        errors: answer.errors,
+        ...statusErrors(answer.errors),
         size: Number(answer.dbSize),
       };
     });

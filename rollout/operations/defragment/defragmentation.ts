@@ -9,7 +9,7 @@ import {
   untilAnswered,
 } from "../../cluster";
 import { evaluateGate, HealthCheck, moveLeader, NO_SPACE } from "../../members";
-import type { LivePod } from "../../ports";
+import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
 import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, type Task } from "./plan";
@@ -139,9 +139,8 @@ export class Defragmentation {
     const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
     const failure = await untilAnswered(this.cluster, call, `${member} defragments its database`).then(
       () => undefined,
-      (error: Error) => error,
+      (error) => expected(error, ...ANY_FAILURE),
     );
-    if (failure instanceof FatalError) throw failure;
     // If the call times out or its connection breaks, the member goes on, and answers when it is done.
     const after = await this.cluster.wait(`${member} to answer again`, answer, followingMembers(this.cluster, member));
     if (failure && after.defragmentations <= before.defragmentations) throw failure;

@@ -6,11 +6,12 @@ import {
   type KubeCluster,
   MOST_MEMBERS,
   ordinalOf,
+  overdue,
   type StepwiseChange,
 } from "../../cluster";
 import { markLeft } from "../../data";
 import { HealthCheck, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
-import type { ConditionType, LivePod } from "../../ports";
+import { type ConditionType, type LivePod, tolerate } from "../../ports";
 import { hasVoted } from "./resumption";
 import {
   leaderOf,
@@ -60,8 +61,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     try {
       return await cluster.wait("the old members to be healthy", check, { deadlineMs: PATIENCE_MS });
     } catch (error) {
-      if (error instanceof FatalError) throw error;
-      const { message } = error as Error;
+      const { message } = overdue(error);
       if ((await hasVoted(cluster)) || (await cluster.allPods()).some(({ ready }) => ready))
         throw cannotLeave(cluster.spec, message, "Bring all old members back, and run this again");
       cluster.ports.report.warn?.(
@@ -80,7 +80,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
       const ordinal = ordinalOf(cluster.spec, member);
       const name = ordinal === undefined ? member.name || member.id : memberName(cluster.spec, ordinal);
       const pod = pods.find((each) => each.name === name && !each.terminating);
-      const status = pod && (await cluster.status(pod).catch(() => undefined));
+      const status = pod && (await cluster.status(pod).catch(tolerate("no-answer")));
       return { ...member, name, ordinal, status: status?.id === member.id ? status : undefined };
     });
     return { pods, members: await Promise.all(members) };
@@ -97,7 +97,8 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     if (!leader) return "no member leads";
     for (const { name } of old) {
       const status = await this.cluster.status(pods.find((pod) => pod.name === name)!);
-      const error = status.errors.find((each) => !each.includes(NO_SPACE));
+      const alarm = status.alarms.find((each) => each.name !== NO_SPACE);
+      const error = alarm ? `the alarm ${alarm.name}` : status.errors[0];
       if (error) return `${name} reports ${error}`;
       if (status.leader !== leader.id || status.appliedIndex < leader.status!.raftIndex)
         return `${name} is behind the leader`;
@@ -151,7 +152,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
 
 function farewell({ migrate }: EtcdSpec, old: Participant[]): string {
   const names = old.map(({ name }) => name).sort();
-  const isFull = old.some(({ status }) => status?.errors.some((error) => error.includes(NO_SPACE)));
+  const isFull = old.some(({ status }) => status?.alarms.some(({ name }) => name === NO_SPACE));
   const alarm = isFull ? `. The alarm ${NO_SPACE} is still raised (etcdctl alarm disarm)` : "";
   return `the migration is given up: StatefulSet ${migrate!.statefulSet} has the data, and all clients must use it. Its members are now: ${names.join(", ")}${alarm}`;
 }

@@ -28,8 +28,8 @@ export function firstOf(spec: EtcdSpec, { first }: Restore): number {
 
 /** Every member reports the alarm, whichever has raised it. */
 async function isBlamed(cluster: Cluster, pod: LivePod, { id }: Vitals): Promise<boolean> {
-  const { errors = [] } = (await cluster.status(pod).catch(tolerate("no-answer"))) ?? {};
-  return blamedIn(errors).includes(id);
+  const { alarms = [] } = (await cluster.status(pod).catch(tolerate("no-answer"))) ?? {};
+  return blamedIn(alarms).includes(id);
 }
 
 /** Positive if `a` has newer data than `b`. Users and leases change without a new revision. */

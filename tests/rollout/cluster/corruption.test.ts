@@ -1,3 +1,4 @@
+import { statusErrors } from "../../../rollout/adapters/etcd/status-errors";
 import { corruptionText } from "../../../rollout/cluster/corruption";
 import { dataSize } from "../../../rollout/cluster/work";
 import { readSurvivors } from "../../../rollout/operations/restore/survivors";
@@ -21,7 +22,7 @@ test("a recovery distrusts only the member that the alarm blames", async () => {
     vitals: async ({ ordinal }) => ({ id: String(ordinal + 1), alarm: "CORRUPT" }),
     status: async ({ ordinal }) => {
       if (ordinal === 2) throw new Failure("no-answer", "no answer");
-      return { errors: ["memberID:2 alarm:CORRUPT "] };
+      return statusErrors(["memberID:2 alarm:CORRUPT "]);
     },
   };
   const survivors = await readSurvivors({ hasVolume: async () => true }, cluster, { members: 3 });

@@ -1,5 +1,5 @@
-import { DeadlineError, FatalError, waitFor } from "../../../rollout/cluster/wait";
-import { type Clock, Failure } from "../../../rollout/ports";
+import { DeadlineError, FatalError, overdue, waitFor } from "../../../rollout/cluster/wait";
+import { type Clock, Failure, type FailureKind } from "../../../rollout/ports";
 
 function clock(): Pick<Clock, "monotonic" | "sleep"> & { slept: number[] } {
   let now = 0;
@@ -82,4 +82,19 @@ test("a failed call to Kubernetes is shown once, and a member that is not ready 
     return outcome;
   });
   expect(shown).toEqual(["trying again: Unreachable"]);
+});
+
+test("a programming error ends a wait at once", async () => {
+  const clock = { monotonic: () => 0, sleep: () => Promise.reject(new Error("it has waited")) };
+  const look = () => Promise.reject(new TypeError("a bug"));
+  await expect(waitFor({ clock, deadlineMs: 1000, what: "x" }, look)).rejects.toThrow(TypeError);
+});
+
+test("a wait that ends during an outage does not count as overdue", async () => {
+  const ending = (kind: FailureKind): Promise<unknown> =>
+    waitFor({ clock: { monotonic: () => 0 }, deadlineMs: 0, what: "x" }, () =>
+      Promise.reject(new Failure(kind, "gone")),
+    ).catch(overdue);
+  await expect(ending("no-answer")).resolves.toBeInstanceOf(DeadlineError);
+  await expect(ending("unreached")).rejects.toThrow("gone");
 });

@@ -1,3 +1,4 @@
+import { statusErrors } from "../../../rollout/adapters/etcd/status-errors";
 import { Cluster } from "../../../rollout/cluster/cluster";
 import { evaluateGate, type Verdict } from "../../../rollout/members/gate";
 import type { MemberStatus, Ports } from "../../../rollout/ports";
@@ -169,7 +170,8 @@ test.each([
 
 test("an alarm that several members report is named once, without a member ID", async () => {
   const errors = ["memberID:5712832950451107214 alarm:NOSPACE "];
-  const both = (ports: Ports) => answering("db-0", () => ({ errors }))(answering("db-1", () => ({ errors }))(ports));
+  const both = (ports: Ports) =>
+    answering("db-0", () => statusErrors(errors))(answering("db-1", () => statusErrors(errors))(ports));
   const { open, reasons } = await gate(() => {}, { ports: both });
   expect(open).toBe(false);
   expect(reasons).toEqual([expect.stringMatching(/^alarm NOSPACE is raised \(/)]);

@@ -47,6 +47,11 @@ describe.each<EtcdBinary>(["etcd", "etcd-3.6", "etcd-3.5"])("%s", (binary) => {
       test("its history is compacted, every member is defragmented, and the alarm is disarmed", async () => {
         await expect(fill()).rejects.toThrow(/database space exceeded/);
         await eventually(async () => expect(await etcd.alarms(addresses[1]!, DEADLINE_MS)).toEqual(["NOSPACE"]));
+        const { alarms, errors } = await etcd.status(addresses[1]!, DEADLINE_MS);
+        expect([alarms[0], errors]).toEqual([
+          { name: "NOSPACE", member: expect.stringMatching(/^[\da-f]{2,16}$/) },
+          [],
+        ]);
         // A member writes into its file some time after it has applied an entry.
         const before = await eventually(async () => {
           const all = await storage();

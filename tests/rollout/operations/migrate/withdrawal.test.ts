@@ -1,3 +1,4 @@
+import { statusErrors } from "../../../../rollout/adapters/etcd/status-errors";
 import { Withdrawal } from "../../../../rollout/operations/migrate/withdrawal";
 import { plainSpec } from "../../../world";
 
@@ -9,11 +10,17 @@ const members = [
 
 test.each([
   [{ leader: "0" }, "no member leads"],
-  [{ errors: ["memberID:1 alarm:CORRUPT "] }, "old-0 reports memberID:1 alarm:CORRUPT "],
+  [statusErrors(["memberID:1 alarm:CORRUPT "]), "old-0 reports the alarm CORRUPT"],
   [{ appliedIndex: 8n }, "old-0 is behind the leader"],
 ])("no new member leaves while an old one has the status %#", async (fields, danger) => {
   const status = async ({ name }) => {
-    const healthy = { id: name === "db-0" ? "a0" : "c0", leader: "a0", errors: [], raftIndex: 9n, appliedIndex: 9n };
+    const healthy = {
+      id: name === "db-0" ? "a0" : "c0",
+      leader: "a0",
+      ...statusErrors([]),
+      raftIndex: 9n,
+      appliedIndex: 9n,
+    };
     return name === "db-0" ? { ...healthy, leader: fields.leader ?? "a0" } : { ...healthy, ...fields };
   };
   const cluster = {

@@ -1,3 +1,4 @@
+import { statusErrors } from "../../../../rollout/adapters/etcd/status-errors";
 import "../../../world/quick";
 import type { EtcdSpec } from "../../../../config";
 import { Cluster } from "../../../../rollout/cluster";
@@ -13,7 +14,7 @@ function alarm(id: string, times: number = 1): Wrap {
     kube: { pods: async (spec) => (await kube.pods(spec)).map((pod) => ({ ...pod, ready: pod.ready && left === 0 })) },
     etcd: {
       vitals: async (...args) => ({ ...(await etcd.vitals(...args)), ...(left > 0 && { alarm: "CORRUPT" }) }),
-      status: async (...args) => ({ ...(await etcd.status(...args)), ...(left > 0 && { errors }) }),
+      status: async (...args) => ({ ...(await etcd.status(...args)), ...(left > 0 && statusErrors(errors)) }),
       disarm: async () => {
         left -= 1;
       },

@@ -171,6 +171,7 @@ type KubernetesFields = Record<string, unknown>;
 export interface PodSpec {
   /** Absent: `read`. */
   liveness?: Liveness;
+  shutdownDelaySeconds?: number;
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
   nodeSelector?: Record<string, string>;

@@ -5,6 +5,7 @@ import { bootstrapEnv } from "./bootstrap";
 import { flags, servesMetricsOverTls } from "./flags";
 import { labels, memberSelector } from "./labels";
 import { podPlace } from "./place";
+import { lifecycle } from "./pod-defaults";
 import { CONTAINER_SECURITY, podSecurity } from "./security";
 import { sorted } from "./sorted";
 import type { MemberSpec, MemberTemplate } from "./types";
@@ -90,6 +91,7 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     securityContext: CONTAINER_SECURITY,
     volumeMounts: volumeMounts(spec, template),
     ...probes(spec),
+    lifecycle: lifecycle(spec, template.defaults),
   } satisfies core.v1.Container;
 }
 

@@ -25,6 +25,12 @@ export interface MemberTemplate {
   stage: Stage;
   /** Revision of the trust bundle that the pods mount; absent on the stage `plain`. */
   trustRevision?: string | undefined;
+  defaults?: PodDefaults | undefined;
+}
+
+/** Defaults of `pod` that depend on the cluster. Members that run without them get them with their next rolling restart. */
+export interface PodDefaults {
+  shutdownDelaySeconds?: number;
 }
 
 export interface WorkloadOptions {

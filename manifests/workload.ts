@@ -57,3 +57,8 @@ function withHash(pods: ReturnType<typeof podTemplate>) {
   const annotations = { ...pods.metadata.annotations, [TEMPLATE_HASH]: templateHash(pods) };
   return { ...pods, metadata: { ...pods.metadata, annotations } };
 }
+
+/** The hash that a workload with this template would have. */
+export function renderTemplateHash(spec: MemberSpec, template: MemberTemplate): string {
+  return templateHash(podTemplate(spec, template));
+}

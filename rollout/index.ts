@@ -81,6 +81,7 @@ export {
   type Plan,
   type PlanInput,
   planRollout,
+  readPodDefaults,
   reportedVersion,
   type Step,
 } from "./walk";

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { applicationSecrets, describeProblem, type EtcdSpec, newBackupSize, trustBundleName } from "../../config";
+import type { PodDefaults } from "../../manifests";
 import {
   CLIENT_STAGE,
   finalStage,
@@ -243,9 +244,16 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   ): pulumi.Resource {
     const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
     const render = (spec: EtcdSpec) => {
-      const rendered = (trustRevision: string | undefined) =>
-        renderWorkload(spec, { stage: finalStage(spec), trustRevision });
-      return withOwner(workloadArgs(rendered, revision), owner);
+      const rendered = (trustRevision: string | undefined, defaults?: PodDefaults) =>
+        renderWorkload(spec, { stage: finalStage(spec), trustRevision, defaults });
+      return withOwner(
+        workloadArgs(
+          rendered,
+          revision,
+          rollout.spec.apply((walked) => walked.podDefaults),
+        ),
+        owner,
+      );
     };
     return declareObject(
       place.name,

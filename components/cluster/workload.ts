@@ -1,12 +1,18 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import { type KubeObject, OWNER, TEMPLATE_HASH } from "../../manifests";
+import { type KubeObject, OWNER, type PodDefaults, TEMPLATE_HASH } from "../../manifests";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
 import { same } from "../state/same";
+import { declaredSpec } from "../state/walked-spec";
 import { onlyIf } from "./only-if";
 
-type Rendered = KubeObject & { spec: { template: { metadata: { annotations: Record<string, string> } } } };
+type Rendered = KubeObject & { spec: { template: Template } };
+
+interface Template {
+  metadata: { annotations: Record<string, string> };
+  spec: { containers: { lifecycle?: unknown }[] };
+}
 
 /** Replaced by the trust bundle's revision. */
 const PLACEHOLDER = "revision-of-the-trust-bundle";
@@ -16,15 +22,22 @@ const PLACEHOLDER = "revision-of-the-trust-bundle";
  * the revision are unknown, and the preview still shows changes of flags, volumes and mounts.
  */
 export function workloadArgs(
-  render: (trustRevision: string | undefined) => KubeObject,
+  render: (trustRevision: string | undefined, defaults?: PodDefaults) => KubeObject,
   trustRevision: pulumi.Output<string | undefined> | undefined,
+  defaults: pulumi.Output<PodDefaults | undefined>,
 ): KubeObject {
-  if (!trustRevision) return render(undefined);
-  const manifest = render(PLACEHOLDER) as Rendered;
-  const { annotations } = manifest.spec.template.metadata;
-  const hash = trustRevision.apply((revision) => (render(revision) as Rendered).spec.template.metadata.annotations);
-  Object.assign(annotations, { [TEMPLATE_HASH]: hash.apply((rendered) => rendered[TEMPLATE_HASH]) });
-  return filledIn(manifest, PLACEHOLDER, trustRevision) as KubeObject;
+  const templateOf = (...args: Parameters<typeof render>): Template => (render(...args) as Rendered).spec.template;
+  const placeholder = trustRevision && PLACEHOLDER;
+  const manifest = render(placeholder) as Rendered;
+  const { metadata, spec } = manifest.spec.template;
+  const hash = pulumi
+    .all([trustRevision, defaults])
+    .apply((known) => templateOf(...known).metadata.annotations[TEMPLATE_HASH]);
+  Object.assign(metadata.annotations, { [TEMPLATE_HASH]: hash });
+  spec.containers[0]!.lifecycle = defaults.apply(
+    (known) => templateOf(placeholder, known).spec.containers[0]!.lifecycle,
+  );
+  return trustRevision ? (filledIn(manifest, PLACEHOLDER, trustRevision) as KubeObject) : manifest;
 }
 
 /** Adds the owner's annotation. The first preview does not know the owner's ID. */
@@ -42,7 +55,7 @@ export function onlyAfterWalk(workload: KubeObject, walked: pulumi.Output<EtcdSp
 }
 
 export function demandWalked(walked: EtcdSpec, spec: EtcdSpec): void {
-  if (same(walked, spec)) return;
+  if (same(declaredSpec(walked), spec)) return;
   throw runError(
     `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude`,
   );

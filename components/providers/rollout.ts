@@ -6,12 +6,14 @@ import {
   isGone,
   previewRollout,
   type RolloutRequest,
+  readPodDefaults,
   textsOf,
   unforeseenCost,
   withLiveMigration,
 } from "../../rollout";
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
+import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
@@ -20,6 +22,7 @@ import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
+  spec: WalkedSpec;
   owner: string;
   /** The owner from which to take over the cluster. */
   adopt?: string;
@@ -53,17 +56,21 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
-      return {};
+      return { spec: { ...news.spec, podDefaults: olds.spec?.podDefaults } };
     }
-    const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
+    const cluster = new Cluster(ports, news.spec);
+    const last = olds.spec && declaredSpec(olds.spec);
+    const previous = await withLiveMigration(cluster, last);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
-    const page = withAccess(pageOf(news.spec, found), olds.spec, news.spec);
+    const page = withAccess(pageOf(news.spec, found), last, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
     // An update reports its steps one by one, so only a preview prints the plan.
-    if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
+    if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
-    return { operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
+    const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
+    const spec = { ...news.spec, podDefaults: await readPodDefaults(cluster, getsNewTemplate) };
+    return { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
   },
 
   unforeseen: (olds, { adopt }) => ({ cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined) }),
@@ -77,11 +84,14 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   },
 
   async apply(ports, olds, news) {
-    const previous = await withLiveMigration(new Cluster(ports, news.spec), olds.spec);
+    const cluster = new Cluster(ports, declaredSpec(news.spec));
+    const previous = await withLiveMigration(cluster, olds.spec && declaredSpec(olds.spec));
     const request = { ...requestOf(olds, news), holder, planned: news.operation };
     const { timeline, ...outcome } = await carryOut(ports, request, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
-    return { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) } satisfies LastOperation;
+    const record: LastOperation = { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) };
+    const podDefaults = await cluster.retry("the workload to be read", () => readPodDefaults(cluster));
+    return { ...record, spec: { ...news.spec, podDefaults } };
   },
 
   /** After the cluster was deleted, a refresh removes this resource from the state, so that an update can recreate it. */
@@ -94,7 +104,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRequest {
   const { spec, settled, ca, caKey, leaves } = news;
   return {
-    spec,
+    spec: declaredSpec(spec),
     ...claimOf(olds, news),
     settled: ifKnown(settled),
     ca: ifKnown(ca),

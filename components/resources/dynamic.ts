@@ -3,6 +3,7 @@ import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness } from "../../config";
 import { ownerText } from "../../manifests";
 import type { Connection } from "../providers";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import type { WalkedSpec } from "../state/walked-spec";
 import { toWire, wireName } from "../state/wire";
 import { loader, type ProviderName } from "./loader";
 
@@ -174,7 +175,7 @@ export class Rollout extends WalkResource {
   }
 
   /** The spec that all members match. */
-  get spec(): pulumi.Output<EtcdSpec> {
+  get spec(): pulumi.Output<WalkedSpec> {
     return this.output("spec");
   }
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text } from "../fields";
+import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
 import { OBJECT_NAME } from "./certificate";
 import { KUBERNETES_TYPE } from "./constants";
 import { QUANTITY } from "./quantity";
@@ -74,6 +74,15 @@ export const pod = section({
     .optional()
     .describe(
       "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps.",
+    ),
+  shutdownDelaySeconds: wholeNumber({
+    test: (seconds) => seconds >= 0 && seconds <= 30,
+    rule: "must be between 0 and 30",
+    fix: "Write a number of seconds, such as 2",
+  })
+    .optional()
+    .describe(
+      "For how many seconds a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))

@@ -3,7 +3,7 @@ import { PLAIN, stageOf } from "../../manifests";
 import type { Claim } from "../checks";
 import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
 import type { LivePod, Ports } from "../ports";
-import { detectEdits, type Rendering, runningRelease, sameStage } from "../walk";
+import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../walk";
 import { revisionOf, type Trust } from "../x509";
 
 /**
@@ -73,7 +73,8 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
 export function renderingOf({ spec: wanted, owner }: UpdateRequest, { observation, bundle }: State): Rendering {
   const spec = withSize(wanted, observation);
   const tls = spec.tls ?? observation.liveTls;
-  return { spec, owner, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
+  const offered = offeredDefaults(observation);
+  return { spec, owner, offered, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
 }
 
 /** The present members, with the spec of the update. */

@@ -6,6 +6,7 @@ import {
   renderBackup,
   renderWorkload,
   renderWriteJob,
+  SLEEPS_SINCE,
 } from "../../manifests";
 import { type KubeCluster, refuse } from "../cluster";
 import { claimName, may } from "../data";
@@ -46,6 +47,7 @@ const CERTAIN: Objection["rule"][] = [...QUOTAS, "minimum", "limits", "pod-secur
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
   const template = coming.members === "none" ? undefined : memberTemplate(cluster);
+  refuse(await delayProblems(cluster));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
   // The dry run counts its pod beside the one that it replaces.
@@ -63,6 +65,14 @@ export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise
     ...(await memberMeshWarnings(cluster, member.pod)),
     ...jobMeshWarnings(job.pod, ofJob?.spec.containers),
   ];
+}
+
+async function delayProblems({ spec, ports }: KubeCluster): Promise<ConfigProblem[]> {
+  const seconds = spec.pod?.shutdownDelaySeconds;
+  const release = seconds ? await ports.kube.release() : SLEEPS_SINCE;
+  if (release >= SLEEPS_SINCE) return [];
+  const rule = `needs Kubernetes 1.${SLEEPS_SINCE} or later, and this cluster runs 1.${release}`;
+  return [problem("pod.shutdownDelaySeconds", seconds, rule, "Remove the key, or upgrade Kubernetes first")];
 }
 
 function jobAdvice(refusal: Objection): string {

@@ -14,6 +14,8 @@ export interface Observation<P extends Ports = Ports> {
   /** Its spec has the present number of members, and the volumes that are in the workload. */
   cluster: Cluster<P>;
   workload?: LiveWorkload;
+  /** The minor release of Kubernetes; absent on hosts. */
+  release?: number | undefined;
   /** Absent if there is no workload. */
   size?: Size;
   pods: LivePod[];
@@ -46,15 +48,26 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
   // Members usually run with the Secrets of the spec.
   const likely = asked.withSpec(asked.spec);
   likely.expectCalls();
-  const workload = await readWorkload(asked);
+  const [workload, release] = await Promise.all([
+    readWorkload(asked),
+    isOnKubernetes(asked) ? asked.ports.kube.release() : undefined,
+  ]);
   const liveTls = workload && tlsOf(workload);
   const cluster = asked.asRenderedIn(workload);
-  if (!workload) return { cluster, pods: [] };
+  if (!workload) return { cluster, release, pods: [] };
   const all = await listed;
   const answer = await askMembers(cluster.orExpecting(likely), workload, all);
   const size = await readSize(cluster.ports, cluster.spec, workload, answer.members);
   const pods = all.filter(({ ordinal }) => ordinal < size.members).map((pod) => despiteAlarm(pod, answer));
-  return { cluster: cluster.ofSize(size.members), workload, size, pods, ...(liveTls && { liveTls }), ...answer };
+  return {
+    cluster: cluster.ofSize(size.members),
+    workload,
+    release,
+    size,
+    pods,
+    ...(liveTls && { liveTls }),
+    ...answer,
+  };
 }
 
 type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;

@@ -55,6 +55,8 @@ export interface KubePort {
    * a `Failure` of the kind `unreached`, with the server's address if the server does not answer.
    */
   ping(): Promise<number | undefined>;
+  /** The minor release of Kubernetes, such as 33. */
+  release(): Promise<number>;
   /** Returns the rights that the API server would refuse. */
   missingRights(rights: Right[]): Promise<Right[]>;
   /** Whether the API server serves this kind (CRD present). */
@@ -184,7 +186,7 @@ export type Ports = KubePorts | HostsPorts;
  * waits poll them, and these calls renew the Lease.
  */
 export const PLAIN_READS = {
-  kube: ["ping", "missingRights", "serves", "configMapData", "secretMaterial", "issuer"],
+  kube: ["ping", "release", "missingRights", "serves", "configMapData", "secretMaterial", "issuer"],
   etcd: [
     "status",
     "memberList",

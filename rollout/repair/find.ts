@@ -13,7 +13,7 @@ import {
 import { lostMember } from "../data";
 import { evaluateGate } from "../members";
 import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { type Rendering, StepWording } from "../walk";
+import { offeredDefaults, type Rendering, StepWording } from "../walk";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
@@ -176,12 +176,10 @@ function trustsAll(bundle: string | undefined, leaves: Shown[]): boolean {
 }
 
 /** Renders the members as they run, with the repair's trust bundle. */
-export function repairRendering(
-  owner: string,
-  { cluster: { spec }, liveTls }: Observation,
-  { bundle }: Repair,
-): Rendering {
-  return { spec, owner, trustRevision: trustRevision(bundle), ...(liveTls && { tls: liveTls }) };
+export function repairRendering(owner: string, observation: Observation, { bundle }: Repair): Rendering {
+  const { cluster, liveTls } = observation;
+  const offered = offeredDefaults(observation);
+  return { spec: cluster.spec, owner, offered, trustRevision: trustRevision(bundle), ...(liveTls && { tls: liveTls }) };
 }
 
 /** The stage of the workload's template. */

@@ -6,6 +6,7 @@ import { currentStage } from "../repair";
 import {
   afterWalk,
   notesWithoutLeader,
+  offeredDefaults,
   type Plan,
   planWalk,
   type Rendering,
@@ -73,7 +74,8 @@ export async function walkOntoBundle(update: Update, bundle: Trust, settled: Tru
   const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
   if (!mustMove && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
   const tls = mounts.tls && admittingBoth(mounts.tls, spec);
-  const rendering = { spec, owner, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
+  const offered = offeredDefaults(observation);
+  const rendering = { spec, owner, offered, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
   const plan = planWalk(observation, rendering, currentStage(observation), { label: "widen" });
   if (plan.steps.length > 0 && mounts.change) await update.do(copyLeaves);
   await walkEarly(update, { plan, rendering });

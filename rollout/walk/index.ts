@@ -14,6 +14,7 @@ export {
   type Step,
   StepWording,
 } from "./plan";
+export { offeredDefaults, readPodDefaults } from "./pod-defaults";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";

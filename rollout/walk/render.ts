@@ -2,7 +2,10 @@ import type { EtcdSpec } from "../../config";
 import {
   type KubeObject,
   type MemberSpec,
+  type MemberTemplate,
   type MemberTls,
+  type PodDefaults,
+  renderTemplateHash,
   renderWorkload,
   type Stage,
   TEMPLATE_HASH,
@@ -16,6 +19,19 @@ export interface Rendering {
   tls?: MemberTls;
   /** Revision of the trust bundle; absent if it is not known yet. */
   trustRevision?: string;
+  offered?: OfferedDefaults | undefined;
+}
+
+/** Defaults that are worth no restart: a template gets them only if it is new to the members anyway. */
+export interface OfferedDefaults {
+  defaults: PodDefaults;
+  /** Hashes of the templates that the workload and its pods have. */
+  present: (string | undefined)[];
+}
+
+function withDefaults(spec: MemberSpec, template: MemberTemplate, offered?: OfferedDefaults): MemberTemplate {
+  const isKept = !offered || offered.present.includes(renderTemplateHash(spec, template));
+  return isKept ? template : { ...template, defaults: offered.defaults };
 }
 
 function isPlain(stage: Stage): boolean {
@@ -29,7 +45,8 @@ export function renderStage(rendering: Rendering, stage: Stage, intermediate: bo
   // Pods serve TLS until they are restarted. Calls to them need the certificates, so the workload keeps their names.
   const formerTls = rendering.spec.tls ? undefined : rendering.tls;
   const options = { intermediate, owner, ...(formerTls && { formerTls }) };
-  return renderWorkload(specFor(rendering, stage), template, options);
+  const spec = specFor(rendering, stage);
+  return renderWorkload(spec, withDefaults(spec, template, rendering.offered), options);
 }
 
 /**

@@ -203,7 +203,8 @@ export class Faults {
   ): Promise<unknown> {
     if (name === "versions" && !this.world.versionsMatter) return perform();
     if (name === "storage" && !this.world.databases.matter) return perform();
-    if (isForLease(name, args)) return perform();
+    // The adapter knows the release from its first call on.
+    if (name === "release" || isForLease(name, args)) return perform();
     this.calls += 1;
     this.onCall?.();
     this.world.timeline.advance(CALL_MS);

@@ -23,6 +23,10 @@ export class SimulatedKube implements KubePort {
     private readonly events: KubeEvents,
   ) {}
 
+  async release() {
+    return this.world.release;
+  }
+
   async ping() {
     return this.world.now();
   }

@@ -1,5 +1,6 @@
 import { UNKNOWN } from "../../components/providers/base";
 import { fingerprint } from "../../components/state/fingerprint";
+import { declaredSpec } from "../../components/state/walked-spec";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../config";
 import { finalStage, type KubeObject, ownerText, renderCertificates, renderWorkload } from "../../manifests";
 import type { Cost, Ports, RestartRecord } from "../../rollout";
@@ -35,7 +36,8 @@ export class State {
 
   /** The spec of the last rollout that succeeded. */
   get spec(): EtcdSpec | undefined {
-    return this.dynamic.outputs("rollout")?.spec;
+    const { spec } = this.dynamic.outputs("rollout") ?? {};
+    return spec && declaredSpec(spec);
   }
 
   get trust(): { settled: string } | undefined {
@@ -106,7 +108,7 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves });
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun) {
-    const template = { stage: finalStage(spec), ...(tls && { trustRevision }) };
+    const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
     state.storage ??= spec.storage;
     await ports.kube.apply(renderWorkload({ ...spec, storage: state.storage }, template, { owner }));
   }

@@ -246,7 +246,8 @@ export class Scenario {
     const { workload, pods, raft } = this.world;
     const stage = finalStage(spec);
     const bundle = spec.tls && bundleOf(this.world.configMaps.get(trustBundleName(spec)));
-    const template = { stage, ...(bundle && { trustRevision: trustRevision(bundle) }) };
+    const defaults = this.state.dynamic.outputs("rollout")?.spec.podDefaults;
+    const template = { stage, defaults, ...(bundle && { trustRevision: trustRevision(bundle) }) };
     const { storage = spec.storage } = this.state;
     const wanted = renderWorkload({ ...spec, storage }, template, { owner: OWNER });
     const fail = (what: string) => this.invariants.fail(`after success ${what}`);

@@ -90,6 +90,8 @@ export class World {
   readonly old: OldSet | undefined;
   workload: Workload | undefined;
   pods: Pod[] = [];
+  /** The minor release of Kubernetes. */
+  release = 37;
   /** Evictions are refused until then, as if other pods used the budget up. */
   evictionsBlockedUntil = 0;
   /** By how much the operator's wall clock is ahead, in milliseconds. */

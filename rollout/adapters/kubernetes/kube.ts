@@ -35,6 +35,7 @@ interface Target {
 interface Lasting {
   kinds: Map<string, Resource>;
   granted: Set<string>;
+  release?: number;
   /** With the last selector of a workload, its pods can be asked for in the same round trip. */
   selectors: Map<string, string>;
 }
@@ -75,12 +76,19 @@ export class KubeAdapter implements KubePort {
     const once = this.serverTime === undefined;
     const request = { method: "GET", path: "/version", verb: "get", object: "version", once } as const;
     try {
-      await this.#api.request(request);
+      const version = await this.#api.request<{ minor?: string } | undefined>(request);
+      // Managed clusters write `33+`.
+      this.#lasting.release = Number.parseInt(version?.minor ?? "", 10) || 0;
       return this.#api.serverTime;
     } catch (error) {
       if (!(error instanceof KubeError) || error.reason !== "Timeout") throw error;
       throw new KubeError({ ...request, reason: "Unreachable", server: this.#api.server, detail: "no answer in time" });
     }
+  }
+
+  async release(): Promise<number> {
+    if (this.#lasting.release === undefined) await this.ping();
+    return this.#lasting.release!;
   }
 
   async missingRights(rights: Right[]): Promise<Right[]> {

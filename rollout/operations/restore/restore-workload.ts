@@ -11,7 +11,7 @@ import {
 } from "../../cluster";
 import { closeBootstrap, markVolumes } from "../../data";
 import { Failure, type LiveWorkload } from "../../ports";
-import { renderStage, templateHash } from "../../walk";
+import { offeredDefaults, renderStage, templateHash } from "../../walk";
 
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";
@@ -47,11 +47,16 @@ export async function stopMembers(cluster: KubeCluster): Promise<void> {
  * The trial has proven the data for the etcd and the quota of the config, so the first member starts with these. Its TLS stays
  * as it is: the certificates of the config may not exist yet.
  */
-function wantedWorkload({ workload, liveTls: tls }: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
+function wantedWorkload(observation: Observation, wanted: EtcdSpec, replicas: number): KubeObject {
+  const { workload, liveTls: tls } = observation;
   const { annotations, templateAnnotations } = workload!;
   const spec = { ...withTemplateStorage(wanted, workload), replicas };
   const rendering = { spec, tls, owner: annotations[OWNER] ?? "", trustRevision: templateAnnotations[TRUST_REVISION] };
-  return renderStage(rendering, stageOf(templateAnnotations) ?? PLAIN, true);
+  return renderStage(
+    { ...rendering, offered: offeredDefaults(observation) },
+    stageOf(templateAnnotations) ?? PLAIN,
+    true,
+  );
 }
 
 /** The cluster as `startFirst` leaves it, for a preview. */

@@ -81,6 +81,7 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.priorityClassName": { value: "high" },
   "pod.imagePullSecrets[].name": { value: "mirror" },
   "pod.liveness": { value: "process" },
+  "pod.shutdownDelaySeconds": { value: 5 },
   "pod.serviceAccountName": { value: "etcd" },
   "pod.automountServiceAccountToken": { value: true },
   "pod.securityContext": { value: { runAsUser: 1000 } },

@@ -63,7 +63,7 @@ const MAY_USE = {
   "rollout/update": [...FOR_ACTIONS, ...engine("certificates", "sources", "tls", "hosts", "operations")],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
-  "components/state": ["config"],
+  "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
   "components/certificates": ["config", "components/arguments"],
   "components/providers": ["config", "manifests", "rollout", "components/state"],

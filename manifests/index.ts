@@ -178,7 +178,7 @@ function synthesizeOne(build: (scope: Chart) => void): KubeObject {
 
 export { smallCloudInit } from "./hosts";
 export { LIVE_PROCESS } from "./pod";
-export { podDefaultsFor, podDefaultsIn, SLEEPS_SINCE } from "./pod-defaults";
+export { DEFAULT_CONTAINER, POD_DEFAULTS, podDefaultsFor, podDefaultsIn, SLEEPS_SINCE } from "./pod-defaults";
 export { RCLONE_CONF } from "./rclone";
 export type { PodDefaults } from "./types";
 export { renderTemplateHash } from "./workload";

@@ -1,4 +1,5 @@
-import type { KubeObject, MemberSpec, PodDefaults } from "./types";
+import { sorted } from "./sorted";
+import type { MemberSpec, PodDefaults } from "./types";
 
 /** By default, kube-proxy writes its rules at most once a second. */
 const SHUTDOWN_DELAY_SECONDS = 2;
@@ -8,13 +9,23 @@ export const SLEEPS_SINCE = 30;
 
 /** The defaults for a minor release of Kubernetes. */
 export function podDefaultsFor(release: number): PodDefaults {
-  return release >= SLEEPS_SINCE ? { shutdownDelaySeconds: SHUTDOWN_DELAY_SECONDS } : {};
+  return { awaitsAddress: true, ...(release >= SLEEPS_SINCE && { shutdownDelaySeconds: SHUTDOWN_DELAY_SECONDS }) };
 }
 
-/** The defaults that reproduce the template of a workload. */
-export function podDefaultsIn(workload: KubeObject): PodDefaults {
-  const { template } = workload.spec as { template: { spec: { containers?: { lifecycle?: Lifecycle }[] } } };
-  return template.spec.containers?.[0]?.lifecycle?.preStop?.sleep ? podDefaultsFor(SLEEPS_SINCE) : {};
+/** Pod template: the defaults with which it was rendered, as JSON. */
+export const POD_DEFAULTS = "pulumi-etcd/pod-defaults";
+
+/** Without it, kubectl remarks on the init container in each `logs` and `exec`. */
+export const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
+
+export function defaultsAnnotations(defaults: PodDefaults | undefined): Record<string, string> {
+  return defaults ? { [DEFAULT_CONTAINER]: "etcd", [POD_DEFAULTS]: JSON.stringify(sorted(defaults)) } : {};
+}
+
+/** The defaults of a pod or template. */
+export function podDefaultsIn(annotations: Record<string, string>): PodDefaults | undefined {
+  const text = annotations[POD_DEFAULTS];
+  return text === undefined ? undefined : (JSON.parse(text) as PodDefaults);
 }
 
 export interface Lifecycle {

@@ -5,7 +5,7 @@ import { bootstrapEnv } from "./bootstrap";
 import { flags, servesMetricsOverTls } from "./flags";
 import { labels, memberSelector } from "./labels";
 import { podPlace } from "./place";
-import { lifecycle } from "./pod-defaults";
+import { defaultsAnnotations, lifecycle } from "./pod-defaults";
 import { CONTAINER_SECURITY, podSecurity } from "./security";
 import { sorted } from "./sorted";
 import type { MemberSpec, MemberTemplate } from "./types";
@@ -17,6 +17,8 @@ export const METRICS_TLS = "metrics-tls";
 /** The path of a liveness probe that a defragmentation does not fail. */
 export const LIVE_PROCESS = "/livez?exclude=serializable_read";
 
+const ETCD = "/usr/local/bin/etcd";
+
 /** Open watches take some seconds to end, and etcd may still have to transfer leadership. */
 const TERMINATION_SECONDS = 60;
 
@@ -27,7 +29,11 @@ export function podTemplate(unsorted: MemberSpec, template: MemberTemplate) {
   return {
     metadata: {
       labels: { ...pod.labels, ...labels(spec, "member") },
-      annotations: { ...pod.annotations, ...templateAnnotations(spec, template) },
+      annotations: {
+        ...defaultsAnnotations(template.defaults),
+        ...pod.annotations,
+        ...templateAnnotations(spec, template),
+      },
     },
     spec: {
       automountServiceAccountToken: pod.automountServiceAccountToken ?? false,
@@ -39,6 +45,7 @@ export function podTemplate(unsorted: MemberSpec, template: MemberTemplate) {
       containers: [container(spec, template), ...containersOf(pod.sidecars)],
       volumes: allVolumes(spec, template),
       ...placement(spec),
+      ...(template.defaults?.awaitsAddress && !pod.initContainers?.length && { initContainers: [awaitAddress(spec)] }),
     },
   } satisfies core.v1.PodTemplateSpec;
 }
@@ -78,7 +85,7 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     name: "etcd",
     image: spec.image,
     imagePullPolicy: spec.imagePullPolicy,
-    command: ["/usr/local/bin/etcd"],
+    command: [ETCD],
     args: flags(spec, template.stage, podPlace(spec)),
     // Puts etcd's last log lines into the pod's status, so that an update can show why etcd ended.
     terminationMessagePolicy: "FallbackToLogsOnError",
@@ -93,6 +100,22 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     ...probes(spec),
     lifecycle: lifecycle(spec, template.defaults),
   } satisfies core.v1.Container;
+}
+
+/**
+ * The kubelet reports the address of a pod only after it has started the first container. If that is etcd, its peers look the
+ * address up too early, to verify its certificate, and refuse it for as long as DNS caches the miss. Any init container helps.
+ */
+function awaitAddress(spec: MemberSpec): core.v1.Container {
+  return {
+    name: "etcd-await-address",
+    image: spec.image,
+    imagePullPolicy: spec.imagePullPolicy,
+    command: [ETCD, "--version"],
+    // With those of etcd, the pod keeps its class of service and its share of a quota.
+    resources: resources(spec),
+    securityContext: CONTAINER_SECURITY,
+  };
 }
 
 function resources({ resources: { requests, limits } }: MemberSpec) {

@@ -30,6 +30,8 @@ export interface MemberTemplate {
 
 /** Defaults of `pod` that depend on the cluster. Members that run without them get them with their next rolling restart. */
 export interface PodDefaults {
+  /** Whether an init container lets Kubernetes publish the address of the pod before etcd starts. */
+  awaitsAddress?: boolean;
   shutdownDelaySeconds?: number;
 }
 

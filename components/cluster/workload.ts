@@ -1,6 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import { type KubeObject, OWNER, type PodDefaults, TEMPLATE_HASH } from "../../manifests";
+import {
+  DEFAULT_CONTAINER,
+  type KubeObject,
+  OWNER,
+  POD_DEFAULTS,
+  type PodDefaults,
+  TEMPLATE_HASH,
+} from "../../manifests";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
 import { same } from "../state/same";
@@ -11,7 +18,7 @@ type Rendered = KubeObject & { spec: { template: Template } };
 
 interface Template {
   metadata: { annotations: Record<string, string> };
-  spec: { containers: { lifecycle?: unknown }[] };
+  spec: { containers: { lifecycle?: unknown }[]; initContainers?: unknown };
 }
 
 /** Replaced by the trust bundle's revision. */
@@ -34,9 +41,11 @@ export function workloadArgs(
     .all([trustRevision, defaults])
     .apply((known) => templateOf(...known).metadata.annotations[TEMPLATE_HASH]);
   Object.assign(metadata.annotations, { [TEMPLATE_HASH]: hash });
-  spec.containers[0]!.lifecycle = defaults.apply(
-    (known) => templateOf(placeholder, known).spec.containers[0]!.lifecycle,
-  );
+  const whole = defaults.apply((known) => templateOf(placeholder, known));
+  for (const name of [POD_DEFAULTS, DEFAULT_CONTAINER])
+    Object.assign(metadata.annotations, { [name]: whole.apply((each) => each.metadata.annotations[name]) });
+  spec.containers[0]!.lifecycle = whole.apply((each) => each.spec.containers[0]!.lifecycle);
+  spec.initContainers ??= whole.apply((each) => each.spec.initContainers);
   return trustRevision ? (filledIn(manifest, PLACEHOLDER, trustRevision) as KubeObject) : manifest;
 }
 

@@ -26,12 +26,16 @@ export interface Rendering {
 export interface OfferedDefaults {
   defaults: PodDefaults;
   /** Hashes of the templates that the workload and its pods have. */
-  present: (string | undefined)[];
+  hashes: (string | undefined)[];
+  /** Other defaults that these templates have. */
+  present: (PodDefaults | undefined)[];
 }
 
 function withDefaults(spec: MemberSpec, template: MemberTemplate, offered?: OfferedDefaults): MemberTemplate {
-  const isKept = !offered || offered.present.includes(renderTemplateHash(spec, template));
-  return isKept ? template : { ...template, defaults: offered.defaults };
+  if (!offered) return template;
+  const candidates = offered.present.map((defaults) => ({ ...template, defaults }));
+  const kept = candidates.find((each) => offered.hashes.includes(renderTemplateHash(spec, each)));
+  return kept ?? { ...template, defaults: offered.defaults };
 }
 
 function isPlain(stage: Stage): boolean {

@@ -7,9 +7,9 @@ const delays = ({ world }) =>
 /** Its template and state are those that earlier releases leave. */
 async function withoutDelay(spec) {
   const scenario = new Scenario(spec);
-  scenario.world.release = 29;
+  const none = jest.spyOn(require("../../../manifests"), "podDefaultsFor").mockReturnValue(undefined);
   await scenario.until(spec);
-  scenario.world.release = 30;
+  none.mockRestore();
   return scenario;
 }
 
@@ -19,6 +19,25 @@ test.each([
   [10, 10],
 ])("with pod.shutdownDelaySeconds %s, new members keep serving for %i s", async (shutdownDelaySeconds, seconds) => {
   expect(delays(await Scenario.settled(plainSpec(1, { pod: { shutdownDelaySeconds } })))).toEqual([seconds]);
+});
+
+test.each([
+  [undefined, ["etcd-await-address"]],
+  [[{ name: "own", image: "own" }], ["own"]],
+])("with the init containers %j, etcd is not the first container to start", async (initContainers, names) => {
+  const spec = plainSpec(1, { pod: { initContainers, shutdownDelaySeconds: 0 } });
+  const scenario = await Scenario.settled(spec);
+  expect(scenario.world.pods[0].template.spec.initContainers.map(({ name }) => name)).toEqual(names);
+  expect((await scenario.once(spec)).preview.changed).toEqual([]);
+});
+
+test("an upgrade of Kubernetes to a release whose hooks can sleep is no change", async () => {
+  const scenario = new Scenario(plainSpec());
+  scenario.world.release = 29;
+  await scenario.until(plainSpec());
+  scenario.world.release = 30;
+  expect((await scenario.once(plainSpec())).preview.changed).toEqual([]);
+  expect(delays(scenario)).toEqual([0, 0, 0]);
 });
 
 test("a delay is refused where hooks cannot sleep", async () => {

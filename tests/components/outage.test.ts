@@ -7,7 +7,7 @@ import { membership } from "../../components/providers";
 import { provider } from "../../components/providers/base";
 import { portsFor } from "../../components/providers/ports";
 import { fromWire, toWire } from "../../components/state/wire";
-import { DeadlineError } from "../../rollout";
+import { DeadlineError, expected } from "../../rollout";
 import { TestAuthority } from "../rollout/adapters/etcd/tls-material";
 import { tlsSpec } from "../world";
 
@@ -68,16 +68,15 @@ test("a missing right is an answer, which the outputs name", async () => {
   expect((await refresh()).props.trust).toEqual([expect.stringMatching(/^not known: .* Forbidden/)]);
 });
 
-describe("a check that takes a failed read for a missing right", () => {
+describe("a check whose read fails", () => {
   /** The server gives one of `answers` to each look. */
-  async function check(dryRun: boolean, answers: number[], then = () => {}) {
+  async function check(dryRun: boolean, answers: number[], wrap = (error: Error): Error => error) {
     const look = async ({ kube }) => {
       status = answers.shift();
       const found = await kube.get("v1", "Secret", "data", "ca").then(
         () => "absent",
-        () => "forbidden",
+        (error) => expected(wrap(error), "forbidden").kind,
       );
-      then();
       return { found };
     };
     const { inputs, failures } = await provider(portsFor, { check: look }).check(
@@ -105,9 +104,7 @@ describe("a check that takes a failed read for a missing right", () => {
 
   test("does not wait for a deadline twice", async () => {
     const answers = [503, 404];
-    const giveUp = () => {
-      throw new DeadlineError("waited 300 s for the issuer");
-    };
+    const giveUp = (cause: Error): Error => new DeadlineError("waited 300 s for the issuer", { cause });
     expect(await check(false, answers, giveUp)).toBe("waited 300 s for the issuer");
     expect(answers).toEqual([404]);
   });

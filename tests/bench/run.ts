@@ -7,6 +7,7 @@ import { repository } from "../e2e/harness/cluster/environment";
 import { lockedVersion } from "../e2e/harness/program/locked";
 import { Lab } from "./lab";
 import { clusters, fifty } from "./parts/clusters";
+import { dns } from "./parts/dns";
 import { preview } from "./parts/preview";
 import { rolling } from "./parts/rolling";
 import { rotate } from "./parts/rotate";
@@ -20,6 +21,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   far,
   tls,
   writes,
+  dns,
   rolling,
   clusters,
   fifty,

@@ -1,5 +1,5 @@
 /** In the order in which they run: deleting many clusters would disturb the part after it. */
-export const PARTS = ["preview", "rotate", "far", "tls", "writes", "rolling", "clusters", "fifty"] as const;
+export const PARTS = ["preview", "rotate", "far", "tls", "writes", "dns", "rolling", "clusters", "fifty"] as const;
 export type Part = (typeof PARTS)[number];
 
 export interface Settings {

@@ -1,3 +1,4 @@
+import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
 import type { Sample } from "../stack";
 import { type Count, median, seconds, type TimeRow } from "./results";
 
@@ -55,6 +56,28 @@ export function rotateRow(turns: Turns<"idle">, restarted: number): TimeRow {
     ...measured("rotate, 0 ms", side(turns, "ours"), ["restarted members", restarted, 0]),
     reference: { name: "update without changes", ms },
     goal: { text: "2 s more", limitMs: ms + 2000 },
+  };
+}
+
+/** A rolling restart, and what a client of the Service has noticed. */
+export type ServedPass = Sample & { longestMs: number; lost: number; failed: number; dropped: number };
+
+export function cachedPassRow(cacheSeconds: number, ours: ServedPass[], uncached: Sample[]): TimeRow {
+  const total = (key: "lost" | "failed" | "dropped"): number => ours.reduce((all, each) => all + each[key], 0);
+  const row = measured(
+    `rolling restart, DNS cache of ${cacheSeconds} s`,
+    ours,
+    ["longest request in ms", Math.round(Math.max(...ours.map(({ longestMs }) => longestMs))), 250],
+    ["lost writes", total("lost"), 0],
+    ["failed writes", total("failed"), 0],
+    ["dropped when the leadership moved", total("dropped"), DROPPED_PER_MOVE * ours.length],
+  );
+  if (cacheSeconds === 0) return row;
+  const ms = medianMs(uncached);
+  return {
+    ...row,
+    reference: { name: "no cache", ms },
+    goal: { text: "one TTL more", limitMs: ms + 1000 * cacheSeconds },
   };
 }
 

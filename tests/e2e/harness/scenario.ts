@@ -78,6 +78,10 @@ export class Scenario {
     return this.options.petSet ?? onPetSets;
   }
 
+  get service(): { name: string; address: string } {
+    return { name: CLUSTER, address: `${CLUSTER}.${this.namespace}.svc.${this.environment.clusterDomain}:2379` };
+  }
+
   get stack(): PulumiStack {
     if (!this.#stack) throw new Error("the scenario is not open");
     return this.#stack;

@@ -69,10 +69,11 @@ export async function inspect(
   scenario: Scenario,
   folder: string,
   prefix: string,
+  members = scenario.members,
 ): Promise<Inspection & { found: Set<string> }> {
   const credentials = await fetchCredentials(scenario, join(folder, "inspect"));
   const keysFile = join(folder, "keys");
-  const { members, user } = scenario;
+  const { user } = scenario;
   const settings = { members, credentials, prefix, keysFile, ...(user && { user }) };
   const { served, ...inspection } = await inspectCluster(scenario.environment, settings);
   return {

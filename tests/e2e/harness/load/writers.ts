@@ -18,6 +18,8 @@ export const RETRIES: RetryPolicy = { attemptMs: 1000, pauseMs: 50, overallMs: 1
 
 export interface ClientSettings {
   members: { name: string; address: string }[];
+  /** With it, only the client without retries writes, and knows no other address. */
+  service?: { name: string; address: string };
   credentials: CredentialFiles;
   /** Required if etcd's authentication is on. */
   user?: EtcdUser;
@@ -30,6 +32,7 @@ export interface WriterResult extends WriterSummary {
   name: "go" | "node";
   acknowledgedKeys: string[];
   failures: WriteEvent[];
+  longestAnsweredMs: number;
 }
 
 /** The clients that run during a change: two that write, and one that samples the leader. */
@@ -39,7 +42,7 @@ export class Clients {
   readonly #folder: string;
   readonly #runFile: string;
   readonly #prefix: string;
-  #commands: { go: BackgroundCommand; node: BackgroundCommand; leader: BackgroundCommand } | undefined;
+  #commands: { go: BackgroundCommand; node?: BackgroundCommand; leader: BackgroundCommand } | undefined;
   #heartbeat: NodeJS.Timeout | undefined;
 
   constructor(environment: Environment, settings: ClientSettings, folder: string, prefix: string) {
@@ -48,6 +51,10 @@ export class Clients {
     this.#folder = folder;
     this.#runFile = join(folder, "run");
     this.#prefix = prefix;
+  }
+
+  get #writers(): WriterResult["name"][] {
+    return this.#settings.service ? ["go"] : ["go", "node"];
   }
 
   /** Starts the clients, and waits until each has logged something. */
@@ -60,10 +67,12 @@ export class Clients {
     const main = join(repository, "tests", "e2e", "writer", "main.ts");
     this.#commands = {
       go: this.#run("go", [etcdWriter, "write", this.#configure("go")]),
-      node: this.#run("node", [process.execPath, "-r", tsNode, main, this.#configure("node")]),
+      ...(this.#writers.includes("node") && {
+        node: this.#run("node", [process.execPath, "-r", tsNode, main, this.#configure("node")]),
+      }),
       leader: this.#run("leader", [etcdWriter, "leader", this.#configure("leader")]),
     };
-    for (const name of ["go", "node", "leader"] as const) {
+    for (const name of [...this.#writers, "leader" as const]) {
       await eventually(`the ${name} client to work`, 30_000, () => this.#works(name));
     }
   }
@@ -75,7 +84,7 @@ export class Clients {
         throw new Error(`the ${name} client ended with code ${command.code}: ${tail(command.output)}`);
     }
     return {
-      writers: [this.#result("go"), this.#result("node")],
+      writers: this.#writers.map((name) => this.#result(name)),
       samples: parseSamples(readFileSync(this.#file("leader", "log"), "utf8")),
     };
   }
@@ -102,8 +111,10 @@ export class Clients {
   }
 
   #configure(name: string): string {
+    const { service, ...settings } = this.#settings;
     const config: WriterConfig = {
-      ...this.#settings,
+      ...settings,
+      ...(service && name === "go" && { members: [service] }),
       prefix: `${this.#prefix}${name}/`,
       ratePerSecond: WRITES_PER_SECOND,
       log: this.#file(name, "log"),
@@ -140,6 +151,7 @@ export class Clients {
     if (acknowledgedKeys.length !== summary.acknowledged) {
       throw new Error(`${name}: the log has ${acknowledgedKeys.length} writes, the summary ${summary.acknowledged}`);
     }
-    return { ...summary, name, acknowledgedKeys, failures };
+    const longestAnsweredMs = events.reduce((longest, { ok, ms }) => (ok ? Math.max(longest, ms) : longest), 0);
+    return { ...summary, name, acknowledgedKeys, failures, longestAnsweredMs };
   }
 }

@@ -18,6 +18,8 @@ export interface Load {
   from: Scheme;
   to: Scheme;
   retry?: Partial<RetryPolicy>;
+  /** Whether one client without retries uses the Service, instead of two that name all members. */
+  throughService?: boolean;
 }
 
 /** What clients and watches saw. */
@@ -41,7 +43,7 @@ export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promis
 async function withClients<T>(
   scenario: Scenario,
   name: string,
-  { from, to, retry }: Load,
+  { from, to, retry, throughService }: Load,
   operate: (folder: string) => Promise<T>,
 ): Promise<T & Observed> {
   const folder = join(scenario.folder, name);
@@ -50,7 +52,8 @@ async function withClients<T>(
   const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
   const { members, user } = scenario;
-  const access = { members, credentials: mirror.files, ...(user && { user }) };
+  const service = throughService ? scenario.service : undefined;
+  const access = { members, service, credentials: mirror.files, ...(user && { user }) };
   const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
   const clients = new Clients(scenario.environment, settings, folder, prefix);
   try {
@@ -59,7 +62,7 @@ async function withClients<T>(
     const outcome = await operate(folder);
     const { writers, samples } = await clients.stop();
     watch.stop();
-    const { found, ...inspection } = await inspect(scenario, folder, prefix);
+    const { found, ...inspection } = await inspect(scenario, folder, prefix, service && [service]);
     return {
       ...outcome,
       writers,

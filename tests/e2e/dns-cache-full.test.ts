@@ -1,8 +1,8 @@
 import { describeOnCluster, onScenario } from "./harness";
 import { expectNoFailures } from "./harness/cases/clients";
 import { setDnsCache } from "./harness/cluster/dns-cache";
+import { putUserSecret } from "./harness/cluster/user-secret";
 import { updateUnderLoad } from "./harness/operations/recorded-update";
-import { addUsers } from "./harness/operations/users";
 
 const UPDATE_MS = 15 * 60_000;
 const PLAINTEXT = "etcd:tls.client.alsoPlaintext";
@@ -18,7 +18,11 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
   ])("%i members of a PetSet, with users", (replicas, other) => {
     const title = `${replicas} members with users, through the Service, DNS cache of 30 s`;
     const options = { name: `dns-${replicas}`, title, replicas, issuerKind: "Issuer", petSet: true };
-    const { step, current } = onScenario(options, addUsers);
+    const { step, current } = onScenario(options, async (scenario) => {
+      scenario.user = { name: "root", password: "correct-horse-battery-staple" };
+      await putUserSecret(scenario.kube, scenario.namespace, "root", scenario.user);
+      await scenario.stack.set({ "etcd:auth.secretName": "root", "etcd:auth.enabled": "true" });
+    });
 
     step("are created", () => current().stack.up({ skipPreview: true }), UPDATE_MS);
 

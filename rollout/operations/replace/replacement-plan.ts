@@ -60,7 +60,7 @@ async function resumed(observation: Observation, spec: EtcdSpec, begun: Replacem
 function isBroken({ cluster, pods, members = [] }: Observation, replacement: Replacement): boolean {
   const ordinal = namedOrdinal(cluster.spec, replacement);
   const hasJoined = Boolean(memberAt(cluster, ordinal, members)?.clientUrls.length);
-  return hasJoined && pods.some((pod) => pod.ordinal === ordinal && pod.trouble !== undefined);
+  return hasJoined && pods.some((pod) => pod.ordinal === ordinal && !pod.running && pod.trouble !== undefined);
 }
 
 /** A replacement that was interrupted in its proof, and does not continue. A cluster that is down has other needs. */

@@ -15,7 +15,7 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-petsets test-zones test-large cluster-zones
+.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-pairs test-petsets test-zones test-large cluster-zones
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -71,6 +71,9 @@ simulate: build ## Run the simulation with coverage, and write docs/reports/simu
 
 test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.
 	@node tools/test.ts e2e $(FILE)
+
+test-pairs: build ## Every pair of certificate source, users, workload, etcd version and operation; some rows with ROWS=2,JWT.
+	@PULUMI_ETCD_E2E_ROWS="$(ROWS)" node tools/test.ts pairs
 
 bench: build ## Time previews and TLS changes at 0 to 300 ms; some with PARTS=preview,clusters; updates docs/reports/speed.md.
 	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) PULUMI_ETCD_BENCH_ROUNDS=$(ROUNDS) node tools/test.ts bench

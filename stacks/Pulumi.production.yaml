@@ -1,8 +1,13 @@
 # yaml-language-server: $schema=../config/schema.json
 # Five members tolerate two failures, such as one failed member while another one restarts.
+# The cluster has mTLS, users and backups. Create its namespace and the password of root first:
+#   kubectl create namespace etcd-production
+#   kubectl -n etcd-production create secret generic etcd-root --type=kubernetes.io/basic-auth \
+#     --from-literal=username=root --from-literal=password="$(openssl rand -hex 24)"
 config:
   etcd:name: etcd
   etcd:namespace: etcd-production
+  etcd:createNamespace: false
   etcd:replicas: 5
   etcd:version: 3.7.3
   etcd:storage:
@@ -44,3 +49,16 @@ config:
           organizations: [Example]
         # Additional names that clients use for the cluster.
         dnsNames: [etcd.example.org]
+  etcd:auth:
+    secretName: etcd-root
+    enabled: true
+    users:
+      # It needs no password: its certificate in tls.clients names it.
+      - name: orders
+        permissions:
+          - prefix: /orders/
+  etcd:backup:
+    # Every night at 3:00 UTC, into a volume that keeps the last seven.
+    schedule: "0 3 * * *"
+    # Snapshots in a bucket also survive the loss of the Kubernetes cluster.
+    # s3: {bucket: etcd-backups, region: eu-central-1, secretName: s3-credentials}

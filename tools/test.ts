@@ -13,6 +13,7 @@ import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
 import { UserError } from "./errors.ts";
 import { binary } from "./go-tools.ts";
 import { machineImageFolder } from "./machine-image.ts";
+import { selectRows } from "./pairs.ts";
 import { elapsed, report } from "./progress.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
 import { systemdAnalyze } from "./systemd-analyze.ts";
@@ -226,7 +227,6 @@ async function onCluster(paths: string[], alone: string[]): Promise<Tally> {
 /** Changes of TLS, and the operations of day two. */
 const ON_PETSETS = `tests/e2e/(${[
   "three-members",
-  "size-full",
   "volumes-full",
   "versions-full",
   "upkeep-full",
@@ -234,6 +234,13 @@ const ON_PETSETS = `tests/e2e/(${[
   "restore-full",
   "authentication-full",
 ].join("|")}).test.ts`;
+
+/** Jest fails a file without tests, so only the files of the selected rows run. */
+function pairs(): Promise<Tally> {
+  const rows = selectRows(process.env.PULUMI_ETCD_E2E_ROWS ?? "");
+  const paths = new Set(rows.map(({ workload }) => `tests/e2e/pairs/${workload.toLowerCase()}.test.ts`));
+  return endToEnd([...paths], [], { petSets: true });
+}
 
 /** Reports the cases as skipped. In CI that is a failure. */
 async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
@@ -275,6 +282,7 @@ const onDemand: typeof parts = {
   zones: () => endToEnd(files.length > 0 ? files : ["tests/e2e/zones/faults.test.ts"], [], { zones: true }),
   large: () => endToEnd(["tests/e2e/large/data.test.ts"], [], { volumesOnDisk: true }),
   petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
+  pairs,
   bench: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"]),
   states: () => endToEnd(["tests/e2e/states/"]),
 };

@@ -4,7 +4,7 @@ import { caOf, makeIssuer, renew } from "./harness/certificates/issuers";
 
 describeOnCluster("certificates from Secrets that the stack does not manage", () => {
   const { step, current } = onScenario({ name: "given", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
-    for (const issuer of ["corp-a", "corp-b"]) await makeIssuer(scenario.kube, scenario.namespace, issuer);
+    await makeIssuer(scenario.kube, scenario.namespace, "corp-a");
   });
 
   describeCreation("created without TLS", step, current, "http");
@@ -16,22 +16,6 @@ describeOnCluster("certificates from Secrets that the stack does not manage", ()
     edit: async (each) => each.takeCertificatesFrom("secrets", await giveSecrets(each, "corp-a")),
     trusts: ({ kube, namespace }) => caOf(kube, "corp-a", namespace),
     says: [/trust bundle: add CN=\S+ corp-a/],
-  });
-
-  describeChange("another CA behind the Secrets", step, current, {
-    ...OVER_TLS,
-    name: "another CA, given Secrets",
-    edit: async (each) => void (await giveSecrets(each, "corp-b")),
-    passes: 2,
-    renewed: ["server", "peer", "client"],
-    trusts: ({ kube, namespace }) => caOf(kube, "corp-b", namespace),
-    says: [
-      /trust bundle: add CN=\S+ corp-b/,
-      /widen: restart etcd-0/,
-      "wait until every member serves its new certificates",
-      /trust bundle: drop CN=\S+ corp-a/,
-      /settle: restart etcd-0/,
-    ],
   });
 
   describeChange("a certificate that its owner has renewed", step, current, {

@@ -2,9 +2,11 @@ import { describeCreation, describeOnCluster, eventually, onScenario } from "./h
 import type { Kind } from "./harness/cluster/kube";
 import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest, claimsOf, newSnapshot, restore } from "./harness/operations/snapshots";
+import { addUsers, BY_CERTIFICATE, expectUsers } from "./harness/operations/users";
 import { previewTraffic } from "./harness/program/traffic";
 
 const DAY_MS = 86_400_000;
+const APPLICATION = `etcd-client-${BY_CERTIFICATE}-cert`;
 
 /** Kinds that `pulumi destroy` must delete. Volumes and their claims stay on purpose. */
 const KINDS: Kind[] = [
@@ -16,13 +18,18 @@ const KINDS: Kind[] = [
   ["cert-manager.io/v1", "Certificate"],
 ];
 
-describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to its end", () => {
-  const { step, current } = onScenario({ name: "tls", replicas: 1, issuerKind: "ClusterIssuer" }, async (scenario) => {
+describeOnCluster("a cluster with mTLS of a ClusterIssuer, users and backups, from its creation to its end", () => {
+  const options = { name: "tls", replicas: 1, issuerKind: "ClusterIssuer", restricted: true } as const;
+  const { step, current } = onScenario(options, async (scenario) => {
     await scenario.addTls();
+    await scenario.stack.set({ "etcd:tls.clients[0].name": BY_CERTIFICATE });
+    await addUsers(scenario);
     await backUpOnRequest(scenario);
   });
 
-  describeCreation("created with TLS", step, current, "https");
+  describeCreation("created with TLS", step, current, "https", {
+    furtherObjects: [`Certificate ${APPLICATION}`, `Secret ${APPLICATION}`],
+  });
 
   step(
     "says in preview and outputs until when trust holds without an update, and a refresh does not change this",
@@ -32,7 +39,8 @@ describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to i
       // Leaves are valid for 90 days, and are renewed after 60.
       expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeGreaterThan(59 * DAY_MS);
       expect(Date.parse(outputs.trustHoldsUntil) - Date.now()).toBeLessThan(61 * DAY_MS);
-      expect(outputs.trust).toHaveLength(4);
+      // The CA, the three leaves, and that of the application.
+      expect(outputs.trust).toHaveLength(5);
       const { stdout } = await stack.preview();
       expect(stdout).toContain(`trust of the running members holds until ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
       // The CA is renewed as often as the leaves, with a new key each time.
@@ -68,20 +76,21 @@ describeOnCluster("a cluster with TLS of a ClusterIssuer, from its creation to i
       expect(others).toEqual([expect.stringContaining("started, etcd-0")]);
       expect(await ctl("get", "order", "--print-value-only")).toBe("paid\n");
       expect(await claimsOf(scenario)).toEqual(["data-etcd-0", "data-etcd-1", "data-etcd-2", "etcd-backups"]);
+      await expectUsers(scenario, APPLICATION);
     },
     900_000,
   );
 
   step(
-    "leaves nothing behind when it is destroyed",
+    "leaves only the Secrets with the passwords when it is destroyed",
     async () => {
       expect(await current().stack.resourceCount()).toBeGreaterThan(10);
       await current().stack.destroy();
       // Pods take a while to end after their workload is deleted.
       const { kube, namespace } = current();
       await eventually("everything to be deleted", 60_000, async () => {
-        const left = await kube.identities(namespace, KINDS);
-        if (left.length > 0) throw new Error(`left: ${left.join(", ")}`);
+        const left = await kube.listKinds(KINDS, namespace);
+        expect(left.map(({ metadata }) => metadata.name).sort()).toEqual(["user-app", "user-root"]);
         return true;
       });
       const bundle = await kube.get("v1", "ConfigMap", "etcd-trust-bundle", namespace);

@@ -1,11 +1,9 @@
 import { CLUSTER, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
 import { inspect } from "./harness/evidence/aftermath";
-import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { endedWithoutData, loseVolume } from "./harness/faults/replace-member";
 import { etcdctl, leaderOf } from "./harness/load/etcdctl";
 import { FaultRun } from "./harness/operations/fault";
 import { underLoad } from "./harness/operations/under-load";
-import { planLines } from "./harness/program/plan-lines";
 
 const OVER_TLS = { from: "https", to: "https" } as const;
 const LIMIT_MS = 15 * 60_000;
@@ -16,29 +14,6 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
   );
 
   describeCreation("created with three members", step, current, "https");
-
-  step(
-    "a member that has lost its volume is replaced as the preview says, and no other pod restarts",
-    async () => {
-      const scenario = current();
-      const { stack } = scenario;
-      const before = await stateOf(scenario, "etcd-1");
-      await loseVolume(scenario, "etcd-1");
-      await endedWithoutData(scenario, ["etcd-1"]);
-      await stack.set({ "etcd:rollout.replace": "etcd-1" });
-      const planned = planLines((await stack.preview()).stdout);
-      expect(planned).toContain("replace: remove etcd-1 from the cluster");
-      const seen = await whileWriting(scenario, "lost", "etcd-1", async () => {
-        await stack.up({ skipPreview: true });
-      });
-      const recorded = recordedBetween(before.records, recordsIn(await stack.exportState()));
-      // The resource that replaces the member also asks for the CA, and the preview may print its lines first.
-      expect([...recorded.steps].sort()).toEqual([...planned].sort());
-      expect(seen.lost).toEqual([]);
-      await expectReplaced(scenario, "etcd-1", before);
-    },
-    LIMIT_MS,
-  );
 
   step(
     "a healthy member is replaced if it is named, also if the update is killed after the removal and after the start",
@@ -114,15 +89,13 @@ async function whileWriting(
 }
 
 interface Before {
-  records: ReturnType<typeof recordsIn>;
   /** uids of the pods, by name. */
   pods: Map<string, string>;
   memberId: string;
 }
 
 async function stateOf(scenario: Scenario, member: string): Promise<Before> {
-  const records = recordsIn(await scenario.stack.exportState());
-  return { records, pods: await podsOf(scenario), memberId: await idOf(scenario, member) };
+  return { pods: await podsOf(scenario), memberId: await idOf(scenario, member) };
 }
 
 /** The member is another one, on a volume of its own, and nobody else was touched. */

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { describeOnCluster, onScenario } from "./harness";
 import { repository } from "./harness/cluster/environment";
+import { putUserSecret } from "./harness/cluster/user-secret";
 import { PulumiStack } from "./harness/program/pulumi";
 
 const FOLDER = join(repository, "stacks");
@@ -14,18 +15,22 @@ describeOnCluster("every stack in stacks/", () => {
   const { current } = onScenario({ name: "stacks", replicas: 1, issuerKind: "Issuer" });
 
   test.each(stacks)(
-    "%s can be previewed on a cluster that has its issuer",
+    "%s can be previewed on a cluster that has its issuer and its Secrets",
     async (name) => {
       const { environment, folder, namespace } = current();
       const content = readFileSync(join(FOLDER, `Pulumi.${name}.yaml`), "utf8");
-      const { config } = parse(content) as { config: Record<string, { issuerRef?: { kind: string; name: string } }> };
+      const { config } = parse(content) as {
+        config: Record<string, { secretName?: string; issuerRef?: { kind: string; name: string } }>;
+      };
       // With the rights of an administrator, because most of these stacks create their namespace.
       const stack = await PulumiStack.create(environment, `${namespace}-${name}`, folder);
       try {
         const salt = /^encryptionsalt:.*$/m.exec(stack.saveConfig())?.[0] ?? "";
         stack.restoreConfig(`${content.replace(/^encryptionsalt:.*$/m, "")}\n${salt}\n`);
         const { issuerRef } = config["etcd:tls"] ?? {};
-        if (issuerRef?.kind === "Issuer") await stack.set({ "etcd:namespace": namespace });
+        const { secretName } = config["etcd:auth"] ?? {};
+        if (secretName) await putUserSecret(current().kube, namespace, secretName, { name: "root", password: "test" });
+        if (secretName || issuerRef?.kind === "Issuer") await stack.set({ "etcd:namespace": namespace });
         if (issuerRef?.kind === "ClusterIssuer") {
           await stack.set({ "etcd:tls.issuerRef.name": await current().clusterIssuer(issuerRef.name) });
         }

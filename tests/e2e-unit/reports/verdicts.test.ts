@@ -19,6 +19,6 @@ test("the end-to-end suite marks the rows whose tests failed, and no others", ()
   rmSync(folder, { recursive: true });
   expect(stdout).toContain("| d | killed | 6 (3 to 6) |");
   expect(stdout).toContain('| d | killed twice. **FAILED** "restarts few members" | 7 (3 to 6) |');
-  expect(stdout).toContain("| scaling | grow |");
-  expect(stdout).toContain('| scaling | shrink. **FAILED** "shrink without a restart" |');
+  expect(stdout).toContain("| size | grow |");
+  expect(stdout).toContain('| size | shrink. **FAILED** "shrink without a restart" |');
 });

@@ -17,11 +17,15 @@ import { PulumiStack } from "./program/pulumi";
 export interface ScenarioOptions {
   /** Part of the names of the stack and the namespace, and the case's name in docs/reports/operations.md. */
   name: string;
+  /** Another name for the report. */
+  title?: string;
   replicas: number;
   /** Kind of the issuer that is created before the cluster. */
   issuerKind: "Issuer" | "ClusterIssuer";
   /** Whether a PetSet runs the members. Default: as in all other cases. */
   petSet?: boolean;
+  /** Whether the namespace enforces the Pod Security Standard `restricted`. */
+  restricted?: boolean;
 }
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
@@ -88,7 +92,8 @@ export class Scenario {
   }
 
   async #prepare(): Promise<void> {
-    await this.kube.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace } });
+    const labels = { ...(this.options.restricted && { "pod-security.kubernetes.io/enforce": "restricted" }) };
+    await this.kube.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace, labels } });
     this.#cleanUps.push(() => revokeDeployer(this.kube, this.namespace));
     const [KUBECONFIG] = await Promise.all([
       deployerKubeconfig(this.kube, this.namespace, this.folder),

@@ -47,18 +47,30 @@ export function describeCreation(
   scheme: Scheme,
   goal: Omit<Goal, "to"> = {},
 ): void {
+  describeOperation(title, step, scenario, { to: scheme, ...goal }, ({ stack }) => stack.up(), 1);
+}
+
+/** Runs `operate`, and tests what must hold after every update. */
+export function describeOperation(
+  title: string,
+  step: Step,
+  scenario: () => Scenario,
+  goal: Goal,
+  operate: (scenario: Scenario) => Promise<unknown>,
+  idleUpdates = 0,
+): void {
   describe(title, () => {
     let seen: { aftermath: Aftermath; inspection: Inspection } | undefined;
     step(
       MEASURING.change,
       async () => {
-        await scenario().stack.up();
-        const aftermath = await lookAfterwards(scenario(), 1);
+        await operate(scenario());
+        const aftermath = await lookAfterwards(scenario(), idleUpdates);
         seen = { aftermath, inspection: await inspect(scenario(), scenario().folder, "") };
       },
       OPERATION_TIMEOUT_MS,
     );
-    expectSettled(scenario, { to: scheme, ...goal }, () => carriedOut(seen));
+    expectSettled(scenario, goal, () => carriedOut(seen));
   });
 }
 

@@ -43,6 +43,14 @@ export async function snapshotsOf(scenario: Scenario): Promise<string[]> {
   return (await onVolume(scenario, `${CLUSTER}-backups`, "ls > /dev/termination-log")).split("\n").sort();
 }
 
+/** What the Pod Security Standard `restricted` demands of a container. */
+const RESTRICTED = {
+  runAsNonRoot: true,
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ["ALL"] },
+  seccompProfile: { type: "RuntimeDefault" },
+};
+
 /** Runs a script in a volume, as the user of the members. */
 export function onVolume(scenario: Scenario, claimName: string, script: string): Promise<string> {
   return runPod(scenario, "volume", {
@@ -51,7 +59,11 @@ export function onVolume(scenario: Scenario, claimName: string, script: string):
       securityContext: { runAsUser: 10001, fsGroup: 10001, fsGroupChangePolicy: "OnRootMismatch" },
       volumes: [{ name: "volume", persistentVolumeClaim: { claimName } }],
     },
-    container: { workingDir: "/volume", volumeMounts: [{ name: "volume", mountPath: "/volume" }] },
+    container: {
+      securityContext: RESTRICTED,
+      workingDir: "/volume",
+      volumeMounts: [{ name: "volume", mountPath: "/volume" }],
+    },
   });
 }
 

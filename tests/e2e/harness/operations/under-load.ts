@@ -89,7 +89,7 @@ export function reportUpdate(
 ): void {
   const replaced = restarts(pods);
   reportRow({
-    case: onPetSet ? `${options.name} (PetSet)` : options.name,
+    case: `${options.title ?? options.name}${onPetSet ? " (PetSet)" : ""}`,
     operation,
     passes: passes(replaced).length,
     restarts: replaced.length,

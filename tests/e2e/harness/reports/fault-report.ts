@@ -63,8 +63,8 @@ const INTRODUCTION = `# Faults
 Outcome of updates of three members during which something goes wrong. Made by \`make test-faults\` on the local Kubernetes.
 Two clients write 40 times a second each.
 
-[Stand-ins](../reference/support.md#stand-ins): one machine, cert-manager without its webhook, an external issuer that the test
-plays, folders as volumes, and local builds of Pulumi and the images.
+[Stand-ins](../reference/support.md#stand-ins): one machine, an external issuer that the test
+plays, folders as volumes, and local builds of Pulumi and the images. Tables up to 608230b1 had neither a DNS cache nor cert-manager's webhook.
 
 - **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
 - *restarts*: pods that replaced others, and the expected number, or its range if timing decides.

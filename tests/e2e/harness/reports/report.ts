@@ -48,8 +48,8 @@ function introduction(): string {
 Made by \`make test-full\` on the local Kubernetes, while two clients write 40 times a second each. Kubernetes, etcd,
 cert-manager, Pulumi and the clients share ${cpus().length} cores. Each row is one run. [Speed](speed.md) has the durations.
 
-[Stand-ins](../reference/support.md#stand-ins): one node, cert-manager without its webhook, folders as volumes that the test
-resizes itself, and local builds of Pulumi and the images.
+[Stand-ins](../reference/support.md#stand-ins): one node, folders as volumes that the test
+resizes itself, and local builds of Pulumi and the images. Rows up to 608230b1 had neither a DNS cache nor cert-manager's webhook.
 
 - **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
 - *(PetSet)*: made by \`make test-petsets\`, with a stand-in for KubeDB's controller.

@@ -1,0 +1,3 @@
+import { describeRows } from "./rows";
+
+describeRows("PetSet");

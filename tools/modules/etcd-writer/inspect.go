@@ -11,6 +11,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -74,11 +75,14 @@ func printAdmissions(ctx context.Context, config *Config) error {
 	return json.NewEncoder(os.Stdout).Encode(config.admissions(ctx))
 }
 
+// admissions tries all connections at once, because a refused gRPC client waits until its deadline.
 func (c *Config) admissions(ctx context.Context) []admission {
-	all := []admission{}
-	for _, member := range c.Members {
-		all = append(all, c.admissionTo(ctx, member))
+	all := make([]admission, len(c.Members))
+	var members sync.WaitGroup
+	for i, member := range c.Members {
+		members.Go(func() { all[i] = c.admissionTo(ctx, member) })
 	}
+	members.Wait()
 	return all
 }
 
@@ -96,12 +100,13 @@ func (c *Config) admissionTo(ctx context.Context, member Member) admission {
 		}
 		return "refused: " + refusal.Error()
 	}
-	return admission{
-		Member:       member.Name,
-		Plaintext:    try(access{scheme: "http"}),
-		AnonymousTLS: try(access{scheme: "https", anonymous: true}),
-		TLS:          try(access{scheme: "https"}),
-	}
+	found := admission{Member: member.Name}
+	var ways sync.WaitGroup
+	ways.Go(func() { found.Plaintext = try(access{scheme: "http"}) })
+	ways.Go(func() { found.AnonymousTLS = try(access{scheme: "https", anonymous: true}) })
+	ways.Go(func() { found.TLS = try(access{scheme: "https"}) })
+	ways.Wait()
+	return found
 }
 
 func (c *Config) tryVersion(ctx context.Context, member Member, way access) error {

@@ -1,4 +1,4 @@
-import { PLAIN, renderBackup, renderWorkload, renderWriteJob, TEMPLATE_HASH } from "../../../manifests";
+import { renderBackup, renderWriteJob } from "../../../manifests";
 import { KubeError } from "../../../rollout/adapters/kubernetes/error";
 import { withMissingPods } from "../../../rollout/checks/missing-pods";
 import { Cluster, DeadlineError } from "../../../rollout/cluster";
@@ -146,12 +146,14 @@ test.each([
 test("a preview names a member that is down and that the rest of a pass would wait for", async () => {
   const { faults, state } = await Scenario.settled(plainSpec());
   const spec = plainSpec(3, restart);
-  const hash = renderWorkload(spec, { stage: PLAIN }).spec.template.metadata.annotations[TEMPLATE_HASH];
+  const finished = await Scenario.settled(plainSpec());
+  await finished.once(spec);
+  const restarted = finished.world.pods[1].template.metadata.annotations;
   const stuck = (pod) => ({
     ...pod,
     ready: false,
     trouble: "Unschedulable",
-    annotations: { ...pod.annotations, [TEMPLATE_HASH]: hash },
+    annotations: restarted,
   });
   const { warnings } = await faults.run((ports) => {
     const pods = async (of) => (await ports.kube.pods(of)).map((pod) => (pod.ordinal === 1 ? stuck(pod) : pod));

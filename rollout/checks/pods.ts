@@ -3,6 +3,7 @@ import {
   DATA_VOLUME,
   finalStage,
   type KubeObject,
+  podDefaultsFor,
   renderBackup,
   renderWorkload,
   renderWriteJob,
@@ -46,7 +47,7 @@ const CERTAIN: Objection["rule"][] = [...QUOTAS, "minimum", "limits", "pod-secur
 
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
 export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
-  const template = coming.members === "none" ? undefined : memberTemplate(cluster);
+  const template = coming.members === "none" ? undefined : await memberTemplate(cluster);
   refuse(await delayProblems(cluster));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
@@ -89,8 +90,9 @@ function memberProblem({ spec }: KubeCluster, refusal: Objection): ConfigProblem
   return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal.text}`, fix);
 }
 
-function memberTemplate({ spec }: KubeCluster): Template {
-  const { template } = renderWorkload(spec, { stage: finalStage(spec) }).spec as { template: Template };
+async function memberTemplate({ spec, ports }: KubeCluster): Promise<Template> {
+  const defaults = podDefaultsFor(await ports.kube.release());
+  const { template } = renderWorkload(spec, { stage: finalStage(spec), defaults }).spec as { template: Template };
   const data = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claimName(spec, 0) } };
   return { ...template, spec: { ...template.spec, volumes: [data, ...(template.spec.volumes ?? [])] } };
 }

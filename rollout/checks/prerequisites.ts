@@ -92,7 +92,7 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
     reported = reason;
     return reason;
   };
-  await cluster.wait(what, look, { deadlineMs: issueDeadlineMs(spec), intervalMs: 1000 });
+  await cluster.wait(what, look, { deadlineMs: issueDeadlineMs(spec), intervalMs: 1000, explainsItself: true });
 }
 
 async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<ConfigProblem[]> {

@@ -82,7 +82,7 @@ export class Cluster<P extends Ports = Ports> {
   wait<T>(
     what: string,
     look: Look<T>,
-    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "work" | "only">> = {},
+    options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "explainsItself" | "work" | "only">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
     const show = (line: string): void => this.ports.report.progress?.(line);

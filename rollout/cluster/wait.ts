@@ -35,6 +35,8 @@ export interface WaitOptions {
   work?: (() => Promise<Work | undefined>) | undefined;
   /** The one kind of failure that does not end the wait. Default: all kinds. */
   only?: FailureKind;
+  /** Whether `look` tells the user what is awaited. */
+  explainsItself?: boolean;
   /** Shows the user what is awaited, the work, and failed calls to Kubernetes. */
   show?: (line: string) => void;
 }
@@ -51,7 +53,7 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
   const start = clock.monotonic();
   let end = start + deadlineMs;
   let asked = start;
-  let explainAt = start + EXPLAIN.afterMs;
+  let explainAt = options.explainsItself ? Number.POSITIVE_INFINITY : start + EXPLAIN.afterMs;
   let shown: string | undefined;
   for (;;) {
     let cause: Error | undefined;

@@ -1,5 +1,5 @@
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
-import type { Cluster } from "../cluster";
+import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
 import type { Verdict, Voter } from "./gate";
 
@@ -55,4 +55,25 @@ async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | u
       .join(" and "),
   );
   return `there is no connection between ${texts.sort().join(", or between ")}. After a restart, a DNS cache can delay it; if this lasts, check DNS and the network between their peer ports`;
+}
+
+/** Twice the longest usual TTL. A link that works in one direction only must not prevent the restart. */
+const RESOLVED_WITHIN_MS = 60_000;
+
+/** A peer that has dialled a member counts as active until the member's own dial has timed out. */
+const DIAL_MS = 3000;
+
+/** With two voters, writes pause until the restarted one finds the other again. So it must resolve that before it stops. */
+export async function awaitWayBack(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
+  const [member, other] = [voters.find(({ pod }) => pod.name === name), voters.find(({ pod }) => pod.name !== name)];
+  if (voters.length !== 2 || !member || !other || !reportsPeers(member)) return;
+  const { clock } = cluster.ports;
+  let missedAt = clock.monotonic();
+  const look = async (): Promise<{ done: undefined } | string> => {
+    // Reading the pods renews the Lease.
+    const [peers] = await Promise.all([cluster.peers(member.pod), cluster.pods()]);
+    if (!peers.includes(other.id)) missedAt = clock.monotonic();
+    return clock.monotonic() - missedAt >= DIAL_MS ? { done: undefined } : "DNS may still have its old address";
+  };
+  await cluster.wait(`${name} to reach ${other.pod.name}`, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
 }

@@ -9,7 +9,7 @@ import {
   type RestartRecord,
 } from "../cluster";
 import { fixedByRestart } from "../data";
-import { HealthCheck, moveLeader, type Verdict } from "../members";
+import { awaitWayBack, HealthCheck, moveLeader, type Verdict } from "../members";
 import { type ConditionType, expected, type LivePod, type LiveWorkload, type Member } from "../ports";
 import { type MemberState, memberStates } from "./member-states";
 import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
@@ -210,6 +210,7 @@ export class PassWalker {
     const { updateRevision } = this.workload!;
     const leads = before.leader === name && this.cluster.spec.replicas > 1;
     if (leads) throw new FatalError(`${name} leads, and no other ready voter can take over`);
+    await awaitWayBack(this.cluster, before, name);
     const restarted = look.pods.filter(({ revision }) => revision === updateRevision).length;
     this.journal.progress(`${this.pass.label}: restarting ${name} (${restarted + 1} of ${this.cluster.spec.replicas})`);
     const started = clock.monotonic();

@@ -63,3 +63,10 @@ test("a disruption budget that stays exhausted does not prevent scaling in", asy
   await scenario.once(plainSpec(3));
   expect(scenario.world.raft.members).toHaveLength(3);
 });
+
+test("two members do not pause writes for the TTL of DNS", async () => {
+  const scenario = await Scenario.settled(plainSpec(2));
+  scenario.world.network.dnsCacheMs = 30_000;
+  await scenario.once(plainSpec(2, { rollout: { restart: "a" } }));
+  expect(scenario.invariants).toMatchObject({ broken: [], evictions: { length: 2 } });
+});

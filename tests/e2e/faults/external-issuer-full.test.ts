@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 describeOnCluster("faults: an issuer whose CA is not visible", () => {
   let issuer: ExternalIssuer | undefined;
   const { step, current } = onScenario({ name: "external", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
-    issuer = ExternalIssuer.start(scenario, 1);
+    issuer = await ExternalIssuer.start(scenario, 1);
     await scenario.takeCertificatesFrom("issuer", issuer.settings);
   });
   afterAll(() => issuer?.stop());

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LiveObject } from "../cluster/kube";
+import type { LiveObject, ObjectSpec } from "../cluster/kube";
+import { eventually } from "../eventually";
 import type { Scenario } from "../scenario";
 import { condition } from "./issuers";
 import { openssl } from "./openssl";
@@ -9,7 +10,21 @@ import { openssl } from "./openssl";
 const API = "cert-manager.io/v1";
 /** cert-manager leaves requests for an unknown API group to external signers. */
 const GROUP = "signer.example.org";
+const KIND = "StrictIssuer";
 const NAME = "strict";
+
+/** cert-manager's webhook lets nobody approve a request to an issuer of an unknown kind. */
+const DEFINITION: ObjectSpec = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: `strictissuers.${GROUP}` },
+  spec: {
+    group: GROUP,
+    scope: "Namespaced",
+    names: { kind: KIND, plural: "strictissuers" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+  },
+};
 
 /**
  * An external issuer for cert-manager, which signs the CertificateRequests that name it. Its CA is visible only in the
@@ -32,7 +47,11 @@ export class ExternalIssuer {
     this.#loop = this.#work();
   }
 
-  static start(scenario: Scenario, days: number): ExternalIssuer {
+  static async start(scenario: Scenario, days: number): Promise<ExternalIssuer> {
+    const { kube, namespace } = scenario;
+    await kube.apply(DEFINITION);
+    const issuer = { apiVersion: `${GROUP}/v1`, kind: KIND, metadata: { name: NAME, namespace } };
+    await eventually(`${KIND} to be served`, 60_000, () => kube.apply(issuer));
     return new ExternalIssuer(scenario, days);
   }
 
@@ -40,7 +59,7 @@ export class ExternalIssuer {
   get settings(): Record<string, string> {
     return {
       "etcd:tls.issuerRef.apiGroup": GROUP,
-      "etcd:tls.issuerRef.kind": "StrictIssuer",
+      "etcd:tls.issuerRef.kind": KIND,
       "etcd:tls.issuerRef.name": NAME,
     };
   }
@@ -59,13 +78,15 @@ export class ExternalIssuer {
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#loop;
+    await this.scenario.kube.delete(DEFINITION.apiVersion, DEFINITION.kind, DEFINITION.metadata.name);
     if (this.#failure) throw this.#failure;
   }
 
   async #work(): Promise<void> {
     while (!this.#stopped) {
       await this.#signAll().catch((error: Error) => {
-        this.#failure = error;
+        // cert-manager has approved the request since it was read: the next round signs it.
+        if (!error.message.includes("'Approved' condition may not be modified")) this.#failure = error;
       });
       await sleep(500);
     }
@@ -80,8 +101,9 @@ export class ExternalIssuer {
     }
   }
 
-  /** Approves the request as well: cert-manager approves only requests to its own issuers. */
-  async #sign({ metadata, spec }: LiveObject): Promise<void> {
+  /** Approves the request as well, unless cert-manager has: its webhook allows no change of an approval. */
+  async #sign(live: LiveObject): Promise<void> {
+    const { metadata, spec } = live;
     const { request } = spec as { request: string };
     const now = new Date().toISOString().replace(/\.\d+Z$/, "Z");
     const conditions = ["Approved", "Ready"].map((type) => ({
@@ -90,6 +112,7 @@ export class ExternalIssuer {
       reason: type === "Ready" ? "Issued" : "Approved",
       message: "signed",
       lastTransitionTime: now,
+      ...(type === "Approved" && condition(live, type)),
     }));
     const [certificate, ca] = [this.#leaf(metadata.name, request), read(this.#file("ca.crt"))].map(base64);
     await this.scenario.kube.apply(

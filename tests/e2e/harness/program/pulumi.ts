@@ -46,10 +46,10 @@ interface State {
   deployment: { resources: { urn: string; outputs?: Record<string, unknown> }[] };
 }
 
-/** The section with the error: the outputs after it may be long. */
+/** The section with the error: the outputs after it may be long. An earlier section is that of the preview. */
 function diagnosis(printed: string): string {
-  const found = /^Diagnostics:$[\s\S]*?(?=^(Outputs|Resources):$|(?![\s\S]))/m.exec(printed);
-  return tail(found?.[0] ?? printed);
+  const found = printed.match(/^Diagnostics:$[\s\S]*?(?=^(Outputs|Resources):$|(?![\s\S]))/gm);
+  return tail(found?.at(-1) ?? printed);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { describeCreation, describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
+import { describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { deleteRestarting } from "../harness/faults/restarting";
 
@@ -9,7 +9,10 @@ describeOnCluster("faults, one of each kind", () => {
     await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
   });
 
-  describeCreation("created without TLS", step, current, "http");
+  // three-members.test.ts tests the creation of this very cluster.
+  step("is created without TLS", async () => {
+    await current().stack.up({ skipPreview: true });
+  });
 
   describeFault(GROUP, step, current, {
     during: "adding TLS",

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { environment, repository } from "../cluster/environment";
-import { type CommandResult, runCommand, tail } from "./command";
+import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
 
 const INSTALL_MS = 300_000;
@@ -113,7 +113,11 @@ export class Project {
   /** Packs the result of `make build`. */
   async #pack(): Promise<string> {
     const command = ["npm", "pack", "--ignore-scripts", "--pack-destination", this.folder];
-    const { code, stderr } = await runCommand(command, { cwd: repository, env: this.variables, timeoutMs: INSTALL_MS });
+    const { code, stderr } = await runCommand(yielding(command), {
+      cwd: repository,
+      env: this.variables,
+      timeoutMs: INSTALL_MS,
+    });
     if (code !== 0) throw new Error(`npm pack failed:\n${tail(stderr)}`);
     return readdirSync(this.folder).find((file) => file.endsWith(".tgz"))!;
   }
@@ -127,7 +131,7 @@ export class Project {
   }
 
   #run(command: string[], timeoutMs: number): Promise<CommandResult> {
-    return runCommand(command, { cwd: this.folder, env: this.variables, timeoutMs });
+    return runCommand(yielding(command), { cwd: this.folder, env: this.variables, timeoutMs });
   }
 }
 

@@ -1,5 +1,6 @@
-import { CLUSTER, OVER_TLS, type Scenario } from "../harness";
+import { CLUSTER, eventually, OVER_TLS, type Scenario } from "../harness";
 import { expectNoFailures } from "../harness/cases/clients";
+import { given, giveSecrets } from "../harness/certificates/given-secrets";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl } from "../harness/load/etcdctl";
 import { updateUnderLoad } from "../harness/operations/recorded-update";
@@ -14,6 +15,7 @@ export const ORDER = { key: "order", value: "paid" } as const;
 export async function scale(scenario: Scenario): Promise<void> {
   const { stack, kube, namespace } = scenario;
   const first = scenario.members.length;
+  if (scenario.source === "secrets") await nameNewPeers(scenario, first + 2);
   await resize(scenario, first + 2);
   await stack.preview({ expectNoChanges: true });
   await resize(scenario, first);
@@ -25,6 +27,18 @@ export async function scale(scenario: Scenario): Promise<void> {
   for (const name of claims) await kube.delete("v1", "PersistentVolumeClaim", name, namespace);
   await stack.up();
   scenario.resize(3);
+}
+
+/** The preview refuses new members until the owner of the peer certificate has added their names. */
+async function nameNewPeers(scenario: Scenario, to: number): Promise<void> {
+  const { stack, kube, namespace } = scenario;
+  await stack.set({ "etcd:replicas": String(to) });
+  expect(await stack.previewRefused()).toContain(`does not name ${CLUSTER}-${scenario.members.length}.`);
+  const issued = async (key: string): Promise<string> =>
+    (await kube.get("v1", "Secret", given("peer"), namespace))?.metadata.annotations?.[`cert-manager.io/${key}`] ?? "";
+  scenario.resize(to);
+  await giveSecrets(scenario, await issued("issuer-name"));
+  await eventually("the new names", 60_000, async () => (await issued("alt-names")).includes(`${CLUSTER}-${to - 1}.`));
 }
 
 async function resize(scenario: Scenario, to: number): Promise<void> {

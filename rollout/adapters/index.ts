@@ -3,6 +3,7 @@ import type * as hosts from "./hosts";
 export { EtcdAdapter, type EtcdAdapterOptions, EtcdError } from "./etcd";
 export type { ApiClientOptions } from "./kubernetes";
 export {
+  activeCluster,
   type ClusterAccess,
   KubeAdapter,
   KubeError,

@@ -45,6 +45,20 @@ export interface Listed extends KubeObject {
   objection?: Objection;
 }
 
+/** Fields as a tree, in the format `FieldsV1`. */
+export interface FieldSet {
+  [key: string]: FieldSet;
+}
+
+/** An entry of `metadata.managedFields`. */
+export interface ManagedFields {
+  manager: string;
+  operation: "Apply" | "Update";
+  apiVersion: string;
+  fieldsType: "FieldsV1";
+  fieldsV1: FieldSet;
+}
+
 /** Which workload is meant. */
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
@@ -57,6 +71,8 @@ export interface KubePort {
   ping(): Promise<number | undefined>;
   /** The minor release of Kubernetes, such as 33. */
   release(): Promise<number>;
+  /** Replaces the field managers of an object, unless it has changed since it was read. */
+  setManagers(object: KubeObject, managers: ManagedFields[]): Promise<void>;
   /** Returns the rights that the API server would refuse. */
   missingRights(rights: Right[]): Promise<Right[]>;
   /** Whether the API server serves this kind (CRD present). */

@@ -4,6 +4,7 @@ import { objectionIn } from "./objection";
 /** Why a call to Kubernetes failed. */
 export type KubeErrorReason =
   | "Kubeconfig"
+  | "Login"
   | "Unreachable"
   | "NotFound"
   | "Unauthorized"
@@ -36,6 +37,7 @@ export const grant =
 const advice: Record<KubeErrorReason, string> = {
   Kubeconfig:
     "Correct that. Or choose another kubeconfig: set KUBECONFIG, or kubernetes:kubeconfig and kubernetes:context of the stack.",
+  Login: "Log in again, for example by running kubectl with this context.",
   Unreachable: "Check that the cluster runs and that kubeconfig and context name the right one.",
   NotFound: "Check the name and the namespace, and that the CustomResourceDefinition is installed.",
   Unauthorized:
@@ -77,6 +79,7 @@ export class KubeError extends Failure {
 
 const KINDS: Record<KubeErrorReason, FailureKind> = {
   Kubeconfig: "unreached",
+  Login: "unreached",
   Unreachable: "unreached",
   Timeout: "unreached",
   Unauthorized: "unreached",

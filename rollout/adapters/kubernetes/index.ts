@@ -1,6 +1,6 @@
 export type { ApiClientOptions } from "./api-client";
 export { KubeError, type KubeErrorReason } from "./error";
 export { KubeAdapter } from "./kube";
-export { type ClusterAccess, loadKubeConfig } from "./kubeconfig";
+export { activeCluster, type ClusterAccess, loadKubeConfig } from "./kubeconfig";
 export { PodForward } from "./port-forward";
 export { WorkloadEvents } from "./workload-events";

@@ -7,6 +7,7 @@ import type {
   LiveIssuer,
   LivePod,
   LiveWorkload,
+  ManagedFields,
   Right,
   SecretMaterial,
   WorkloadPlace,
@@ -139,6 +140,12 @@ export class KubeAdapter implements KubePort {
 
   replace(object: KubeObject): Promise<KubeObject> {
     return this.#write("replace", object, { method: "PUT" });
+  }
+
+  async setManagers({ apiVersion, kind, metadata }: KubeObject, managedFields: ManagedFields[]): Promise<void> {
+    const { name, namespace, resourceVersion } = metadata;
+    const patch = { apiVersion, kind, metadata: { name, namespace, resourceVersion, managedFields } };
+    await this.#write("patch", patch, { method: "PATCH", contentType: "application/merge-patch+json" });
   }
 
   async replaceStatus(object: KubeObject): Promise<void> {

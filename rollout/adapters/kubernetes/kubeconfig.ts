@@ -3,7 +3,14 @@ import { delimiter, resolve } from "node:path";
 import { inUrl } from "../../../config";
 import { expandHome } from "../home";
 import { ApiServer } from "./api-server";
-import { invalid, type KubeCluster, type KubeconfigFile, parseKubeconfig, readKubeconfig } from "./kubeconfig-file";
+import {
+  invalid,
+  type KubeCluster,
+  type KubeconfigFile,
+  type KubeUser,
+  parseKubeconfig,
+  readKubeconfig,
+} from "./kubeconfig-file";
 import { proxyFor } from "./proxy";
 
 /** Which Kubernetes cluster to use, and as which user. */
@@ -27,6 +34,16 @@ export interface ClusterAccess {
  * the wanted context or cluster. The message never quotes the kubeconfig, which contains credentials.
  */
 export function loadKubeConfig(access: ClusterAccess, env: NodeJS.ProcessEnv = process.env): ApiServer {
+  const { cluster, user } = select(access, env);
+  return new ApiServer(withRoute(cluster, env), user);
+}
+
+/** The entry of the chosen cluster. It throws as `loadKubeConfig` does. */
+export function activeCluster(access: ClusterAccess): KubeCluster {
+  return select(access, process.env).cluster;
+}
+
+function select(access: ClusterAccess, env: NodeJS.ProcessEnv): { cluster: KubeCluster; user: KubeUser } {
   // As for kubectl, the first file with a name, or with a current context, wins.
   const files = readAll(access, env);
   const current = access.context || files.map((file) => file["current-context"]).find(Boolean);
@@ -42,7 +59,7 @@ export function loadKubeConfig(access: ClusterAccess, env: NodeJS.ProcessEnv = p
   );
   if (!cluster?.server) throw invalid(`the kubeconfig's cluster "${name}" has no server`);
   const user = files.flatMap(({ users }) => users ?? []).find((each) => each.name === context?.user)?.user;
-  return new ApiServer(withRoute(cluster, env), user ?? {});
+  return { cluster, user: user ?? {} };
 }
 
 export function serverFor(access: ClusterAccess | ApiServer): ApiServer {

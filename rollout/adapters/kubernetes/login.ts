@@ -1,10 +1,14 @@
 import { readFileSync } from "node:fs";
+import { getCACertificates } from "node:tls";
 import type { User } from "@kubernetes/client-node";
 import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
+import { KubeError } from "./error";
 import { type ExecPlugin, invalid, type KubeCluster, type KubeUser } from "./kubeconfig-file";
+import { LOGIN_MINUTES, promptingPlugin } from "./login-plugin";
 
 export interface TlsSettings {
   ca?: string | undefined;
+  allowPartialTrustChain?: boolean;
   cert?: string | undefined;
   key?: string | undefined;
   servername?: string | undefined;
@@ -19,6 +23,8 @@ export interface Credentials extends TlsSettings {
 
 /** The credentials of a kubeconfig's user. Files are read for each request, because others renew them. */
 export class Login {
+  /** Shows what a credential plugin asks the user to do. */
+  prompt: (line: string) => void = () => {};
   #plugin: Promise<Authenticator | undefined> | undefined;
   #asking: Promise<Credentials> | undefined;
 
@@ -45,7 +51,9 @@ export class Login {
     const { cluster, user } = this;
     const authorization = authorizationOf(user);
     const credentials: Credentials = {
-      ca: caOf(cluster),
+      // As for kubectl, any certificate of the kubeconfig is an anchor, and without one those of the system are.
+      ca: caOf(cluster) ?? systemCas(),
+      allowPartialTrustChain: true,
       cert: pem(user["client-certificate-data"], user["client-certificate"]),
       key: pem(user["client-key-data"], user["client-key"]),
       ...(cluster["tls-server-name"] && { servername: cluster["tls-server-name"] }),
@@ -55,16 +63,28 @@ export class Login {
     if (authorization || !(user.exec ?? user["auth-provider"])) return credentials;
     const exec = user.exec && withRequest(user.exec, cluster);
     const asked: User = { name: "user", exec, authProvider: user["auth-provider"] };
-    this.#plugin ??= pluginFor(asked);
-    await (await this.#plugin)?.applyAuthentication(asked, credentials);
+    this.#plugin ??= pluginFor(asked, (line) => this.prompt(`${exec?.command ?? "login"}: ${line}`));
+    await (await this.#plugin)?.applyAuthentication(asked, credentials).catch((error: Error) => {
+      // The error of JSON quotes the output, which may have a token.
+      const said =
+        error instanceof SyntaxError ? "its output is not JSON" : error.message.trim() || "it gave no reason";
+      const detail = `the credential plugin ${exec?.command ?? "of the kubeconfig"} has failed, or has not ended within ${LOGIN_MINUTES} minutes: ${said}`;
+      throw new KubeError({
+        reason: "Login",
+        server: cluster.server,
+        verb: "log in",
+        object: "as the kubeconfig's user",
+        detail,
+      });
+    });
     return credentials;
   }
 }
 
 /** Each by its own module: the client library as a whole takes longer to load than all the rest. */
-async function pluginFor(user: User): Promise<Authenticator | undefined> {
+async function pluginFor(user: User, prompt: (line: string) => void): Promise<Authenticator | undefined> {
   const loaders: (() => Promise<Authenticator>)[] = [
-    async () => new (await import("@kubernetes/client-node/dist/exec_auth.js")).ExecAuth(),
+    () => promptingPlugin(prompt),
     async () => new (await import("@kubernetes/client-node/dist/file_auth.js")).FileAuth(),
     async () => new (await import("@kubernetes/client-node/dist/azure_auth.js")).AzureAuth(),
     async () => new (await import("@kubernetes/client-node/dist/gcp_auth.js")).GoogleCloudPlatformAuth(),
@@ -84,6 +104,13 @@ function pem(data: string | undefined, path: string | undefined): string | undef
 
 function caOf(cluster: KubeCluster): string | undefined {
   return pem(cluster["certificate-authority-data"], cluster["certificate-authority"]);
+}
+
+let system: string | undefined;
+
+function systemCas(): string {
+  system ??= [...new Set([...getCACertificates("default"), ...getCACertificates("system")])].join("\n");
+  return system;
 }
 
 function authorizationOf(user: KubeUser): string | undefined {

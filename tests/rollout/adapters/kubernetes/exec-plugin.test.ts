@@ -59,7 +59,7 @@ cat $n.json
   return path;
 }
 
-function client(exec: object): ApiClient {
+function client(exec: object, prompt = (_: string) => {}): ApiClient {
   const { port } = server.address() as AddressInfo;
   const ca = Buffer.from(authority.ca).toString("base64");
   const kubeconfig = JSON.stringify({
@@ -68,7 +68,9 @@ function client(exec: object): ApiClient {
     clusters: [{ name: "k", cluster: { server: `https://127.0.0.1:${port}`, "certificate-authority-data": ca } }],
     users: [{ name: "u", user: { exec: { apiVersion: "client.authentication.k8s.io/v1", ...exec } } }],
   });
-  return new ApiClient(loadKubeConfig({ kubeconfig }));
+  const way = loadKubeConfig({ kubeconfig });
+  way.login.prompt = prompt;
+  return new ApiClient(way);
 }
 
 const whoAmI = async (api: ApiClient) =>
@@ -91,4 +93,18 @@ test("a plugin with provideClusterInfo gets the cluster", async () => {
 test("a plugin without provideClusterInfo does not get the cluster", async () => {
   await whoAmI(client({ command: plugin(["first"]) }));
   expect(JSON.parse(readFileSync(join(folder, "request"), "utf8")).spec).toEqual({ interactive: false });
+});
+
+test("a plugin that waits for a login shows its prompt meanwhile", async () => {
+  const answer = join(folder, "answer");
+  const script = `printf "enter the code ABC" >&2; until [ -s ${answer} ]; do sleep 0.1; done; ${plugin(["first"])}`;
+  await whoAmI(client({ command: "sh", args: ["-c", script] }, (line) => writeFileSync(answer, line)));
+  expect(readFileSync(answer, "utf8")).toBe("sh: enter the code ABC");
+});
+
+test.each([
+  ["echo session expired >&2; exit 1", /plugin sh has failed.*: session expired\. Log in again/],
+  ["echo a-token", /: its output is not JSON\. Log in again/],
+])("the plugin `%s` is blamed, and not the cluster", async (script, message) => {
+  await expect(whoAmI(client({ command: "sh", args: ["-c", script] }))).rejects.toThrow(message);
 });

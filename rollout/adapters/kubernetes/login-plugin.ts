@@ -1,0 +1,31 @@
+import { type SpawnOptionsWithoutStdio, spawn } from "node:child_process";
+import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
+
+/** Time for a person to log in with a device code. */
+export const LOGIN_MINUTES = 5;
+
+/** Many plugins print remarks and succeed at once. Only one that takes longer waits for a person. */
+const QUIET_MS = 1500;
+
+/** The client library's runner of credential plugins, which would hold back a prompt until the plugin has failed. */
+export async function promptingPlugin(show: (line: string) => void): Promise<Authenticator> {
+  const execFn = (command: string, args: string[] | undefined, options: SpawnOptionsWithoutStdio) => {
+    const child = spawn(command, args ?? [], options);
+    child.stdin.end();
+    let held: string[] | undefined = [];
+    // A prompt need not end its line.
+    child.stderr.on("data", (text: string) => (held ? held.push(text) : show(text.trim())));
+    const release = setTimeout(() => {
+      if (held?.length) show(held.join("").trim());
+      held = undefined;
+    }, QUIET_MS);
+    const limit = setTimeout(() => {
+      child.kill();
+      // Its own children may keep the pipes open.
+      for (const pipe of [child.stdout, child.stderr]) pipe.destroy();
+    }, LOGIN_MINUTES * 60_000);
+    return child.on("close", () => [release, limit].forEach(clearTimeout));
+  };
+  const { ExecAuth } = await import("@kubernetes/client-node/dist/exec_auth.js");
+  return Object.assign<Authenticator, object>(new ExecAuth(), { execFn });
+}

@@ -1,7 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import { EtcdCluster } from "pulumi-etcd";
 
-const namespace = new k8s.core.v1.Namespace("orders").metadata.name;
+// Deleting the namespace would delete the volumes in it.
+const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true }).metadata.name;
 
 const etcd = new EtcdCluster("orders", {
   namespace,

@@ -1,7 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import { EtcdCluster, EtcdIssuer } from "pulumi-etcd";
 
-const namespace = new k8s.core.v1.Namespace("shop").metadata.name;
+// Deleting the namespace would delete the volumes in it.
+const namespace = new k8s.core.v1.Namespace("shop", {}, { retainOnDelete: true }).metadata.name;
 const { issuerRef } = new EtcdIssuer("shop", { namespace });
 
 // Both clusters trust the same CA, so each one admits only its own members and clients.

@@ -71,10 +71,11 @@ describeOnCluster("README's program, in a project with the package installed by 
   );
 
   step(
-    "destroys the cluster",
+    "destroys the cluster, and keeps its volume",
     async () => {
       await project.pulumi("destroy", "--yes");
       expect(await kube().list("apps/v1", "StatefulSet", namespace)).toEqual([]);
+      expect(await kube().list("v1", "PersistentVolumeClaim", namespace)).toHaveLength(1);
     },
     UPDATE_MS,
   );

@@ -172,3 +172,11 @@ export function issuerName({ name, generation }: Pick<IssuerSpec, "name" | "gene
 export function rootIssuerName({ name }: Pick<IssuerSpec, "name">): string {
   return `${name}-root`;
 }
+
+/** The URL of the Service, unless the members are on hosts, and those of all members. */
+export function endpointsOf(spec: EtcdSpec): string[] {
+  const members = Array.from({ length: spec.replicas }, (_, ordinal) =>
+    clientUrl(spec, ordinal, spec.tls ? "https" : "http"),
+  );
+  return spec.hosts ? members : [serviceUrl(spec), ...members];
+}

@@ -21,6 +21,7 @@ export {
   allowedNamesOf,
   CLIENT_STAGE,
   FIELD_MANAGER,
+  FOR_PULUMI,
   FOREIGN_TEMPLATE,
   NO_OWNER,
   OWNER,

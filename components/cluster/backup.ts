@@ -1,8 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { renderBackup, renderBackupClaim } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
-import type { Membership } from "../resources/dynamic";
+import type { Membership, Place } from "../resources/dynamic";
 import { declareObject } from "../resources/kubernetes-resource";
+import { forcedIfContested } from "./forced";
 
 /** Declares the volume for the snapshots, if the config asks for one. It outlives the cluster and the stack. */
 export function declareBackupClaim(
@@ -22,13 +23,15 @@ export function declareBackupClaim(
  * Declares the CronJob, if the config asks for it. It follows the members: it connects to them as they are after the
  * walk.
  */
-export function declareBackup(
-  name: string,
-  cluster: ClusterArgs,
-  membership: Membership,
-  parent: pulumi.Resource,
-): pulumi.Resource[] {
+export function declareBackup(place: Place, cluster: ClusterArgs, membership: Membership): pulumi.Resource[] {
+  const { name, parent } = place;
   return renderBackup(cluster.shape).map((_, index) =>
-    declareObject(name, cluster, (spec) => renderBackup(spec)[index]!, { parent, dependsOn: [membership] }),
+    declareObject(
+      name,
+      cluster,
+      (spec) => renderBackup(spec)[index]!,
+      { parent, dependsOn: [membership] },
+      (object) => forcedIfContested(object, place),
+    ),
   );
 }

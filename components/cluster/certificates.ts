@@ -15,6 +15,7 @@ import {
 import { declareObject } from "../resources/kubernetes-resource";
 import { Part } from "../resources/parts";
 import { fingerprint } from "../state/fingerprint";
+import { forcedIfContested } from "./forced";
 import { onlyTrusted } from "./only-trusted";
 
 /** The resources that must exist before Rollout, and its inputs from them. */
@@ -40,8 +41,12 @@ export function declareTls(
   const { name, parent, connection } = place;
   const issuer = declareOwnIssuer(place, cluster, prerequisites);
   const { within } = new Part("EtcdCertificates", place);
+  // After a refused rename, a CA under the new name would take the place of the present one.
   const own =
-    tls.ca && new OwnCa(name, tls, tls.ca, within, (alias) => cluster.from((spec) => certificateOf(spec.tls, alias)!));
+    tls.ca &&
+    new OwnCa(name, tls, tls.ca, { ...within, dependsOn: place.first }, (alias) =>
+      cluster.from((spec) => certificateOf(spec.tls, alias)!),
+    );
   const { certificate: ca, keyId: caKey } = own ?? {};
   const { spec, awaits } = cluster;
   const bundle = new TrustBundle(
@@ -52,7 +57,7 @@ export function declareTls(
   const declared = { name, cluster, opts: { ...within, connection, dependsOn: [bundle] } };
   if (own) return { bundle, ca, caKey, ...ownLeaves(declared, own) };
   if (tls.secrets) return { bundle, ...copies(declared) };
-  return { bundle, certificates: issued(declared, bundle) };
+  return { bundle, certificates: issued(declared, bundle, place) };
 }
 
 interface Declared {
@@ -63,7 +68,7 @@ interface Declared {
 }
 
 /** cert-manager's Certificates. Each depends on the resource for its Secret. */
-function issued({ name, cluster, opts }: Declared, bundle: TrustBundle): pulumi.Resource[] {
+function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: Place): pulumi.Resource[] {
   const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
   return aliases.map((alias, index) =>
@@ -72,7 +77,7 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle): pulumi.
       cluster,
       (spec) => renderCertificates(spec)[index]!,
       { parent: opts.parent, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
-      (certificate, spec) => onlyTrusted(certificate, bundle.spec, spec),
+      (certificate, spec) => onlyTrusted(forcedIfContested(certificate, place), bundle.spec, spec),
     ),
   );
 }

@@ -2,13 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
 import { runError } from "../arguments/run-error";
 
-/** The clusters that each run of a program has declared. With the Automation API, several runs share one process. */
+/** The declared clusters, by explicit provider, or else by run: with the Automation API, several runs share one process. */
 const declared = new WeakMap<object, Set<string>>();
 const WITHOUT_STACK = {};
 
 /** Throws `RunError` if the program declares two clusters with one name and namespace, or two that create one namespace. */
-export function declareOnce({ name, namespace, createNamespace }: EtcdSpec): void {
-  const run = pulumi.runtime.getStackResource() ?? WITHOUT_STACK;
+export function declareOnce({ name, namespace, createNamespace }: EtcdSpec, provider?: pulumi.ProviderResource): void {
+  const run = provider ?? pulumi.runtime.getStackResource() ?? WITHOUT_STACK;
   const known = declared.get(run) ?? new Set();
   declared.set(run, known);
   if (known.has(`${namespace}/${name}`)) {

@@ -1,5 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { applicationSecrets, describeProblem, type EtcdSpec, newBackupSize, trustBundleName } from "../../config";
+import {
+  applicationSecrets,
+  certificateOf,
+  describeProblem,
+  type EtcdSpec,
+  endpointsOf,
+  newBackupSize,
+  trustBundleName,
+} from "../../config";
 import type { PodDefaults } from "../../manifests";
 import {
   CLIENT_STAGE,
@@ -17,10 +25,12 @@ import type { EtcdClusterArgs } from "../arguments/args";
 import { ClusterArgs } from "../arguments/cluster-args";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
-import { connectionOf } from "../resources/connection";
+import { withChildAliases } from "../resources/child-aliases";
+import { connectionOf, providerOf, providerRef } from "../resources/connection";
 import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
 import { declareObject, kubernetesResource } from "../resources/kubernetes-resource";
 import { onceThere } from "../resources/once-there";
+import { findOwner } from "../resources/own-state";
 import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import { withShortStacks } from "../resources/short-stacks";
@@ -29,6 +39,7 @@ import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import { declareOnce } from "./declared";
+import { forcedIfContested } from "./forced";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { Protection } from "./protection";
@@ -123,12 +134,12 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
    * @throws RunError with every invalid key, before any resource is declared.
    */
   constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
-    super("etcd:index:EtcdCluster", name, {}, opts);
+    super("etcd:index:EtcdCluster", name, {}, withChildAliases("etcd:index:EtcdCluster", name, opts));
     const { protect = opts?.protect, ...others } = args;
     const given = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
       pulumi.log.warn(describeProblem(problem), this),
     );
-    void pulumi.output(given.from(declareOnce));
+    void pulumi.output(given.from((spec) => declareOnce(spec, providerOf(this))));
     const { cluster, namespace, services, bundle, rollout, workload, membership } = withShortStacks(() =>
       this.declareChildren(name, args, given),
     );
@@ -139,10 +150,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     this.trustBundleName = (
       bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
     ) as TlsOutput<Given>;
-    this.endpoints = membership.endpoints;
+    this.endpoints = onceThere(spec.apply(endpointsOf), [membership]);
     this.members = membership.members;
     const { tls, backup } = cluster.shape;
-    this.clientSecretName = onlyWith(tls, membership.clientSecretName) as TlsOutput<Given>;
+    const clientSecret = spec.apply((each) => certificateOf(each.tls, "client")?.secretName);
+    this.clientSecretName = onlyWith(tls, onceThere(clientSecret, [membership])) as TlsOutput<Given>;
     this.clientSecretNames = tls?.clients
       ? onceThere(cluster.from(applicationSecrets), [rollout])
       : pulumi.output<Record<string, string>>({});
@@ -191,27 +203,33 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
     const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, defaultVersion };
     const backupSize = shape.backup && cluster.from(newBackupSize);
-    return new Identity(name, { ...args, backupSize }, { parent: this, connection });
+    const found = { knownAs: adopt && findOwner(adopt), via: providerRef(this) };
+    return new Identity(name, { ...args, ...found, backupSize }, { parent: this, connection });
   }
 
   /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept`: with the stack's defaults. */
   private declareSurroundings(place: Place, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
+    const cleared = identity.cleared();
     const namespace = cluster.shape.createNamespace
       ? [
           kubernetesResource(name, cluster.object(renderNamespace), {
             parent: this,
-            dependsOn: [identity],
+            dependsOn: [cleared],
             // Deleting the namespace would delete the members' volumes.
             retainOnDelete: true,
             ...protection(cluster.protect),
           }),
         ]
       : [];
-    const opts = { parent: this, dependsOn: [identity, ...namespace] };
-    const services = [name, `${name}-pods`].map((child, index) =>
-      declareObject(child, cluster, (spec) => renderServices(spec)[index]!, opts),
-    );
+    // Pulumi reaches it before all other objects, so that its protection stops a replacement of any of them.
+    const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
+      parent: this,
+      dependsOn: [cleared, ...namespace],
+      ...protection(cluster.protect),
+    });
+    const opts = { parent: this, dependsOn: [identity, ...namespace, headless] };
+    const services = [declareObject(name, cluster, (spec) => renderServices(spec)[0]!, opts), headless];
     const memberServices = renderMemberServices(cluster.shape).map((_, ordinal) =>
       declareObject(`${name}-${ordinal}`, cluster, (spec) => renderMemberServices(spec)[ordinal]!, opts),
     );
@@ -230,7 +248,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       membership,
       ...declareAuthentication(place, cluster, membership),
       ...declareMonitoring(name, cluster, membership, this),
-      ...declareBackup(name, cluster, membership, this),
+      ...declareBackup(place, cluster, membership),
     ];
     new Protection(name, { parent: this, dependsOn, ...protection(cluster.protect) });
   }
@@ -267,7 +285,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
         ...opts,
         ...protection(cluster.protect),
       },
-      (object, spec) => onlyAfterWalk(object, rollout.spec, spec),
+      (object, spec) => onlyAfterWalk(forcedIfContested(object, place), rollout.spec, spec),
     );
   }
 }

@@ -3,6 +3,7 @@ import {
   certificateOf,
   describeProblem,
   type EtcdSpec,
+  endpointsOf,
   type LeafAlias,
   type ParsedHosts,
   type TrustedCa,
@@ -16,6 +17,8 @@ import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { OwnCa } from "../certificates/own-ca";
 import { HostRollout, Identity } from "../resources/dynamic";
+import { onceThere } from "../resources/once-there";
+import { findOwner } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
@@ -72,7 +75,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const { ca, leaves } = this.declareTls(name, args, hosts);
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);
-    const identity = new Identity(name, { stack: stackName() }, { parent: this });
+    const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
+    const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
     // `protect: false` would override the option of a protected component.
     const protection = hosts.shape.access.protect && { protect: true };
@@ -81,7 +85,10 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
       { spec, access, owner, awaits: hosts.awaits, leaves, ca, defaultVersion: offeredVersion(keys) },
       { parent: this, additionalSecretOutputs: ["__leaves"], ...protection },
     );
-    this.endpoints = rollout.endpoints;
+    this.endpoints = onceThere(
+      mapInput(hosts.real, (real) => endpointsOf(real.spec)),
+      [rollout],
+    );
     this.members = rollout.members;
     this.caBundle = pulumi.output(ca) as TlsOutput<Given>;
     this.conditions = rollout.conditions;

@@ -10,7 +10,8 @@ import {
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
-import { connectionOf } from "../resources/connection";
+import { withChildAliases } from "../resources/child-aliases";
+import { connectionOf, providerRef } from "../resources/connection";
 import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
@@ -29,7 +30,7 @@ export class EtcdIssuer extends pulumi.ComponentResource {
    * @throws RunError with every invalid key, before any resource is declared.
    */
   constructor(name: string, args: EtcdIssuerArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("etcd:index:EtcdIssuer", name, {}, opts);
+    super("etcd:index:EtcdIssuer", name, {}, withChildAliases("etcd:index:EtcdIssuer", name, opts));
     const reader: Reader<ParsedIssuer> = {
       component: name,
       parse: (known) => parseIssuer(name, known),
@@ -47,6 +48,7 @@ export class EtcdIssuer extends pulumi.ComponentResource {
         path: "",
         stack: stackName(),
         awaits,
+        via: providerRef(this),
       },
     );
     this.issuerRef = onceThere(issuerRefOf(shape.spec), objects);

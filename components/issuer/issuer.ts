@@ -1,13 +1,14 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
 import { type KubeObject, OWNER, renderIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { IssuerSecret, type IssuerSecretArgs, type Place } from "../resources/dynamic";
 import { kubernetesResource } from "../resources/kubernetes-resource";
+import { findInState } from "../resources/own-state";
 import { Part } from "../resources/parts";
 
 /** The validated settings of an issuer. */
-interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits"> {
+interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via"> {
   /** Has placeholders for Outputs, but the real names of all objects. */
   shape: IssuerSpec;
   from<T>(map: (issuer: IssuerSpec) => T): pulumi.Input<T>;
@@ -26,9 +27,10 @@ export function declareIssuer(
   const namespace = from((issuer) => issuer.namespace);
   const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
   const issuer = from((each) => each);
-  const declared: pulumi.Resource[] = [
-    new IssuerSecret(title, { ...secret, issuer, ...facts }, { parent, connection, dependsOn }),
-  ];
+  const knownAs = facts.stack === undefined ? undefined : findKey(secret.secretName, namespace, connection);
+  const key = new IssuerSecret(title, { ...secret, issuer, knownAs, ...facts }, { parent, connection, dependsOn });
+  const cleared = facts.stack === undefined ? key : key.cleared();
+  const declared: pulumi.Resource[] = [key];
   for (const [index, { metadata, ...outline }] of renderIssuer(shape).entries()) {
     const annotations = { ...metadata.annotations, ...(facts.stack !== undefined && { [OWNER]: facts.stack }) };
     const object = {
@@ -37,9 +39,26 @@ export function declareIssuer(
       spec: from((each) => renderIssuer(each)[index]!.spec),
     } as KubeObject;
     const isRoot = metadata.name !== secret.secretName;
-    declared.push(kubernetesResource(isRoot ? `${name}-root` : title, object, { parent, dependsOn: [...declared] }));
+    declared.push(
+      kubernetesResource(isRoot ? `${name}-root` : title, object, { parent, dependsOn: [cleared, ...declared] }),
+    );
   }
   return declared;
+}
+
+/** An issuer has no ID that would show a new name of its component. Two Kubernetes clusters may have issuers of one name. */
+function findKey(
+  secretName: string,
+  namespace: pulumi.Input<string>,
+  connection: Place["connection"],
+): pulumi.Output<string | undefined> {
+  const found = pulumi.all([namespace, connection]).apply(([here, now]) =>
+    findInState("IssuerSecret", (outputs) => {
+      const isHere = (outputs.connection as typeof now)?.kubeSystem === now?.kubeSystem && outputs.namespace === here;
+      return isHere && outputs.secretName === secretName;
+    }),
+  );
+  return pulumi.unsecret(found);
 }
 
 /** The issuer of `tls.issuer`; none if the cluster has another source of certificates. */

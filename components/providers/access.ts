@@ -1,23 +1,29 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import type * as pulumi from "@pulumi/pulumi";
-import type { ClusterAccess } from "../../rollout/adapters";
+import type { ProviderSettings } from "./connection";
 
 /**
  * The Kubernetes cluster if the program has no explicit provider: `kubernetes:kubeconfig`, `kubernetes:context` and
  * `kubernetes:cluster` of the stack config, else the cluster of kubectl. It is kept in memory and not in inputs,
  * because a kubeconfig contains credentials, and inputs are written to the state.
  */
-let access: ClusterAccess = {};
+let access: ProviderSettings = {};
 let protectsMigration = false;
 
 /** Must stay synchronous: Pulumi does not wait for it before it calls other methods. */
 export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void {
-  const setting = (key: "kubeconfig" | "context" | "cluster") => {
+  const setting = (key: keyof ProviderSettings) => {
     const value = request.config.get(`kubernetes:${key}`);
     return value === undefined ? {} : { [key]: value };
   };
-  access = { ...setting("kubeconfig"), ...setting("context"), ...setting("cluster") };
+  access = {
+    ...setting("kubeconfig"),
+    ...setting("context"),
+    ...setting("cluster"),
+    ...setting("clusterIdentifier"),
+    ...setting("deleteUnreachable"),
+  };
   protectsMigration =
     request.config.get("etcd:migrate") !== undefined && request.config.get("etcd:protect") !== "false";
 }
@@ -27,7 +33,7 @@ export function configProtectsMigration(): boolean {
   return protectsMigration;
 }
 
-export function configuredAccess(): ClusterAccess {
+export function configuredAccess(): ProviderSettings {
   return access;
 }
 

@@ -12,9 +12,10 @@ import {
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
+import { isGivenUp, isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
 
-/** Inputs of every dynamic resource. A change of them needs no update. */
+/** Inputs of every dynamic resource. A change of them changes at most the state. */
 export interface CommonInputs {
   /** URN of the resource itself, to show progress in its row. */
   resourceUrn: string;
@@ -57,6 +58,8 @@ export interface Methods<I extends CommonInputs, P> {
   replacing?: readonly (keyof I & string)[];
   /** Creates the resource, or updates it from `olds`. Returns the outputs besides the inputs. */
   apply?(ports: P, olds: Partial<I>, news: I): Promise<object>;
+  /** Whether `apply` is called. Default: always. */
+  needsApply?(news: I): boolean;
   /** The outputs after a refresh, or undefined if the resource is gone. Default: the old outputs. */
   read?(ports: P, outputs: I): Promise<object | undefined>;
   /** Whether a refresh shows the resource as changed. `outputs`: those before it. Default: no. */
@@ -78,7 +81,10 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
   const write = (fields: object) => toWire(JSON.parse(JSON.stringify(fields)));
   const replaces = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
   const apply = async (olds: Partial<I>, news: I) =>
-    write({ ...news, ...(methods.apply && (await methods.apply(await open(news), olds, news))) });
+    write({
+      ...news,
+      ...(methods.apply && methods.needsApply?.(news) !== false && (await methods.apply(await open(news), olds, news))),
+    });
   // Pulumi also asks for a diff after a read. It then passes the inputs of the last update, with the work that was due then.
   const refreshed = new Map<string, boolean>();
   const checked = new Set<string>();
@@ -88,6 +94,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
       checked.add(wanted.resourceUrn);
+      noteConnection(wanted);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
       const look = async (): Promise<object> => {
         const ports = await open(inputs);
@@ -107,7 +114,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       if (drifted !== undefined) return { changes: drifted };
       const fields = replaces(before, after);
       if (fields.length > 0) return { changes: true, replaces: fields.map(wireName) };
-      return { changes: methods.diff(before, after) || isOldForm(olds) };
+      return { changes: methods.diff(before, after) || isOldForm(olds) || isReconnected(before, after) };
     },
 
     async create(inputs: object) {
@@ -118,8 +125,10 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async read(id: string, outputs: object) {
       const before = parse(outputs);
       const { read } = methods;
-      const refresh = async (): Promise<object | undefined> =>
-        read ? read(viewOf(await open(before)), before) : before;
+      const refresh = async (): Promise<object | undefined> => {
+        if (!read) return before;
+        return (await isGivenUp(before, () => open(before))) ? undefined : read(viewOf(await open(before)), before);
+      };
       const after = await refresh().catch(plainly);
       if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
       return after ? { id, props: write(after) } : { id: "", props: {} };
@@ -127,12 +136,19 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async update(_id: string, olds: object, news: object) {
       const [before, after] = [parse(olds), parse(news)];
-      return { outs: methods.diff(before, after) ? await apply(before, after) : write({ ...before, ...after }) };
+      return {
+        outs: methods.diff(before, after)
+          ? await apply(before, after)
+          : write(isOldForm(olds) ? { ...before, ...after } : { ...before, connection: after.connection }),
+      };
     },
 
     async delete(_id: string, outputs: object) {
-      const last = parse(outputs);
-      await methods.delete?.(await open(last), last).catch(plainly);
+      const last = withPresentConnection(parse(outputs));
+      const remove = async (): Promise<void> => {
+        if (methods.delete && !(await isGivenUp(last, () => open(last)))) await methods.delete(await open(last), last);
+      };
+      await remove().catch(plainly);
     },
   };
 }

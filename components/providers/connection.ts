@@ -1,8 +1,15 @@
 import { type KubePorts, Refusal } from "../../rollout";
 import type { ClusterAccess } from "../../rollout/adapters";
 
+/** Settings of a provider of `@pulumi/kubernetes`. */
+export interface ProviderSettings extends ClusterAccess {
+  clusterIdentifier?: string;
+  /** `true` or `false`. */
+  deleteUnreachable?: string;
+}
+
 /** The Kubernetes cluster of an explicit provider of `@pulumi/kubernetes`. A Pulumi secret. */
-export interface Connection extends ClusterAccess {
+export interface Connection extends ProviderSettings {
   /** uid of the namespace kube-system as the provider sees it. It identifies the cluster. */
   kubeSystem: string;
   /**

@@ -1,11 +1,22 @@
 import { randomUUID } from "node:crypto";
 import type { EtcdSpec, Liveness } from "../../config";
 import { ownerText } from "../../manifests";
-import { claimCluster, demandOwnNamespace, deployedBackupSize, deployedVersion, livenessOf } from "../../rollout";
-import type { CommonInputs, Methods } from "./base";
+import {
+  claimCluster,
+  demandOwnNamespace,
+  deployedBackupSize,
+  deployedVersion,
+  early,
+  ForeignOwner,
+  livenessOf,
+  reclaimFields,
+} from "../../rollout";
+import { renamedText } from "../state/renamed";
+import { type CommonInputs, ifKnown, type Methods } from "./base";
+import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import type { ProviderPorts } from "./ports";
 
-interface IdentityInputs extends CommonInputs {
+interface IdentityInputs extends CommonInputs, Clearance {
   /** Organization, project and stack: the owner's name for people. */
   stack: string;
   /** Where the cluster is. Absent on hosts: there the rollout itself checks the owner. */
@@ -15,6 +26,10 @@ interface IdentityInputs extends CommonInputs {
   adopt?: string;
   /** Found by `check`: whether this update takes the cluster over. */
   adopts?: boolean;
+  /** The URN under which this stack's own state has the owner in `adopt`. */
+  knownAs?: string;
+  /** Found by a preview: the owner of the workload, if this may be its component under a new name. */
+  otherOwner?: string;
   /** The owner's ID, which exists only in this stack's state. */
   ownerId?: string;
   /**
@@ -38,23 +53,37 @@ interface IdentityInputs extends CommonInputs {
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
 
-  async check(ports, olds, { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun }) {
+  async check(ports, olds, news) {
+    const { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun } = news;
+    const knownAs = ifKnown(news.knownAs);
+    if (knownAs && olds.ownerId === undefined) throw new Error(renamedText(knownAs, news.resourceUrn));
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
     if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall === true };
     if (!ports) return kept;
+    claimPlace(ports, place, news);
+    const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec));
+    if (route.stop) return { ...kept, ...route };
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
-    const step = await claimCluster(ports, place, { owner, adopt });
+    const live = early(ports.kube.workload(place as EtcdSpec));
+    const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
+      // Only the program can look the owner up in the state.
+      if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
+      throw error;
+    });
+    if (step instanceof ForeignOwner) return { stop: step.message, otherOwner: step.owner };
     if (step !== undefined && dryRun) ports.report.plan([step]);
     const adopts = step !== undefined;
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
-    const workload = olds.ownerId === undefined || adopts ? await ports.kube.workload(place as EtcdSpec) : undefined;
+    const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
     return {
       ...kept,
+      ...route,
+      ...reviewWorkload(ports, place, await live, olds, news),
       adopts,
       defaultVersion: running ?? defaultVersion,
       ...(workload && { liveness: livenessOf(workload) }),
@@ -62,7 +91,15 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     };
   },
 
+  needsApply: ({ reclaims }) => reclaims === true,
+
+  async apply(ports, _olds, { place }) {
+    await reclaimFields(ports!, place!);
+    return {};
+  },
+
   unforeseen: (olds, news) => ({
+    contested: olds.contested,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,
     ...(news.place && { liveness: olds.liveness ?? (olds.ownerId === undefined ? "process" : "read") }),
     backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
@@ -75,5 +112,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     olds.liveness !== news.liveness ||
     olds.backupSize !== news.backupSize ||
     olds.rollCall !== news.rollCall ||
+    olds.stop !== news.stop ||
+    olds.contested !== news.contested ||
+    news.reclaims === true ||
     news.adopts === true,
 };

@@ -15,3 +15,4 @@ export const {
   rollout,
   trustBundle,
 } = kubernetesProviders(portsFor);
+export type { ProviderRef } from "./route";

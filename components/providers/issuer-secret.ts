@@ -1,9 +1,12 @@
 import { changedCaProblems, type IssuerSpec } from "../../config";
-import { foreignIssuerProblems, ownIssuerProblems, Refusal, releaseIssuedSecret } from "../../rollout";
+import { renderIssuer } from "../../manifests";
+import { deletedObjects, foreignIssuerProblems, ownIssuerProblems, Refusal, releaseIssuedSecret } from "../../rollout";
+import { renamedText } from "../state/renamed";
 import { ifKnown } from "./base";
+import { type Clearance, checkRoute } from "./clearance";
 import { type HeldSecret, secretMethods } from "./held-secret";
 
-interface IssuerInputs extends HeldSecret {
+interface IssuerInputs extends HeldSecret, Clearance {
   issuer: IssuerSpec;
   /** Where the config has the issuer's keys. */
   path: string;
@@ -11,6 +14,10 @@ interface IssuerInputs extends HeldSecret {
   stack?: string;
   /** Whether the program may create cert-manager, or the issuer that signs the CA. */
   awaits?: boolean;
+  /** The URN under which the state has this issuer's key. */
+  knownAs?: string;
+  /** Found by `check`: the objects that somebody has deleted. */
+  drift?: string[];
 }
 
 /**
@@ -21,6 +28,12 @@ export const issuerSecret = secretMethods<IssuerInputs>({
   async check(ports, olds, { path, stack, awaits, dryRun, ...news }) {
     const issuer = ifKnown(news.issuer);
     if (!issuer) return {};
+    const knownAs = ifKnown(news.knownAs);
+    if (knownAs && olds.secretName === undefined)
+      throw new Error(renamedText(knownAs, news.resourceUrn, `-${issuer.generation}`));
+    const key = (): Promise<unknown> => ports.kube.get("v1", "Secret", news.namespace, news.secretName);
+    const route = stack === undefined ? {} : await checkRoute(olds, { ...news, dryRun }, key);
+    if (route.stop) return route;
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([
       ownIssuerProblems(ports, issuer, path),
@@ -32,8 +45,12 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       ...foreign,
     ];
     if (problems.length > 0) throw new Refusal(problems);
-    return {};
+    const drift = isNew ? [] : await deletedObjects(ports, renderIssuer(issuer));
+    for (const line of drift) ports.report.warn(line);
+    return drift.length > 0 ? { ...route, drift } : route;
   },
+
+  diff: (olds, { drift, stop }) => drift !== undefined || olds.stop !== stop,
 
   delete: releaseIssuedSecret,
 });

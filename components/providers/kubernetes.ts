@@ -9,6 +9,7 @@ import { membership } from "./membership";
 import { migration } from "./migration";
 import type { ProviderPorts } from "./ports";
 import { rollout } from "./rollout";
+import { withSurroundings } from "./surroundings";
 import { trustBundle } from "./trust-bundle";
 
 /** The providers of a cluster on Kubernetes. `open`: opens the ports for a resource. */
@@ -16,13 +17,13 @@ export function kubernetesProviders(open: (inputs: CommonInputs) => ProviderPort
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs) => (inputs.place ? open(inputs) : undefined), identity),
-    trustBundle: provider(open, trustBundle),
+    trustBundle: provider(open, withSurroundings(trustBundle)),
     certificateSecret: provider(open, certificateSecret),
     issuerSecret: provider(open, issuerSecret),
     leafSecret: provider(open, leafSecret),
     copiedSecret: provider(open, copiedSecret),
     migration: provider(open, migration),
-    rollout: provider(open, rollout),
+    rollout: provider(open, withSurroundings(rollout)),
     membership: provider(open, membership),
     authentication: provider(open, authentication),
   };

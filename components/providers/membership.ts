@@ -1,11 +1,12 @@
 import { type EtcdSpec, problem } from "../../config";
-import { finalStage } from "../../manifests";
+import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupNote,
   bootstrapDrift,
   Cluster,
   claimDrift,
   closeBootstrap,
+  deletedObjects,
   early,
   guardBootstrap,
   horizonNote,
@@ -16,7 +17,9 @@ import {
   leaveMigration,
   markVolumes,
   Refusal,
+  readBundle,
   readTerms,
+  surroundingsOf,
   tolerate,
   trustOutputs,
   verifyMembership,
@@ -25,7 +28,9 @@ import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, type Methods, viewOf } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
+import { placeOf } from "./page";
 import type { ProviderPorts } from "./ports";
+import { onlyReconnected } from "./rollout";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -42,15 +47,21 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news) {
-    if (news.dryRun) await reportBackup(ports, news.spec);
-    if (needsVerification(olds, news)) return { drift: [] };
+    const isKept = onlyReconnected.delete(placeOf(news));
+    const verifies = !isKept && needsVerification(olds, news);
+    const [deleted] = await Promise.all([
+      verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
+      news.dryRun && reportBackup(ports, news.spec),
+    ]);
+    if (verifies) return { drift: [] };
     if (news.dryRun) await reportHorizon(ports, news.spec);
     const cluster = new Cluster(ports, news.spec);
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
     return {
-      drift: [...reasons, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
+      ...(isKept && { caBundle: await readBundle(cluster) }),
+      drift: [...deleted, ...reasons, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
     };
   },
 
@@ -64,8 +75,11 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
     );
+    const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(ports, surroundingsOf(spec))));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
+    const missing = await deleted;
+    if (missing.length > 0) throw new Error(missing.join("\n"));
     const outputs = { drift: [], ...facts, ...(await dated) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
@@ -86,6 +100,18 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */
   read: async (ports, outputs) => ({ ...outputs, ...(await datedOutputs(new Cluster(ports, outputs.spec))) }),
 };
+
+/** Objects that the last update had, too. A preview has not created the others. */
+async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, spec: EtcdSpec): Promise<string[]> {
+  const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
+  const known = last ? surroundingsOf(last).map(nameOf) : [];
+  const lines = await deletedObjects(
+    ports,
+    surroundingsOf(spec).filter((object) => known.includes(nameOf(object))),
+  );
+  for (const line of lines) ports.report.warn(line);
+  return lines;
+}
 
 /** What changes between updates. */
 async function datedOutputs(cluster: KubeCluster): Promise<object> {

@@ -9,6 +9,7 @@ import {
   type PlanStep,
   type Step,
 } from "../../rollout";
+import type { Connection } from "./connection";
 import type { EngineReport } from "./report";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
@@ -19,24 +20,34 @@ export interface Page extends Findings {
 interface TrustPart extends Findings {
   /** The last config that TrustBundle knows. */
   previous?: EtcdSpec | undefined;
+  /** Whether TrustBundle has nothing to do. */
+  isIdle?: boolean;
 }
 
 /** The previews of TrustBundle, by cluster. The row of Rollout shows both plans as one. */
 const trust = new Map<string, TrustPart>();
 
-const placeOf = ({ namespace, name }: EtcdSpec) => `${namespace}/${name}`;
-
-export function rememberTrust(spec: EtcdSpec, part: TrustPart): void {
-  trust.set(placeOf(spec), part);
+/** The inputs that tell one cluster of a program from the others. */
+interface Placed {
+  spec: EtcdSpec;
+  connection?: Connection;
 }
 
-export function previousOfTrust(spec: EtcdSpec): EtcdSpec | undefined {
-  return spec.tls && trust.get(placeOf(spec))?.previous;
+export function placeOf({ spec, connection }: Placed): string {
+  return `${connection?.kubeSystem} ${spec.namespace}/${spec.name}`;
+}
+
+export function rememberTrust(inputs: Placed, part: TrustPart): void {
+  trust.set(placeOf(inputs), part);
+}
+
+export function trustOf(inputs: Placed): TrustPart | undefined {
+  return inputs.spec.tls && trust.get(placeOf(inputs));
 }
 
 /** Joins the plan of TrustBundle and the plan of the rollout. */
-export function pageOf(spec: EtcdSpec, rollout: Findings): Page {
-  const first = (spec.tls && trust.get(placeOf(spec))) ?? { steps: [], notes: [] };
+export function pageOf(inputs: Placed, rollout: Findings): Page {
+  const first = trustOf(inputs) ?? { steps: [], notes: [] };
   const steps = [...first.steps, ...rollout.steps];
   // After restarts for the trust bundle the rollout's note names the expected leader, not the present one.
   const later = first.leaderNote === undefined ? rollout.notes : notesWithoutLeader(rollout);

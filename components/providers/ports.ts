@@ -36,6 +36,8 @@ const UNTIL_DIFF_MS = 30;
 const opened = new Map<string, Promise<Opened>>();
 
 export interface ProviderPorts extends KubePorts, Viewing {
+  /** The address of the API server. Checks and refreshes know it. */
+  server?: string;
   report: Pick<EngineReport, keyof EngineReport>;
 }
 
@@ -62,7 +64,7 @@ export async function portsFor({
   const key = JSON.stringify(connection ?? configuredAccess());
   let ports = opened.get(key);
   if (!ports) {
-    ports = open(connection);
+    ports = open(connection, new EngineReport(resourceUrn));
     opened.set(key, ports);
     // Do not cache a failure: the user may fix its cause, such as an unreadable kubeconfig, before the next call.
     ports.catch(() => opened.delete(key));
@@ -83,14 +85,16 @@ export async function portsFor({
   return all;
 }
 
-async function open(connection: Connection | undefined): Promise<Opened> {
+async function open(connection: Connection | undefined, report: EngineReport): Promise<Opened> {
   const server = kubeConfigOf(connection);
+  server.login.prompt = (line) => report.warn(line);
   const kube = new KubeAdapter(server);
   const etcd = new EtcdAdapter(new PodForward(server));
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
   const viewing = (memory: Memory): OwnPorts => ({
+    server: server.address,
     kube: kube.remembering(memory),
     etcd: etcd.remembering(memory),
     // Who waits wants to see what has changed.

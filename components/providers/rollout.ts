@@ -1,3 +1,4 @@
+import { trustRevision } from "../../manifests";
 import {
   Cluster,
   type Cost,
@@ -6,6 +7,7 @@ import {
   isGone,
   previewRollout,
   type RolloutRequest,
+  readBundle,
   readPodDefaults,
   textsOf,
   unforeseenCost,
@@ -16,8 +18,9 @@ import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, pageLines, pageOf, previousOfTrust, warnOf, withAccess } from "./page";
+import { type LastRun, lastRun, pageLines, pageOf, placeOf, trustOf, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
+import { isReconnected } from "./reconnection";
 import { EngineReport } from "./report";
 import { wholeTimeline } from "./timeline";
 
@@ -48,11 +51,20 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
 /** URNs of the rollouts with restarts in this preview. Only these previews show the duration of the last operation. */
 const previewed = new Set<string>();
 
+/**
+ * The clusters whose update only stores new credentials. Their checks add outputs to the inputs, which a preview takes for the
+ * outputs: otherwise it would show changes of the workload and of applications.
+ */
+export const onlyReconnected = new Set<string>();
+
 /** Restarts the members one at a time until they match the spec. */
 export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
-  async check(ports, olds, news) {
+  async check(ports, olds, given) {
+    // A preview does not know the outputs of a TrustBundle that only stores new credentials.
+    const isKept = isUnknown(given.settled) && trustOf(given)?.isIdle && same(olds.spec?.tls, given.spec.tls);
+    const news = isKept ? { ...given, settled: olds.settled } : given;
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
@@ -62,7 +74,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await withLiveMigration(cluster, last);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
-    const page = withAccess(pageOf(news.spec, found), last, news.spec);
+    const page = withAccess(pageOf(news, found), last, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
     // An update reports its steps one by one, so only a preview prints the plan.
@@ -70,7 +82,11 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
     const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
     const spec = { ...news.spec, podDefaults: await readPodDefaults(cluster, getsNewTemplate) };
-    return { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
+    const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
+    if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
+    onlyReconnected.add(placeOf(news));
+    const bundle = spec.tls && (await readBundle(cluster));
+    return { ...inputs, trustRevision: bundle && trustRevision(bundle) };
   },
 
   unforeseen: (olds, { adopt }) => ({ cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined) }),
@@ -79,8 +95,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     // Only here are the outputs of the last update known.
     const last = previewed.delete(news.resourceUrn) ? lastRun(olds) : undefined;
     if (last) new EngineReport(news.resourceUrn).plan([last]);
-    if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
-    return (news.plan ?? []).length > 0;
+    return differs(olds, news);
   },
 
   async apply(ports, olds, news) {
@@ -95,7 +110,14 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   },
 
   /** After the cluster was deleted, a refresh removes this resource from the state, so that an update can recreate it. */
-  read: async (ports, outputs) => ((await isGone(new Cluster(ports, outputs.spec))) ? undefined : outputs),
+  async read(ports, outputs) {
+    const { namespace, name } = outputs.spec;
+    if (!(await isGone(new Cluster(ports, outputs.spec)))) return outputs;
+    ports.report.warn(
+      `nothing of the etcd cluster ${namespace}/${name} exists here, so the refresh removes it from the state; is this the right context? If not, run pulumi up in the right one, which takes the cluster back`,
+    );
+    return undefined;
+  },
 
   delete: (ports, { spec }) => forgetCluster(new Cluster(ports, spec)),
 };
@@ -109,7 +131,12 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     settled: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
-    previousOfFirstHalf: previousOfTrust(spec),
+    previousOfFirstHalf: trustOf(news)?.previous,
     renewed: leaves !== undefined && !same(olds.leaves, leaves),
   };
+}
+
+function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {
+  if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
+  return (news.plan ?? []).length > 0;
 }

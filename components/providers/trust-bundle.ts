@@ -52,8 +52,8 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
     rememberTrust(
-      news.spec,
-      isDue ? { ...part, previous: olds.spec } : { steps: [], notes: [], warnings: part.warnings },
+      news,
+      isDue ? { ...part, previous: olds.spec } : { steps: [], notes: [], warnings: part.warnings, isIdle: true },
     );
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps });

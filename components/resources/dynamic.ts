@@ -1,45 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness } from "../../config";
 import { ownerText } from "../../manifests";
-import type { Connection } from "../providers";
+import type { ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import { renamedText } from "../state/renamed";
 import type { WalkedSpec } from "../state/walked-spec";
-import { toWire, wireName } from "../state/wire";
-import { loader, type ProviderName } from "./loader";
+import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
+import { ifPresent } from "./known";
+import { findOwner } from "./own-state";
 
-/** Outputs that stay secrets even if a provider returns them as plain values. */
-const SECRETS = ["connection", "key"].map(wireName);
-
-/**
- * A dynamic resource of this package, of type `pulumi-nodejs:dynamic/etcd:<Type>`. Its provider gets the resource's own
- * URN, to report progress, and the Kubernetes cluster of an explicit provider.
- */
-class EtcdDynamicResource extends pulumi.CustomResource {
-  constructor(
-    provider: ProviderName,
-    type: string,
-    name: string,
-    props: pulumi.Inputs,
-    { connection, ...opts }: DynamicOptions,
-  ) {
-    const token = `pulumi-nodejs:dynamic/etcd:${type}`;
-    const resourceUrn = pulumi.createUrn(name, token, opts.parent);
-    const dryRun = pulumi.runtime.isDryRun();
-    const inputs = toWire({ ...props, resourceUrn: withoutDependencies(resourceUrn), dryRun, connection });
-    const additionalSecretOutputs = [...(opts.additionalSecretOutputs ?? []), ...SECRETS];
-    super(token, name, { ...inputs, __provider: loader(provider) }, { ...opts, additionalSecretOutputs });
-  }
-
-  /** An output by its name without the prefix for hidden fields. */
-  protected output<T>(field: string): pulumi.Output<T> {
-    return (this as unknown as Record<string, pulumi.Output<T>>)[wireName(field)]!;
-  }
-}
-
-export interface DynamicOptions extends pulumi.CustomResourceOptions {
-  /** See `connectionOf`. */
-  connection?: pulumi.Input<Connection> | undefined;
-}
+export type { DynamicOptions };
 
 /** What all children of a component need. */
 export interface Place extends Pick<DynamicOptions, "connection"> {
@@ -47,7 +17,7 @@ export interface Place extends Pick<DynamicOptions, "connection"> {
   name: string;
   parent: pulumi.Resource;
   /** The child that Pulumi checks before all others. */
-  first?: pulumi.Resource;
+  first?: Identity;
 }
 
 export interface IdentityArgs {
@@ -59,14 +29,34 @@ export interface IdentityArgs {
   defaultVersion?: pulumi.Input<string | undefined>;
   backupSize?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;
+  knownAs?: pulumi.Input<string | undefined>;
+  via?: Promise<ProviderRef | undefined>;
 }
 
 /** The owner of a cluster: an ID in the stack's state. */
-export class Identity extends EtcdDynamicResource {
+export class Identity extends Gatekeeper {
   constructor(name: string, args: IdentityArgs, opts: DynamicOptions) {
     // The provider replaces it. Where none runs, as with Pulumi's mocks, the output would be unknown.
     const liveness = args.place && "read";
-    super("identity", "Identity", name, { ...args, ownerId: undefined, rollCall: undefined, liveness }, opts);
+    const found = {
+      ownerId: undefined,
+      rollCall: undefined,
+      stop: undefined,
+      otherOwner: undefined,
+      contested: undefined,
+    };
+    super("identity", "Identity", name, { ...args, ...found, liveness }, opts);
+  }
+
+  protected override async explain(stop: string): Promise<string> {
+    const owner = await ifPresent(this.output<string>("otherOwner"));
+    const knownAs = owner && (await findOwner(owner));
+    return knownAs ? renamedText(knownAs, (await ifPresent(this.urn))!) : stop;
+  }
+
+  /** Whether another tool has owned fields of the workload. */
+  get contested(): pulumi.Output<boolean | undefined> {
+    return pulumi.output(ifPresent(this.output<boolean>("contested")));
   }
 
   /** The version of etcd if the arguments have none. */
@@ -92,14 +82,6 @@ export class Identity extends EtcdDynamicResource {
       .all([this.output<string>("stack"), this.output<string>("ownerId")])
       .apply(([stack, id]) => ownerText(stack, id));
   }
-}
-
-/**
- * The value without its dependencies. Otherwise the resource would depend on its parent, and so on all children of the
- * parent, including itself.
- */
-function withoutDependencies(output: pulumi.Output<string>): Promise<string> {
-  return new Promise((resolve) => output.apply(resolve));
 }
 
 export interface TrustBundleArgs {
@@ -252,15 +234,17 @@ export class CertificateSecret extends EtcdDynamicResource {
 
 export interface IssuerSecretArgs extends CertificateSecretArgs {
   issuer: pulumi.Input<IssuerSpec>;
+  via?: Promise<ProviderRef | undefined>;
+  knownAs?: pulumi.Input<string | undefined>;
   path: string;
   stack?: string | undefined;
   awaits?: boolean | undefined;
 }
 
 /** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
-export class IssuerSecret extends EtcdDynamicResource {
+export class IssuerSecret extends Gatekeeper {
   constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
-    super("issuerSecret", "IssuerSecret", name, { ...args }, opts);
+    super("issuerSecret", "IssuerSecret", name, { ...args, stop: undefined }, opts);
   }
 }
 

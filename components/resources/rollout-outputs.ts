@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { LastOperation } from "../state/outputs";
+import { knownOf } from "./known";
 
 type RolloutOutputs = { [Field in keyof LastOperation]-?: pulumi.Output<LastOperation[Field]> };
 
@@ -26,6 +27,6 @@ export function lastOperation(rollout: RolloutOutputs): pulumi.Output<LastOperat
     completedAt: rollout.completedAt,
     restarts: rollout.restarts,
     // A preview takes a field that the state of an earlier release lacks for unknown, and would show a change.
-    ...(!pulumi.runtime.isDryRun() && { __timeline: rollout.__timeline }),
+    __timeline: knownOf(rollout.__timeline).then(({ value }) => value),
   });
 }

@@ -2,6 +2,8 @@ export { demandAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
+export { deletedObjects, surroundingsOf } from "./deleted-objects";
+export { otherOwners, reclaimFields } from "./field-owners";
 export { horizonNote } from "./horizon";
 export { withMissingPods } from "./missing-pods";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
@@ -10,6 +12,7 @@ export {
   checkOwnership,
   claimCluster,
   demandOwnNamespace,
+  ForeignOwner,
   isHandedOver,
   isOurs,
   refuseForeign,
@@ -28,5 +31,5 @@ export {
 } from "./rights";
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
-export { deletedWorkloadNote, findTraces, isGone, wrongContextProblem } from "./traces";
+export { deletedWorkloadNote, demandRightContext, findTraces, isGone, wrongContextProblem } from "./traces";
 export { readTerms, type TrustOutputs, trustOutputs } from "./trust-horizon";

@@ -17,6 +17,16 @@ export interface Claim {
   adopt?: string;
 }
 
+/** The workload belongs to this owner. */
+export class ForeignOwner extends Refusal {
+  constructor(
+    problem: ConfigProblem,
+    readonly owner: string,
+  ) {
+    super([problem]);
+  }
+}
+
 const idOf = (owner: string) => owner.split(" ")[1];
 const stackOf = (owner: string) => owner.split(" ")[0]!;
 
@@ -42,7 +52,7 @@ export async function claimCluster(ports: KubePorts, place: WorkloadPlace, claim
   // If the annotation is missing, the checks of the walk explain the reason.
   // A stack that was just destroyed may still own a workload whose pods are stopping. The walk waits until it is gone.
   if (!live || isBeingDeleted(live) || owner === undefined || isOurs(owner, claim)) return undefined;
-  if (!isHandedOver(owner, claim)) throw new Refusal([foreign(place, claim, live, owner)]);
+  if (!isHandedOver(owner, claim)) throw new ForeignOwner(foreign(place, claim, live, owner), owner);
   return `take ${live.kind} ${place.namespace}/${place.name} over from ${owner}`;
 }
 
@@ -101,7 +111,7 @@ function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owne
     path: "etcd:name",
     value: spec.name,
     rule: `${kind} ${spec.namespace}/${spec.name} exists already and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
-    fix: `Choose another name or namespace${adopt}`,
+    fix: `${namesake ? "If you have renamed or moved the component, give it the aliases that pulumi preview names. Otherwise choose" : "Choose"} another name or namespace${adopt}`,
   };
 }
 

@@ -1,6 +1,7 @@
 import { type ConfigProblem, clientServiceName, type EtcdSpec, headlessServiceName } from "../../config";
-import type { KubeCluster } from "../cluster";
+import { type KubeCluster, refuse } from "../cluster";
 import { claimNames } from "../data";
+import { tolerate } from "../ports";
 
 /** The remaining objects of a cluster whose workload is gone. */
 export interface Traces {
@@ -46,4 +47,10 @@ export function deletedWorkloadNote(spec: EtcdSpec, { volumes }: Traces): string
 export async function isGone(cluster: KubeCluster): Promise<boolean> {
   if (await cluster.workload()) return false;
   return wrongContextProblem(cluster.spec, await findTraces(cluster)).length > 0;
+}
+
+/** For a cluster that the state has. It comes first, because in the wrong context every other check advises creating things. */
+export async function demandRightContext(cluster: KubeCluster): Promise<void> {
+  const gone = await isGone(cluster).catch(tolerate("forbidden"));
+  refuse(gone ? wrongContextProblem(cluster.spec, { services: false, volumes: false }) : []);
 }

@@ -1,7 +1,15 @@
-import { certificateName, ownCertificates } from "../../config";
-import { CERT_MANAGER } from "../../manifests";
+import { certificateName, ownCertificates, ownIssuerOf } from "../../config";
+import { CERT_MANAGER, renderIssuer } from "../../manifests";
 import { hasUnusedSecrets } from "../certificates";
-import { demandRights, lastBackup, readPolicy, readTerms, spreadNotes } from "../checks";
+import {
+  deletedObjects,
+  demandRights,
+  lastBackup,
+  readPolicy,
+  readTerms,
+  spreadNotes,
+  surroundingsOf,
+} from "../checks";
 import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
@@ -23,6 +31,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     ports.kube.ping(),
     demandRights(cluster),
     readBundle(cluster),
+    deletedObjects(ports, [...surroundingsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),
     readLedger(cluster, undefined),
     bootstrapDrift(cluster),
     lastBackup(cluster),

@@ -1,7 +1,7 @@
-import { certificateOf, clientUrl, memberHost, memberName, peerUrl, serviceUrl } from "../../config";
+import { certificateOf, endpointsOf, memberHost, memberName, peerUrl } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { withClockSkew, withMissingPods } from "../checks";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, isOnKubernetes, ordinalOf, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
 import { evaluateGate } from "../members";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 
@@ -138,13 +138,9 @@ async function attempts(cluster: Cluster, pod: LivePod): Promise<Attempt[]> {
 
 async function describe(cluster: Cluster, members: MemberFacts[]): Promise<MembershipFacts> {
   const { spec } = cluster;
-  const scheme = spec.tls ? "https" : "http";
   const bundle = spec.tls && (await readBundle(cluster));
   return {
-    endpoints: [
-      ...(isOnKubernetes(cluster) ? [serviceUrl(spec)] : []),
-      ...members.map((_, ordinal) => clientUrl(spec, ordinal, scheme)),
-    ],
+    endpoints: endpointsOf(spec),
     members,
     clientSecretName: certificateOf(spec.tls, "client")?.secretName ?? "",
     caBundle: bundle ?? "",

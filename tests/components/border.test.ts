@@ -68,7 +68,9 @@ describe("the owner of the cluster", () => {
 
   test("protects the cluster from another stack, unless that takes it over", () =>
     inWorld(async () => {
-      const { failures } = await identity.check({}, { ...inputs, dryRun: true });
+      const previewed = await identity.check({}, { ...inputs, dryRun: true });
+      expect(previewed.inputs.__stop).toContain(`belongs to ${OWNER}`);
+      const { failures } = await identity.check({}, { ...inputs, dryRun: false });
       expect(failures[0]?.reason).toContain(`belongs to ${OWNER}`);
       const adopting = await identity.check({}, { ...inputs, dryRun: true, adopt: OWNER });
       expect(adopting.failures).toEqual([]);
@@ -166,8 +168,8 @@ describe("the preview", () => {
   };
 
   test("has the plans of both resources and the cost of both", () => {
-    rememberTrust(spec, restarting("widen", "db-0"));
-    const page = pageOf(spec, restarting("settle", "db-1"));
+    rememberTrust({ spec }, restarting("widen", "db-0"));
+    const page = pageOf({ spec }, restarting("settle", "db-1"));
     expect(page.steps.map(({ text }) => text)).toEqual(["widen: restart db-0", "settle: restart db-0"]);
     expect(page.cost).toEqual({
       restarts: 2,
@@ -184,7 +186,7 @@ describe("the preview", () => {
       "settle",
       "costs:",
     ]);
-    rememberTrust(spec, { steps: [], notes: [] });
+    rememberTrust({ spec }, { steps: [], notes: [] });
   });
 
   test("has a line for each pass, or for each member's turn if peer URLs change", () => {
@@ -214,7 +216,7 @@ describe("the preview", () => {
   });
 
   test("is empty without changes", () => {
-    expect(pageLines(pageOf(spec, { steps: [], notes: [] }), spec, spec)).toEqual([]);
+    expect(pageLines(pageOf({ spec }, { steps: [], notes: [] }), spec, spec)).toEqual([]);
   });
 
   test("has the duration of the last operation if that had restarts", () => {

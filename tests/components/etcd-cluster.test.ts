@@ -234,12 +234,18 @@ test("a Certificate is declared exactly as rendered", async () => {
   expect(declared).toEqual(expect.arrayContaining(wanted.map(({ spec }) => spec)));
 });
 
-test("the workload and the namespace are protected unless the config says otherwise", async () => {
-  const ours = ["kubernetes:core/v1:Namespace", "kubernetes:apps/v1:StatefulSet", "etcd:index:Protection"];
+test("the workload, the headless Service and the namespace are protected unless the config says otherwise", async () => {
+  const ours = [
+    "kubernetes:core/v1:Namespace",
+    "kubernetes:core/v1:Service",
+    "kubernetes:apps/v1:StatefulSet",
+    "etcd:index:Protection",
+  ];
   expect(await protectedTypes("kept", {})).toEqual(ours);
   expect(await protectedTypes("let-go", { protect: "false" })).toEqual([]);
   const petSet = { createNamespace: false, workload: "PetSet" };
   expect(await protectedTypes("pet", petSet)).toEqual([
+    "kubernetes:core/v1:Service",
     "kubernetes:apps.k8s.appscode.com/v1:PetSet",
     "etcd:index:Protection",
   ]);
@@ -247,7 +253,7 @@ test("the workload and the namespace are protected unless the config says otherw
 
 test("the component's own option protect counts if the arguments say nothing of it", async () => {
   expect(await protectedTypes("free", {}, { protect: false })).toEqual([]);
-  expect(await protectedTypes("free-but", { protect: true }, { protect: false })).toHaveLength(3);
+  expect(await protectedTypes("free-but", { protect: true }, { protect: false })).toHaveLength(4);
 });
 
 test("two clusters of one name are refused, naming both places", async () => {
@@ -291,7 +297,8 @@ test("a protected resource depends on every other, so that a destroy without a p
   new EtcdCluster("held", { name: "held", ...args }, { transformations: [note] });
   await waitForRPCs();
   const held = new Set([...all.values()].filter(({ opts }) => opts.protect));
-  for (const { opts } of held) for (const each of (opts.dependsOn ?? []) as pulumi.Resource[]) held.add(all.get(each)!);
+  for (const { opts } of held)
+    for (const each of (opts.dependsOn ?? []) as pulumi.Resource[]) held.add(all.get(await each)!);
   expect([...all.values()].filter((each) => !held.has(each)).map(({ type }) => type)).toEqual([
     "etcd:index:EtcdCluster",
     "etcd:index:EtcdCertificates",

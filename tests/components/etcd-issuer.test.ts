@@ -95,10 +95,13 @@ describe("the check before the objects of an issuer", () => {
     get: async () => undefined,
     issuer: async () => undefined,
   };
-  const check = (kube, olds, news) => issuerSecret.check({ kube: { ...healthy, ...kube } }, olds, news);
-  const owned = (owner) => ({
+  const check = (kube, olds, news) =>
+    issuerSecret.check({ kube: { ...healthy, ...kube }, report: { warn() {} } }, olds, news);
+  const owned = (owner, hasCa = true) => ({
     get: async (_, kind) =>
-      kind === "Issuer" ? { metadata: { annotations: { "pulumi-etcd/owner": owner } } } : undefined,
+      kind === "Issuer" || (hasCa && kind === "Certificate")
+        ? { metadata: { annotations: { "pulumi-etcd/owner": owner } } }
+        : undefined,
   });
   const below = inputs({ issuerRef: { name: "company" } });
 
@@ -124,6 +127,19 @@ describe("the check before the objects of an issuer", () => {
     ["a renamed stack", owned("former"), inputs(), inputs()],
     ["a preview of a program that creates the parent", {}, {}, { ...below, awaits: true, dryRun: true }],
   ])("accepts %s", async (_, kube, olds, news) => {
-    await expect(check(kube, olds, news)).resolves.toEqual({});
+    await expect(check(kube, olds, news)).resolves.toEqual({ route: {} });
+  });
+
+  test("reports a deleted object", async () => {
+    const { drift } = await check(owned("ours", false), inputs(), inputs());
+    expect(drift).toEqual([
+      expect.stringContaining("Certificate shop/shop-ca-1 does not exist. Run pulumi up --refresh"),
+    ]);
+  });
+
+  test("refuses an issuer that the state has under another name", async () => {
+    const urn = (name) => `urn:pulumi:dev::shop::etcd:index:EtcdIssuer$IssuerSecret::${name}-1`;
+    const news = { ...inputs(), knownAs: urn("old"), resourceUrn: urn("new") };
+    await expect(check(owned("ours"), {}, news)).rejects.toThrow('aliases: [{ name: "old" }]');
   });
 });

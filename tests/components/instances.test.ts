@@ -7,7 +7,7 @@ import { OWNER, Scenario, tlsSpec } from "../world";
 let ports: Ports;
 
 jest.mock("../../components/providers/ports", () => ({
-  portsFor: async () => ({ ...ports, report: { step() {}, plan() {} } }),
+  portsFor: async () => ({ ...ports, report: { step() {}, plan() {}, warn() {} } }),
 }));
 
 const spec = tlsSpec(3);

@@ -152,6 +152,10 @@ describe.each(recordedStates())("%s", (_, state) => {
     const { inputs, replacementTrigger, protect } = heir(resource);
     expect(declarable(inputs)).toEqual(taken({ ...resource, inputs: declarable(resource.inputs) }, state));
     expect(replacementTrigger).toEqual(resource.replacementTrigger);
-    expect(protect).toBe(resource.protect ?? false);
+    // The headless Service now shares the protection of the workload.
+    const model = resource.id.endsWith("-pods")
+      ? others(state).find(({ type }) => type.endsWith(":StatefulSet"))
+      : resource;
+    expect(protect).toBe(model.protect ?? false);
   });
 });

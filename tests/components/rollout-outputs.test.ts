@@ -12,14 +12,14 @@ async function output(operation: LastOperation, preview: boolean): Promise<LastO
   return new Promise((resolve) => lastOperation(rollout as never).apply(resolve));
 }
 
-test("an update puts out the timeline", async () => {
+test.each([true, false])("the timeline is put out, as a saved plan demands (preview: %s)", async (preview) => {
   const { lastOperation } = recorded();
-  expect(await output(lastOperation, false)).toEqual(lastOperation);
+  expect(await output(lastOperation, preview)).toEqual(lastOperation);
 });
 
-test("a preview leaves it out, since it does not know whether the state has one", async () => {
+test("a preview leaves it out if the state has none, which looks like an unknown one", async () => {
   const { __timeline: _, ...others } = recorded().lastOperation;
-  expect(await output(recorded().lastOperation, true)).toEqual(others);
+  expect(await output({ ...others, __timeline: pulumi.unknown }, true)).toEqual(others);
 });
 
 test("a stack has a name under mocks without an organization", async () => {

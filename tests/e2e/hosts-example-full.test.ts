@@ -1,3 +1,4 @@
+import { renameSync } from "node:fs";
 import { HostsCluster } from "../rollout/adapters/hosts/cluster";
 import { describeWithHosts, type TestHost, testHosts } from "../rollout/adapters/hosts/test-host";
 import { describeOnCluster, steps } from "./harness";
@@ -22,7 +23,7 @@ function describeHosts() {
     await hosts.start();
     project = await Project.create({ main: "index.ts", program: "", packageManager: "npm" });
     example = project.example("hosts");
-    example.edit({ 'user: "debian"': 'user: "root"' });
+    example.edit({ 'user: "debian"': 'user: "root"', "protect: true": "protect: false" });
     for (const [index, { address, access }] of hosts.hosts.entries()) {
       const { port, privateKeyFile, hostKey } = access;
       const ssh = JSON.stringify({ port, privateKeyFile, hostKey });
@@ -56,5 +57,21 @@ function describeHosts() {
     UPDATE_MS,
   );
 
-  step("it is destroyed", () => example.pulumi("destroy", "--yes").then(() => undefined), UPDATE_MS);
+  step("a new name is refused, also with adopt, and the printed aliases keep the CA", async () => {
+    example.edit({ 'EtcdHosts("etcd", {': 'EtcdHosts("db", {' });
+    const [, id] = /set adopt to "([^"]+)"/.exec((await example.try("preview")).stdout);
+    example.edit({ '("db", {': `("db", { adopt: "${id}",` });
+    const [aliases] = /aliases: \[.*?\]/.exec((await example.try("preview")).stdout);
+    example.edit({ [` adopt: "${id}",`]: "", "\n});": `\n}, { ${aliases} });` });
+    await example.pulumi("up", "--yes", "--skip-preview", "--expect-no-changes");
+  });
+
+  step("it is destroyed with the key files of the last update", async () => {
+    for (const { access } of hosts.hosts) {
+      renameSync(access.privateKeyFile, `${access.privateKeyFile}.new`);
+      example.edit({ [access.privateKeyFile]: `${access.privateKeyFile}.new` });
+    }
+    expect(await example.pulumi("up", "--yes", "--skip-preview")).not.toContain("restart");
+    await example.pulumi("destroy", "--yes");
+  });
 }

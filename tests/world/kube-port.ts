@@ -107,6 +107,12 @@ export class SimulatedKube implements KubePort {
 
   async get(_apiVersion: string, kind: string, _namespace: string | undefined, name: string) {
     const { certManager, configMaps, workload } = this.world;
+    // The world has no self-signed issuers. The other objects of `tls.issuer` exist as long as its Issuer does.
+    const isOfOwnCa =
+      kind === "Certificate"
+        ? /-ca-\d+$/.test(name) && certManager.issuers.has(`Issuer/${name}`)
+        : kind === "Issuer" && name.endsWith("-root");
+    if (isOfOwnCa) return { apiVersion: _apiVersion, kind, metadata: { name }, spec: {} };
     if (kind === "Certificate") return certManager.certificates.get(name);
     if (kind === "Issuer" || kind === "ClusterIssuer") return issuerObject(this.world, kind, name);
     if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
@@ -115,7 +121,15 @@ export class SimulatedKube implements KubePort {
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
     if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
-    if (kind === "PersistentVolumeClaim" || kind === "Service")
+    if (["Service", "PodDisruptionBudget", "NetworkPolicy"].includes(kind)) {
+      const { surroundings, people } = this.world;
+      const isThere = workload && !people.deletedSurroundings.has(`${kind}/${name}`);
+      return (
+        surroundings.get(`${kind}/${name}`) ??
+        (isThere ? { apiVersion: _apiVersion, kind, metadata: { name } } : undefined)
+      );
+    }
+    if (kind === "PersistentVolumeClaim")
       return this.world.surroundings.get(`${kind}/${name}`) ?? this.claim(kind, name);
     if (kind === workload?.object.kind) return workload.object;
     throw new Error(`the simulated world knows no ${kind}`);

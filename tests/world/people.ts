@@ -9,6 +9,8 @@ import type { World } from "./world";
 
 /** What people do to the cluster by hand. */
 export class People {
+  /** Services, budgets and policies exist as long as the workload does, but for these, such as `Service/db`. */
+  readonly deletedSurroundings = new Set<string>();
   /** How often somebody has edited the template, and had every pod made again from it. */
   rolledByHand = 0;
   /** How often somebody has deleted an object that the members or the updates need. */

@@ -1,0 +1,78 @@
+import { OWNER } from "../../manifests";
+import { type LiveWorkload, otherOwners, type WorkloadPlace } from "../../rollout";
+import { same } from "../state/same";
+import { configuredAccess } from "./access";
+import type { CommonInputs } from "./base";
+import type { ProviderPorts } from "./ports";
+import { type ProviderRef, type Route, replacesObjects, reroutedText, routeOf, STOPPED } from "./route";
+
+/** What the first resource of a component checks before Pulumi may plan any of its Kubernetes objects. */
+export interface Clearance {
+  /** The explicit provider. `check` finds the fields below. */
+  via?: ProviderRef;
+  route?: Route;
+  /** Why the program must not go on. Unlike a failed check, this lets the state record the new route. */
+  stop?: string;
+  /** Whether another tool has ever owned fields that updates change. */
+  contested?: boolean;
+  /** Whether this update takes fields back. */
+  reclaims?: boolean;
+}
+
+/** Routes for which an earlier update has stopped at another component. Those that depend on it need not stop again. */
+const passed = new Set<string>();
+
+type Inputs = Partial<CommonInputs> & Clearance;
+
+/**
+ * Pulumi replaces the objects only in the update that replaces their provider, and so again in the one that reverts this. A
+ * provider of another name is compared with the former one in every update.
+ */
+export async function checkRoute(olds: Inputs, news: Inputs, existsHere: () => Promise<unknown>): Promise<Clearance> {
+  const route = routeOf(news.connection ?? configuredAccess(), news.via);
+  const before = olds.route ?? (olds.connection && routeOf(olds.connection));
+  if (olds.stop && same(olds.route, route)) passed.add(JSON.stringify(route));
+  if (!before || !replacesObjects(before, route)) return { route };
+  const isRenamed = olds.route !== undefined && before.provider?.urn !== route.provider?.urn;
+  if (!isRenamed && passed.has(JSON.stringify(route))) return { route };
+  if (!news.dryRun && !isRenamed) return { route, stop: STOPPED };
+  // Later checks tell a wrong context from a cluster that is created anew.
+  if (news.dryRun && !(await existsHere())) return { route };
+  throw new Error(reroutedText(route));
+}
+
+export function reviewWorkload(
+  ports: ProviderPorts,
+  place: WorkloadPlace,
+  workload: LiveWorkload | undefined,
+  olds: Inputs,
+  news: Inputs,
+): Clearance {
+  const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
+  if (!workload && olds.ownerId !== undefined && ports.server)
+    ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
+  // The checks of the rollout refuse a workload without an owner.
+  if (workload?.annotations[OWNER] === undefined) return {};
+  const { copiedBy, isEdited } = otherOwners(workload.object);
+  const reclaims = copiedBy.length > 0;
+  if (reclaims && news.dryRun) ports.report.plan([`take the fields of ${name} back from ${copiedBy.join(", ")}`]);
+  return reclaims || isEdited ? { contested: true, reclaims } : {};
+}
+
+const claimed: { urn: unknown; place: string; server: string; kubeSystem: string | undefined }[] = [];
+
+/** Two providers may lead to one Kubernetes cluster, which the program cannot see. */
+export function claimPlace({ server }: ProviderPorts, { namespace, name }: WorkloadPlace, news: Inputs): void {
+  if (server === undefined) return;
+  const own = { urn: news.resourceUrn, place: `${namespace}/${name}`, server, kubeSystem: news.connection?.kubeSystem };
+  const others = claimed.filter(({ urn, place }) => urn !== own.urn && place === own.place);
+  if (
+    others.some((each) =>
+      each.kubeSystem && own.kubeSystem ? each.kubeSystem === own.kubeSystem : each.server === server,
+    )
+  )
+    throw new Error(
+      `etcd:name = "${name}": this program declares two clusters with this name in namespace ${namespace}, and their providers lead to the same Kubernetes cluster. Correct the context of one provider, or change a name`,
+    );
+  claimed.push(own);
+}

@@ -1,0 +1,52 @@
+import { activeCluster, type ClusterAccess, KubeError } from "../../rollout/adapters";
+import { fingerprint } from "../state/fingerprint";
+
+/** An explicit provider of `@pulumi/kubernetes`. A preview does not know the ID of one that Pulumi will create or replace. */
+export interface ProviderRef {
+  urn: string;
+  id?: string | undefined;
+}
+
+/** What decides whether Pulumi takes a provider for that of another Kubernetes cluster. It has no credentials. */
+export interface Route {
+  provider?: ProviderRef | undefined;
+  /** Fingerprints of the provider's settings, and of the cluster's entry in its kubeconfig. Absent without a kubeconfig. */
+  settings?: string;
+  cluster?: string;
+  identifier?: string | undefined;
+}
+
+export function routeOf(access: ClusterAccess & { clusterIdentifier?: string }, provider?: ProviderRef): Route {
+  const { kubeconfig, context, cluster, clusterIdentifier: identifier } = access;
+  if (!kubeconfig) return { provider, identifier };
+  try {
+    const settings = fingerprint(JSON.stringify([kubeconfig, context, cluster]));
+    const entry = Object.entries(activeCluster(access)).sort();
+    return { provider, identifier, settings, cluster: fingerprint(JSON.stringify(entry)) };
+  } catch (error) {
+    // The file of an earlier update may be on another machine.
+    if (error instanceof KubeError) return { provider, identifier };
+    throw error;
+  }
+}
+
+/**
+ * Whether Pulumi may replace every Kubernetes object: it would "create" the existing one, and delete it as the old one at the
+ * end of the next update that succeeds. Without a provider's ID to go by, this follows `DiffConfig` of `@pulumi/kubernetes`.
+ */
+export function replacesObjects(before: Route, now: Route): boolean {
+  if (before.provider && before.provider.urn === now.provider?.urn) return before.provider.id !== now.provider.id;
+  if (before.identifier && now.identifier) return before.identifier !== now.identifier;
+  return Boolean(before.cluster && now.cluster) && before.settings !== now.settings && before.cluster !== now.cluster;
+}
+
+const DANGER =
+  "the Kubernetes provider has another address, CA or context, so Pulumi would replace every object of this component, and delete the running ones";
+const GUIDE = "See docs/pulumi.md (Change the provider)";
+
+export function reroutedText({ provider }: Route): string {
+  const setting = provider ? 'give the provider clusterIdentifier: "main"' : "set kubernetes:clusterIdentifier to main";
+  return `${DANGER}. If it is the same Kubernetes cluster, revert this change, ${setting} unless it has one, run pulumi up, and then make the change again. ${GUIDE}`;
+}
+
+export const STOPPED = `${DANGER}. The update has stopped before that. If the provider's settings are right, run the update again: Pulumi then keeps the objects. ${GUIDE}`;

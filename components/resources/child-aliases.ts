@@ -1,0 +1,35 @@
+import * as pulumi from "@pulumi/pulumi";
+
+/**
+ * Passes the `aliases` of a component on to its children. Pulumi does that itself only while the state lacks the new name, and
+ * a refused update without a preview leaves an empty component under that name.
+ */
+export function withChildAliases(
+  type: string,
+  name: string,
+  opts: pulumi.ComponentResourceOptions = {},
+): pulumi.ComponentResourceOptions {
+  if (!opts.aliases?.length) return opts;
+  const formerUrns = opts.aliases.map((alias) =>
+    pulumi.output(alias).apply((known) => {
+      if (typeof known === "string") return pulumi.output(known);
+      const { parent } = "parent" in known ? known : opts;
+      return pulumi.createUrn(known.name ?? name, known.type ?? type, parent, known.project, known.stack);
+    }),
+  );
+  /** The types between the component and each of its descendants. The component itself is transformed first. */
+  const paths = new Map<pulumi.Resource | undefined, string>();
+  const inherit: pulumi.ResourceTransformation = (child) => {
+    const path = paths.size === 0 ? "" : `${paths.get(child.opts.parent)}$${child.type}`;
+    paths.set(child.resource, path);
+    if (path === "" || !child.name.startsWith(name)) return undefined;
+    const inherited = formerUrns.map((urn) =>
+      urn.apply((former) => {
+        const [stack, project, types, ...names] = former.split("::");
+        return [stack, project, types + path, ...names].join("::") + child.name.slice(name.length);
+      }),
+    );
+    return { props: child.props, opts: { ...child.opts, aliases: [...(child.opts.aliases ?? []), ...inherited] } };
+  };
+  return { ...opts, transformations: [...(opts.transformations ?? []), inherit] };
+}

@@ -1,0 +1,13 @@
+import type * as pulumi from "@pulumi/pulumi";
+
+/** In a preview, an output that the state lacks looks like an unknown one, and `apply` would never see it. */
+export async function knownOf<T>(output: pulumi.Output<T> | undefined): Promise<{ known: boolean; value?: T }> {
+  if (!output) return { known: true };
+  const known = await (output as unknown as { isKnown: Promise<boolean> }).isKnown;
+  return known ? { known, value: await new Promise<T>((resolve) => void output.apply(resolve)) } : { known };
+}
+
+/** The value of an output that is never unknown, but may be absent. */
+export async function ifPresent<T>(output: pulumi.Output<T> | undefined): Promise<T | undefined> {
+  return (await knownOf(output)).value;
+}

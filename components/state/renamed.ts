@@ -1,0 +1,16 @@
+/** The component of a child, from the child's URN. `suffix`: what the child adds to the component's name. */
+function componentOf(urn: string, suffix: string): { project: string; type: string; name: string } {
+  const [, project = "", type = "", ...names] = urn.split("::");
+  const name = names.join("::");
+  return { project, type: type.slice(0, type.lastIndexOf("$")), name: name.slice(0, name.length - suffix.length) };
+}
+
+/** The refusal of a component that the state has under another name or parent. It takes the URNs of the same child. */
+export function renamedText(formerUrn: string, urn: string, suffix = ""): string {
+  const [former, now] = [componentOf(formerUrn, suffix), componentOf(urn, suffix)];
+  const alias =
+    former.type === now.type
+      ? `{ name: ${JSON.stringify(former.name)} }`
+      : `"urn:pulumi:" + pulumi.getStack() + ${JSON.stringify(`::${former.project}::${former.type}::${former.name}`)}`;
+  return `the component ${now.name} has a new name or parent, and Pulumi would delete what it has made under the old one. Give it the resource option aliases: [${alias}], and do not set adopt. See docs/pulumi.md (Rename or move a component)`;
+}

@@ -1,0 +1,31 @@
+import type { EtcdSpec } from "../../config";
+import {
+  type KubeObject,
+  renderDisruptionBudget,
+  renderMemberServices,
+  renderNetworkPolicy,
+  renderServices,
+} from "../../manifests";
+import type { KubePorts } from "../ports";
+
+/** The objects that Pulumi creates before the members, apart from those for TLS. */
+export function surroundingsOf(spec: EtcdSpec): KubeObject[] {
+  return [
+    ...renderServices(spec),
+    ...renderMemberServices(spec),
+    renderDisruptionBudget(spec),
+    ...renderNetworkPolicy(spec),
+  ];
+}
+
+/** Names those of Pulumi's objects that somebody has deleted, with the way back. Pulumi itself notices that only in a refresh. */
+export async function deletedObjects({ kube }: KubePorts, objects: KubeObject[]): Promise<string[]> {
+  const live = await Promise.all(
+    objects.map(({ apiVersion, kind, metadata }) => kube.get(apiVersion, kind, metadata.namespace, metadata.name)),
+  );
+  return objects
+    .filter((_, index) => !live[index])
+    .map(({ kind, metadata: { namespace, name } }) => {
+      return `${kind} ${namespace ? `${namespace}/` : ""}${name} does not exist. Run pulumi up --refresh, which creates it again`;
+    });
+}

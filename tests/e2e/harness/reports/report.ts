@@ -53,6 +53,8 @@ resizes itself, and local builds of Pulumi and the images. Rows up to 608230b1 h
 
 - **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
 - *(PetSet)*: made by \`make test-petsets\`, with a stand-in for KubeDB's controller.
+- *through the Service*: only \`go\` writes, and signs in with a password. It fails only writes in flight when the leadership
+  moves. After it has reconnected, each waiting write may ask for a new token, which is slow on a busy machine.
 - *restarts*: pods that replaced others.
 - *writes*, *failed*, *longest write*: \`go\` is Go's clientv3 without retries, \`node\` is etcd3 and tries for ten
   seconds in total. \`go\` may fail writes when leadership moves, a member is replaced or defragmented, or the only member

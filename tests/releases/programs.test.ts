@@ -8,6 +8,7 @@ const imagesIn = (object) => new Set(JSON.stringify(object).match(/quay[^"]+/g))
 test.each([
   ["af32621", "3.6.16"],
   ["cb9b8f1", "3.7.3"],
+  ["608230b1", "3.7.3"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {

@@ -3,6 +3,7 @@ import {
   Cluster,
   type Cost,
   carryOut,
+  early,
   forgetCluster,
   isGone,
   previewRollout,
@@ -71,6 +72,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       return { spec: { ...news.spec, podDefaults: olds.spec?.podDefaults } };
     }
     const cluster = new Cluster(ports, news.spec);
+    const defaults = early(readPodDefaults(cluster));
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await withLiveMigration(cluster, last);
     const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
@@ -81,7 +83,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
     const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
-    const spec = { ...news.spec, podDefaults: await readPodDefaults(cluster, getsNewTemplate) };
+    const spec = { ...news.spec, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
     onlyReconnected.add(placeOf(news));
@@ -105,7 +107,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const { timeline, ...outcome } = await carryOut(ports, request, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) };
-    const podDefaults = await cluster.retry("the workload to be read", () => readPodDefaults(cluster));
+    const { now: podDefaults } = await cluster.retry("the workload to be read", () => readPodDefaults(cluster));
     return { ...record, spec: { ...news.spec, podDefaults } };
   },
 

@@ -3,6 +3,7 @@ import { trustRevision } from "../../manifests";
 import {
   awaitOwnIssuer,
   Cluster,
+  early,
   markInstance,
   previewTrust,
   readBundle,
@@ -47,8 +48,9 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     // The row of Rollout reports what is missing.
     if ((await notYet(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
+    const bundle = early(readBundle({ ports, spec: news.spec }));
     const { plan, settled, unfinished, ...part } = await previewTrust(ports, requestOf(olds, news));
-    const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
+    const present = (await bundle) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
     rememberTrust(

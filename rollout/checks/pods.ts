@@ -46,9 +46,9 @@ const QUOTAS: Objection["rule"][] = ["compute-quota", "other-quota"];
 const CERTAIN: Objection["rule"][] = [...QUOTAS, "minimum", "limits", "pod-security"];
 
 /** Returns warnings. Throws `Refusal` if a member would not get its pod. */
-export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise<string[]> {
-  const template = coming.members === "none" ? undefined : await memberTemplate(cluster);
-  refuse(await delayProblems(cluster));
+export async function tryPods(cluster: KubeCluster, coming: ComingPods, release = SLEEPS_SINCE): Promise<string[]> {
+  const template = coming.members === "none" ? undefined : memberTemplate(cluster, release);
+  refuse(delayProblems(cluster, release));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
   // The dry run counts its pod beside the one that it replaces.
@@ -68,10 +68,9 @@ export async function tryPods(cluster: KubeCluster, coming: ComingPods): Promise
   ];
 }
 
-async function delayProblems({ spec, ports }: KubeCluster): Promise<ConfigProblem[]> {
+function delayProblems({ spec }: KubeCluster, release: number): ConfigProblem[] {
   const seconds = spec.pod?.shutdownDelaySeconds;
-  const release = seconds ? await ports.kube.release() : SLEEPS_SINCE;
-  if (release >= SLEEPS_SINCE) return [];
+  if (!seconds || release >= SLEEPS_SINCE) return [];
   const rule = `needs Kubernetes 1.${SLEEPS_SINCE} or later, and this cluster runs 1.${release}`;
   return [problem("pod.shutdownDelaySeconds", seconds, rule, "Remove the key, or upgrade Kubernetes first")];
 }
@@ -90,8 +89,8 @@ function memberProblem({ spec }: KubeCluster, refusal: Objection): ConfigProblem
   return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal.text}`, fix);
 }
 
-async function memberTemplate({ spec, ports }: KubeCluster): Promise<Template> {
-  const defaults = podDefaultsFor(await ports.kube.release());
+function memberTemplate({ spec }: KubeCluster, release: number): Template {
+  const defaults = podDefaultsFor(release);
   const { template } = renderWorkload(spec, { stage: finalStage(spec), defaults }).spec as { template: Template };
   const data = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claimName(spec, 0) } };
   return { ...template, spec: { ...template.spec, volumes: [data, ...(template.spec.volumes ?? [])] } };

@@ -10,7 +10,7 @@ export const checkPods: KubeAction = {
 
   async plan(planning) {
     const { cluster, previous } = planning;
-    const { workload, pods } = (await planning.live()).observation;
+    const { workload, pods, release } = (await planning.live()).observation;
     const steps = planning.shown.flatMap((part) => part.steps ?? []);
     const grows = cluster.spec.replicas > (workload?.replicas ?? 0);
     const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
@@ -20,7 +20,7 @@ export const checkPods: KubeAction = {
     const makesPods = members !== "none" || restores || steps.some(({ kind }) => kind === "start");
     const warnings = [
       ...(await checkPolicy(cluster, { makesPods, restores })),
-      ...(await tryPods(cluster, { members, restores, backupVolume })),
+      ...(await tryPods(cluster, { members, restores, backupVolume }, release)),
     ];
     if (members === "none") return { warnings };
     // Members on new volumes go wherever the scheduler puts them.

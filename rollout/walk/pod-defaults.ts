@@ -13,8 +13,11 @@ export function offeredDefaults({ release, workload, pods }: Observation): Offer
   return { defaults, present, hashes: [own, ...all.map((annotations) => annotations[TEMPLATE_HASH])] };
 }
 
-/** The defaults with which Pulumi must render the workload. `getsNewTemplate`: whether a walk has yet to change it. */
-export async function readPodDefaults(cluster: KubeCluster, getsNewTemplate = false): Promise<PodDefaults | undefined> {
+/** The defaults with which Pulumi must render the workload: as it is now, and after a walk has set a new template. */
+export async function readPodDefaults(
+  cluster: KubeCluster,
+): Promise<{ now: PodDefaults | undefined; next: PodDefaults }> {
   const [workload, release] = await Promise.all([cluster.workload(), cluster.ports.kube.release()]);
-  return workload && !getsNewTemplate ? podDefaultsIn(workload.templateAnnotations) : podDefaultsFor(release);
+  const next = podDefaultsFor(release);
+  return { now: workload ? podDefaultsIn(workload.templateAnnotations) : next, next };
 }

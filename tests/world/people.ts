@@ -9,7 +9,7 @@ import type { World } from "./world";
 
 /** What people do to the cluster by hand. */
 export class People {
-  /** Services, budgets and policies exist as long as the workload does, but for these, such as `Service/db`. */
+  /** Services, budgets and policies exist until a test takes the workload away, but for these, such as `Service/db`. */
   readonly deletedSurroundings = new Set<string>();
   /** How often somebody has edited the template, and had every pod made again from it. */
   rolledByHand = 0;

@@ -89,6 +89,7 @@ export class World {
   private readonly learner: number | undefined;
   readonly old: OldSet | undefined;
   workload: Workload | undefined;
+  hadWorkload = false;
   pods: Pod[] = [];
   /** The minor release of Kubernetes. */
   release = 37;
@@ -170,6 +171,7 @@ export class World {
   applyWorkload(object: KubeObject): void {
     if (!this.workload) {
       this.workload = new Workload(frozen(object));
+      this.hadWorkload = true;
       const stage = stageOf(this.workload.observed.template.metadata.annotations) ?? PLAIN;
       // A cluster that comes back finds its data on its volumes.
       if (this.raft.members.length === 0 && this.replicas > 0)

@@ -11,6 +11,7 @@ const OPERATIONS = {
   ),
   restore: ["snapshot"],
   replace: ["snapshot", "restore", "resize"],
+  resize: ["restore"],
   move: ["replace"],
   join: ["replace", "resize"],
   leave: ["resize"],

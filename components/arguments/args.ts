@@ -622,7 +622,7 @@ export interface PodArgs {
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
   /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps. */
   liveness?: pulumi.Input<"read" | "process"> | undefined;
-  /** For how many seconds a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps. */
+  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;

@@ -46,7 +46,8 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     ];
     if (problems.length > 0) throw new Refusal(problems);
     const drift = isNew ? [] : await deletedObjects(ports, renderIssuer(issuer));
-    for (const line of drift) ports.report.warn(line);
+    // An update with a refresh creates them right after this check.
+    for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
     return drift.length > 0 ? { ...route, drift } : route;
   },
 

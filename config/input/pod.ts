@@ -82,7 +82,7 @@ export const pod = section({
   })
     .optional()
     .describe(
-      "For how many seconds a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps.",
+      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))

@@ -38,5 +38,10 @@ function* memberProblems(
 ): Iterable<ConfigProblem> {
   const names = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
   if (value === undefined || names.includes(withoutToken(value))) return;
-  yield problem(key, value, `must name a member of the cluster: ${names.join(", ")}`, `${meant}, or leave it out`);
+  yield problem(
+    key,
+    value,
+    `must name a member of the cluster: ${names.join(", ")}`,
+    `Remove the key if it is left from an earlier update. ${meant} otherwise`,
+  );
 }

@@ -21,7 +21,8 @@ function hasCopied({ fieldsV1 }: ManagedFields): boolean {
   return (hash ?? at(fieldsV1, "f:metadata", "f:labels", MARK)) !== undefined;
 }
 
-function hasEdited({ manager, fieldsV1 }: ManagedFields): boolean {
+function hasEdited({ manager, subresource, fieldsV1 }: ManagedFields): boolean {
+  if (subresource === "scale") return true;
   const containers = at(fieldsV1, ...TEMPLATE, "f:spec", "f:containers");
   const etcd = ["f:image", "f:args", "f:resources"].some((field) => at(containers, 'k:{"name":"etcd"}', field));
   return manager.startsWith("kubectl") && (etcd || at(fieldsV1, "f:spec", "f:replicas") !== undefined);

@@ -55,6 +55,7 @@ export interface ManagedFields {
   manager: string;
   operation: "Apply" | "Update";
   apiVersion: string;
+  subresource?: string;
   fieldsType: "FieldsV1";
   fieldsV1: FieldSet;
 }

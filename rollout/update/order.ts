@@ -8,7 +8,7 @@ import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { replace } from "../operations/replace";
-import { resize } from "../operations/resize";
+import { resize, scaleBack } from "../operations/resize";
 import { restore } from "../operations/restore";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
@@ -38,7 +38,7 @@ const ORDER = {
   data: [restore],
   joining: [joinOld],
   /** No other member may restart while one is down. */
-  members: [replace],
+  members: [scaleBack, replace],
   /** Hosts come and go before anything else changes: the certificates to come lack the names of those that leave. */
   hosts: [leave, replace, join],
   /** A full disk may be why members are not healthy, and no member restarts while the alarm NOSPACE is raised. */

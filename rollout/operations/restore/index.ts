@@ -13,6 +13,7 @@ export { restores } from "./request";
 export { firstRestore, recordFirstRestore } from "./restore-first";
 export { planRestore } from "./restore-plan";
 export { callOffStep } from "./restore-steps";
+export { scale } from "./restore-workload";
 
 /** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
 export const restore: Operation<{ asked: string | undefined }> = {

@@ -1,5 +1,5 @@
 import { carryOut, previewRollout } from "../../../../rollout";
-import { OWNER, plainSpec, Scenario } from "../../../world";
+import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../world";
 
 const spec = (replicas: number) => plainSpec(replicas, { rollout: { stepTimeout: "60s" } });
 
@@ -75,7 +75,7 @@ test("while a member joins, another one without data stays out", async () => {
   expect(scenario.invariants.broken).toEqual([]);
 });
 
-test("a StatefulSet that somebody has scaled up is scaled back, and one that was scaled down is refused", async () => {
+test("a StatefulSet that somebody has scaled is scaled back, also in an update that changes TLS", async () => {
   const scenario = await Scenario.settled(spec(3));
   const { world } = scenario;
   const scale = (replicas: number) => {
@@ -88,9 +88,17 @@ test("a StatefulSet that somebody has scaled up is scaled back, and one that was
   await scenario.once(spec(3));
   scenario.checkReached(spec(3));
   scenario.verify();
-  scale(2);
-  expect(await preview(scenario, 3, 3)).toContain("voter db-2: has no pod");
-});
+  const issued = (name, more = {}) => tlsSpec(3, { tls: { issuerRef: { name }, ...more } });
+  for (const wanted of [spec(3), issued("ca-a"), issued("ca-b"), issued("ca-b", { rotate: "1" }), spec(3)]) {
+    world.raft.moveLeader(world.raft.members[0]);
+    scale(2);
+    const { planned, recorded } = await scenario.once(wanted);
+    expect(planned).toContain("scale the StatefulSet back from 2 to 3 pods, one for each member");
+    expect(recorded).toEqual(planned);
+    scenario.checkReached(wanted);
+    scenario.verify();
+  }
+}, 60_000);
 
 test("a cluster that the stack does not know is taken over with the members that it has", async () => {
   const scenario = await Scenario.settled(spec(3));

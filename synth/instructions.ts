@@ -63,7 +63,11 @@ function commands(spec: EtcdSpec): [kind: string, step: string, how: string][] {
       "take a snapshot",
       `\`kubectl -n ${spec.namespace} create job --from=cronjob/${spec.name} NAME\`, then wait until the Job is complete`,
     ],
-    ["restart", "restart", `\`kubectl -n ${spec.namespace} delete pod NAME\`, then wait until the pod is Ready, and for the TTL of your DNS (usually at most 30 s)`],
+    [
+      "restart",
+      "restart",
+      `\`kubectl -n ${spec.namespace} delete pod NAME\`, then wait until the pod is Ready, and for the TTL of your DNS (usually at most 30 s)`,
+    ],
     ["move-leader", "move leadership", "`etcdctl move-leader ID`, sent to the leader"],
     ["register-both", "register the peer URLs", `${register}${http},${https}\``],
     ["register-final", "register the peer URL of", "the same with only the URL of this scheme"],

@@ -65,11 +65,11 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   async check(ports, olds, given) {
     // A preview does not know the outputs of a TrustBundle that only stores new credentials.
     const isKept = isUnknown(given.settled) && trustOf(given)?.isIdle && same(olds.spec?.tls, given.spec.tls);
-    const news = isKept ? { ...given, settled: olds.settled } : given;
+    const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
-      return { spec: { ...news.spec, podDefaults: olds.spec?.podDefaults } };
+      return {};
     }
     const cluster = new Cluster(ports, news.spec);
     const defaults = early(readPodDefaults(cluster));
@@ -91,7 +91,10 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     return { ...inputs, trustRevision: bundle && trustRevision(bundle) };
   },
 
-  unforeseen: (olds, { adopt }) => ({ cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined) }),
+  unforeseen: (olds, { adopt, spec }) => ({
+    cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined),
+    ...(!isUnknown(spec) && { spec: { ...spec, podDefaults: olds.spec?.podDefaults } }),
+  }),
 
   diff(olds, news) {
     // Only here are the outputs of the last update known.

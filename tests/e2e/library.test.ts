@@ -1,4 +1,4 @@
-import { describeOnCluster, steps } from "./harness";
+import { describeOnCluster, eventually, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
 import { planLines } from "./harness/program/plan-lines";
@@ -74,7 +74,12 @@ describeOnCluster("README's program, in a project with the package installed by 
     "destroys the cluster, and keeps its volume",
     async () => {
       await project.pulumi("destroy", "--yes");
-      expect(await kube().list("apps/v1", "StatefulSet", namespace)).toEqual([]);
+      // It goes with its last pod, and no deletion of the namespace waits for that.
+      await eventually(
+        "the workload to be gone",
+        60_000,
+        async () => (await kube().list("apps/v1", "StatefulSet", namespace)).length === 0,
+      );
       expect(await kube().list("v1", "PersistentVolumeClaim", namespace)).toHaveLength(1);
     },
     UPDATE_MS,

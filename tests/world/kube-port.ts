@@ -123,7 +123,10 @@ export class SimulatedKube implements KubePort {
     if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
     if (["Service", "PodDisruptionBudget", "NetworkPolicy"].includes(kind)) {
       const { surroundings, people } = this.world;
-      const areMade = workload || !this.world.hadWorkload || surroundings.has(`Service/${this.world.spec.name}`);
+      const areMade =
+        workload ||
+        (this.world.data.update && !this.world.hadWorkload) ||
+        surroundings.has(`Service/${this.world.spec.name}`);
       const isThere = areMade && !people.deletedSurroundings.has(`${kind}/${name}`);
       return (
         surroundings.get(`${kind}/${name}`) ??

@@ -50,6 +50,8 @@ export class MigratingStack extends Scenario {
       this.world.surroundings.set(`${claim.kind}/${name}`, { ...claim, metadata: { name, annotations } });
     }
     this.deleteWorkload();
+    // The next update creates the Services before it asks for them.
+    this.world.hadWorkload = false;
     for (const key of ["membership ", "rollout "]) this.state.dynamic.resources.delete(key);
     this.world.timeline.advance(10_000);
   }

@@ -19,6 +19,7 @@ const BUILT_IN: Record<string, string[]> = {
   "apps/v1": ["StatefulSet"],
   "batch/v1": ["CronJob", "Job"],
   "coordination.k8s.io/v1": ["Lease"],
+  "policy/v1": ["PodDisruptionBudget"],
 };
 
 /** The kinds that the API server serves. Found kinds are remembered; missing ones are looked up again at every call. */

@@ -5,6 +5,7 @@ import { Cluster, followingMembers } from "../../../rollout/cluster";
 import { awaitJob } from "../../../rollout/operations/snapshot";
 import { Failure } from "../../../rollout/ports";
 
+const JOB = { metadata: { name: "job" }, spec: { template: { spec: { initContainers: [{ name: "save" }] } } } };
 const GI = 1024 ** 3;
 const { spec } = parseSpec({ name: "db", settings: { quota: "6Gi" } });
 
@@ -19,7 +20,7 @@ function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | u
   const ports = {
     clock: { monotonic: () => now, sleep: async (ms: number) => (now += ms) },
     report: { progress: (line: string) => shown.push(line) },
-    kube: { pods: async () => pods, list: async () => [{ metadata: {}, status: job }], get: async () => undefined },
+    kube: { pods: async () => pods, list: async () => [{ metadata: {}, status: job }], get: async () => JOB },
     etcd: {
       status: async () => ({ size }),
       vitals: async () => vitals(now / 1000) ?? Promise.reject(new Failure("no-answer", "connection refused")),

@@ -2,7 +2,12 @@ import { EtcdCluster, readStackConfig } from "pulumi-etcd";
 
 const config = readStackConfig();
 const cluster = new EtcdCluster("etcd", config);
-const { endpoints, members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
+const { members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
+
+// With a new scheme, Pulumi would print every URL twice, and push the plan off the screen.
+const endpoints = cluster.operation.apply((kind) =>
+  kind === "add" || kind === "remove" ? members.apply(() => cluster.endpoints) : cluster.endpoints,
+);
 
 // Pulumi warns of every stack output that is undefined.
 export = {

@@ -126,6 +126,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   /** Conditions of the last operation, with KubeDB's condition types. */
   readonly conditions: pulumi.Output<Condition[]>;
   readonly lastOperation: pulumi.Output<LastOperation>;
+  /** The same as `lastOperation.operation`, but a preview knows it. */
+  readonly operation: pulumi.Output<LastOperation["operation"]>;
 
   /**
    * @param args The same keys as in the stack config.
@@ -163,6 +165,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     this.trust = membership.trust.apply((lines) => lines ?? []);
     this.lastBackup = onlyWith(backup, membership.lastBackup);
     this.conditions = rollout.conditions;
+    this.operation = rollout.operation;
     this.lastOperation = lastOperation(rollout);
     this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
   }

@@ -28,7 +28,8 @@ const MAY_USE = {
   "rollout/data": ["config", "manifests", "rollout/cluster"],
   "rollout/requests": ["config", "manifests", "rollout/cluster"],
   "rollout/users": ["config", "rollout/cluster", "rollout/requests"],
-  "rollout/certificates": ["config", "manifests", "rollout/x509", "rollout/cluster"],
+  "rollout/applications": [...BASE, "rollout/x509"],
+  "rollout/certificates": [...BASE, ...engine("x509", "applications")],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
   "rollout/members": [...BASE, "rollout/data"],
   "rollout/walk": [...BASE, ...engine("data", "members")],
@@ -40,6 +41,7 @@ const MAY_USE = {
     "rollout/data",
     "rollout/certificates",
     "rollout/sources",
+    "rollout/applications",
   ],
   "rollout/repair": [
     "config",
@@ -59,9 +61,15 @@ const MAY_USE = {
       [...FOR_ACTIONS, "rollout/users", ...uses.map((other) => `rollout/operations/${other}`)],
     ]),
   ),
-  "rollout/tls": [...FOR_ACTIONS, ...engine("certificates", "sources", "repair", "operations/snapshot")],
+  "rollout/tls": [
+    ...FOR_ACTIONS,
+    ...engine("applications", "certificates", "sources", "repair", "operations/snapshot"),
+  ],
   "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
-  "rollout/update": [...FOR_ACTIONS, ...engine("certificates", "sources", "tls", "hosts", "operations")],
+  "rollout/update": [
+    ...FOR_ACTIONS,
+    ...engine("applications", "certificates", "sources", "tls", "hosts", "operations"),
+  ],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   "components/state": ["config", "manifests"],
@@ -102,6 +110,7 @@ const DOORS = [
   "manifests/hosts",
   ...engine("action", "cluster", "certificates", "checks", "data", "hosts", "repair", "requests", "sources", "tls"),
   ...engine(
+    "applications",
     "members",
     "update",
     "users",

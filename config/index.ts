@@ -54,6 +54,7 @@ export {
   parseIssuer,
   parseSpec,
 } from "./spec";
+export { suggestion } from "./suggestion";
 export * from "./types";
 export {
   isNewerMinor,

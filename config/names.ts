@@ -148,6 +148,11 @@ export function leafSecretName(spec: Pick<EtcdSpec, "name">, alias: LeafAlias, s
   return `${spec.name}-${alias}-${SECRET_SUFFIX[source]}`;
 }
 
+/** The Secret from which members serve their old server certificate while clients move to a new CA. */
+export function heldSecretName(spec: Pick<EtcdSpec, "name">): string {
+  return `${spec.name}-server-held`;
+}
+
 /** A DNS name in the cluster's client certificates, by which `tls.client.allowedNames` admits them. It resolves to nothing. */
 export function ownClientName(spec: Pick<EtcdSpec, "name" | "namespace">): string {
   return `client.${headlessServiceName(spec)}.${spec.namespace}.svc`;

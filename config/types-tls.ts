@@ -25,6 +25,10 @@ export interface TlsSpec {
   certificates: CertificateSpec[];
   /** The certificates of applications; absent if there are none. */
   clients?: LeafSpec[];
+  /** The entries of `tls.clients` that say how they get new files; absent if there are none. */
+  applications?: ApplicationSpec[];
+  /** Whether a change of the CA stops while members trust both CAs and serve the old server certificate. */
+  pauseCAChange?: true;
   /** A token of the user's choice: each new value reissues every certificate once. */
   rotate?: string;
   client: ClientTlsSpec;
@@ -38,6 +42,14 @@ export interface TlsSpec {
   cipherSuites: string[];
   /** Whether members restart after every reissue and rotation, or only if they cannot load a change without a restart. */
   restartPolicy: "IfRequired" | "Always";
+}
+
+/** Apart from the application's certificate, because a change of it reissues nothing. */
+export interface ApplicationSpec {
+  alias: LeafAlias;
+  /** Such as `deployment/storefront`. */
+  restart?: string[];
+  reloads?: true;
 }
 
 export type TlsVersion = "TLS1.2" | "TLS1.3";

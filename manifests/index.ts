@@ -1,5 +1,5 @@
 import { App, Chart } from "cdk8s";
-import { type BackupSpec, type EtcdSpec, type IssuerSpec, ownCertificates } from "../config";
+import { type BackupSpec, type EtcdSpec, type IssuerSpec, type LeafSpec, ownCertificates } from "../config";
 import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
@@ -141,6 +141,10 @@ export function renderCertificates(spec: EtcdSpec): KubeObject[] {
   });
 }
 
+export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeObject {
+  return synthesizeOne((scope) => new MemberCertificate(scope, certificate.alias, spec, certificate));
+}
+
 /** The objects of an issuer that the program creates, each after the one that it needs; none without an issuer. */
 export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
   return issuer ? synthesize((scope) => new CaIssuer(scope, "issuer", issuer)) : [];
@@ -177,6 +181,8 @@ function synthesizeOne(build: (scope: Chart) => void): KubeObject {
   return synthesize(build)[0]!;
 }
 
+export { fingerprint } from "./fingerprint";
+export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
 export { LIVE_PROCESS } from "./pod";
 export { DEFAULT_CONTAINER, POD_DEFAULTS, podDefaultsFor, podDefaultsIn, SLEEPS_SINCE } from "./pod-defaults";

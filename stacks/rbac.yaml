@@ -48,6 +48,10 @@ rules:
   - apiGroups: [apps.k8s.appscode.com]
     resources: [petsets]
     verbs: [get, list, watch, create, patch, delete]
+  # Only for `etcd:tls.clients[].restart`, and only the kinds that it names.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [get, patch]
   # The rolling restart reads a member's pod, annotates it so that the kubelet refreshes its mounts, evicts it, and
   # connects to it by port-forward. A port-forward over a WebSocket needs both `get` and `create`.
   - apiGroups: [""]
@@ -99,7 +103,7 @@ rules:
   # `get`: the certificates, and the Secrets in `etcd:tls.trustedCAs` and `etcd:auth`.
   # `delete`: certificates that no pod mounts any more. `list`: test certificates that a killed update left behind.
   # `create` and `patch`: certificates of `etcd:tls.ca`, copies of `etcd:tls.secrets`, and new Secrets if the source of
-  # certificates or a `secretName` changes. Not needed if cert-manager always writes the same Secrets.
+  # certificates or a `secretName` changes, and a new CA with `etcd:tls.clients[].restart` or `etcd:tls.pauseCAChange`.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, list, delete, create, patch]

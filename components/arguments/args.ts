@@ -153,6 +153,8 @@ export interface TlsArgs {
   clients?: ClientCertificateArgs[] | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
+  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
+  pauseCAChange?: boolean | undefined;
   /** `IfRequired`: members load new certificates without a restart, and restart only if the set of trusted CAs changes. `Always`: members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
   restartPolicy?: pulumi.Input<"IfRequired" | "Always"> | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
@@ -205,6 +207,10 @@ export interface ClientCertificateArgs {
   renewBefore?: pulumi.Input<string> | undefined;
   /** The certificate's key. */
   privateKey?: CertificatePrivateKeyArgs | undefined;
+  /** Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files, and waits until they are available. */
+  restart?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off. */
+  reloads?: pulumi.Input<boolean> | undefined;
 }
 
 export interface CertificateArgs {

@@ -52,11 +52,13 @@ export interface HostTlsArgs {
   certificates?: HostCertificateArgs[] | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
+  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
+  pauseCAChange?: boolean | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: HostClientArgs | undefined;
   /** Whom members admit on port 2380. */
   peer?: HostPeerArgs | undefined;
-  /** Additional CAs that members accept, such as the previous one of `tls.ca` until every client has the new one. */
+  /** Additional CAs that members accept, such as that of clients from another PKI. */
   trustedCAs?: HostTrustedCAArgs[] | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
   minVersion?: pulumi.Input<"TLS1.2" | "TLS1.3"> | undefined;

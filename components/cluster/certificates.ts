@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { certificateName, certificateOf, type LeafAlias, ownCertificates } from "../../config";
-import { renderCertificates } from "../../manifests";
+import { fingerprint, renderCertificates } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { OwnCa } from "../certificates/own-ca";
 import { declareOwnIssuer } from "../issuer/issuer";
@@ -14,7 +14,6 @@ import {
 } from "../resources/dynamic";
 import { declareObject } from "../resources/kubernetes-resource";
 import { Part } from "../resources/parts";
-import { fingerprint } from "../state/fingerprint";
 import { forcedIfContested } from "./forced";
 import { onlyTrusted } from "./only-trusted";
 

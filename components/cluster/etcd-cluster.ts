@@ -8,7 +8,6 @@ import {
   newBackupSize,
   trustBundleName,
 } from "../../config";
-import type { PodDefaults } from "../../manifests";
 import {
   CLIENT_STAGE,
   finalStage,
@@ -35,6 +34,7 @@ import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import { withShortStacks } from "../resources/short-stacks";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import { mountedSpec, type WalkedSpec } from "../state/walked-spec";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
@@ -265,16 +265,13 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   ): pulumi.Resource {
     const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
     const render = (spec: EtcdSpec) => {
-      const rendered = (trustRevision: string | undefined, defaults?: PodDefaults) =>
-        renderWorkload(spec, { stage: finalStage(spec), trustRevision, defaults });
-      return withOwner(
-        workloadArgs(
-          rendered,
-          revision,
-          rollout.spec.apply((walked) => walked.podDefaults),
-        ),
-        owner,
-      );
+      const rendered = (trustRevision: string | undefined, walked?: WalkedSpec) =>
+        renderWorkload(mountedSpec(spec, walked), {
+          stage: finalStage(spec),
+          trustRevision,
+          defaults: walked?.podDefaults,
+        });
+      return withOwner(workloadArgs(rendered, revision, rollout.spec, spec.tls?.pauseCAChange), owner);
     };
     return declareObject(
       place.name,

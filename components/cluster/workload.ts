@@ -1,24 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import {
-  DEFAULT_CONTAINER,
-  type KubeObject,
-  OWNER,
-  POD_DEFAULTS,
-  type PodDefaults,
-  TEMPLATE_HASH,
-} from "../../manifests";
+import { DEFAULT_CONTAINER, type KubeObject, OWNER, POD_DEFAULTS, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
 import { same } from "../state/same";
-import { declaredSpec } from "../state/walked-spec";
+import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { onlyIf } from "./only-if";
 
 type Rendered = KubeObject & { spec: { template: Template } };
 
 interface Template {
   metadata: { annotations: Record<string, string> };
-  spec: { containers: { lifecycle?: unknown }[]; initContainers?: unknown };
+  spec: {
+    containers: { lifecycle?: unknown }[];
+    initContainers?: unknown;
+    volumes?: { name: string; secret?: { secretName: unknown } }[];
+  };
 }
 
 /** Replaced by the trust bundle's revision. */
@@ -26,27 +23,41 @@ const PLACEHOLDER = "revision-of-the-trust-bundle";
 
 /**
  * The workload's arguments. A preview may not know the revision of the trust bundle. Then only the fields that contain
- * the revision are unknown, and the preview still shows changes of flags, volumes and mounts.
+ * the revision are unknown, and the preview still shows changes of flags, volumes and mounts. `mayHold`: whether only
+ * Rollout knows from which Secret members serve their server certificate.
  */
 export function workloadArgs(
-  render: (trustRevision: string | undefined, defaults?: PodDefaults) => KubeObject,
+  render: (trustRevision: string | undefined, walked?: WalkedSpec) => KubeObject,
   trustRevision: pulumi.Output<string | undefined> | undefined,
-  defaults: pulumi.Output<PodDefaults | undefined>,
+  walked: pulumi.Output<WalkedSpec>,
+  mayHold = false,
 ): KubeObject {
   const templateOf = (...args: Parameters<typeof render>): Template => (render(...args) as Rendered).spec.template;
   const placeholder = trustRevision && PLACEHOLDER;
   const manifest = render(placeholder) as Rendered;
   const { metadata, spec } = manifest.spec.template;
   const hash = pulumi
-    .all([trustRevision, defaults])
-    .apply((known) => templateOf(...known).metadata.annotations[TEMPLATE_HASH]);
+    .all([trustRevision, walked])
+    .apply(([revision, known]) => templateOf(revision, known as WalkedSpec).metadata.annotations[TEMPLATE_HASH]);
   Object.assign(metadata.annotations, { [TEMPLATE_HASH]: hash });
-  const whole = defaults.apply((known) => templateOf(placeholder, known));
+  const object = walked.apply((known) => render(placeholder, known) as Rendered);
+  const whole = object.apply((each) => each.spec.template);
+  const server = serverVolume(manifest.spec.template);
+  if (server && mayHold) {
+    server.secretName = whole.apply((each) => serverVolume(each)!.secretName);
+    Object.assign(manifest.metadata.annotations!, {
+      [TLS_SETTINGS]: object.apply((each) => each.metadata.annotations![TLS_SETTINGS]),
+    });
+  }
   for (const name of [POD_DEFAULTS, DEFAULT_CONTAINER])
     Object.assign(metadata.annotations, { [name]: whole.apply((each) => each.metadata.annotations[name]) });
   spec.containers[0]!.lifecycle = whole.apply((each) => each.spec.containers[0]!.lifecycle);
   spec.initContainers ??= whole.apply((each) => each.spec.initContainers);
   return trustRevision ? (filledIn(manifest, PLACEHOLDER, trustRevision) as KubeObject) : manifest;
+}
+
+function serverVolume({ spec }: Template): { secretName: unknown } | undefined {
+  return spec.volumes?.find(({ name }) => name === "tls-server")?.secret;
 }
 
 /** Adds the owner's annotation. The first preview does not know the owner's ID. */

@@ -1,6 +1,6 @@
 import type { Alias, EtcdSpec } from "../../config";
+import { fingerprint } from "../../manifests";
 import { Cluster, copyGiven, differs, wantedCopy } from "../../rollout";
-import { fingerprint } from "../state/fingerprint";
 import { type AwaitingInputs, notYet } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 

@@ -1,3 +1,4 @@
+import type { TlsSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   Cluster,
@@ -75,7 +76,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const defaults = early(readPodDefaults(cluster));
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await withLiveMigration(cluster, last);
-    const { operation, plan, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
+    const { operation, plan, holdsServer, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
     const page = withAccess(pageOf(news, found), last, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
     warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
@@ -83,7 +84,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
     const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
-    const spec = { ...news.spec, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
+    const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
+    const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
     onlyReconnected.add(placeOf(news));
@@ -93,7 +95,9 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 
   unforeseen: (olds, { adopt, spec }) => ({
     cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined),
-    ...(!isUnknown(spec) && { spec: { ...spec, podDefaults: olds.spec?.podDefaults } }),
+    ...(!isUnknown(spec) && {
+      spec: { ...spec, podDefaults: olds.spec?.podDefaults, pausedFrom: olds.spec?.pausedFrom },
+    }),
   }),
 
   diff(olds, news) {
@@ -137,8 +141,14 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
     previousOfFirstHalf: trustOf(news)?.previous,
+    leaves: typeof leaves === "string" ? {} : leaves,
+    formerTls: formerTlsOf(olds),
     renewed: leaves !== undefined && !same(olds.leaves, leaves),
   };
+}
+
+function formerTlsOf({ spec }: Partial<RolloutInputs>): TlsSpec | undefined {
+  return spec?.pausedFrom ?? spec?.tls;
 }
 
 function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {

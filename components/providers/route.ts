@@ -1,5 +1,5 @@
+import { fingerprint } from "../../manifests";
 import { activeCluster, type ClusterAccess, KubeError } from "../../rollout/adapters";
-import { fingerprint } from "../state/fingerprint";
 
 /** An explicit provider of `@pulumi/kubernetes`. A preview does not know the ID of one that Pulumi will create or replace. */
 export interface ProviderRef {

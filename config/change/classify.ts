@@ -77,6 +77,8 @@ function issued(kind: OperationKind, next: EtcdSpec, changes: FieldChange[]): Le
   // A new CA reissues every certificate. Another `renewBefore` alone creates no new CA.
   if (changes.some(({ path }) => /^tls\.ca\b(?!\.renewBefore$)/.test(path))) return aliasesOf(next);
   return aliasesOf(next).filter((alias) =>
-    changes.some(({ path }) => configKey(path).startsWith(leafPath(alias)) || path === `tls.secrets.${alias}`),
+    changes
+      .filter(isCertificateChange)
+      .some(({ path }) => configKey(path).startsWith(leafPath(alias)) || path === `tls.secrets.${alias}`),
   );
 }

@@ -58,7 +58,7 @@ function join(path: string, name: string): string {
 export function configKey(path: string): string {
   return path
     .replace(/^storage\.className$/, "storage.class")
-    .replace(/^tls\.clients\[client-/, "tls.clients[")
+    .replace(/^tls\.(clients|applications)\[client-/, "tls.clients[")
     .replace(/^claims\b/, "storage")
     .replace(/^hosts\.members/, "hosts")
     .replace(/^hosts\./, "");

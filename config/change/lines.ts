@@ -46,7 +46,9 @@ function applicationLines(old: EtcdSpec, next: EtcdSpec): string[] {
 }
 
 function lines(fields: FieldChange[]): string[] {
-  const all = fields.map(({ path, old, new: next }) => `${configKey(path)}: ${change(old, next)}`);
+  const all = fields
+    .filter(({ path }) => !/^tls\.applications\[.*\]\.alias$/.test(path))
+    .map(({ path, old, new: next }) => `${configKey(path)}: ${change(old, next)}`);
   const more = all.length - MAX_LINES;
   if (more <= 0) return all;
   return [...all.slice(0, MAX_LINES), `and ${more} more fields (pulumi preview --json shows the whole spec)`];

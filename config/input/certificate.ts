@@ -10,6 +10,7 @@ import {
   isUri,
 } from "../formats";
 import { CERT_MANAGER_GROUP } from "./constants";
+import { restartKeys } from "./restart";
 
 /** All values of cert-manager's KeyUsage. */
 const USAGES = [
@@ -211,6 +212,7 @@ export const application = section({
   duration: leafKeys.duration,
   renewBefore: leafKeys.renewBefore,
   privateKey: leafKeys.privateKey,
+  ...restartKeys,
 });
 
 /** The key of a CA. */

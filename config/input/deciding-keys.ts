@@ -11,7 +11,7 @@ const DECIDING = [
   /^certificates$/,
   /^tls$/,
   /^tls\.ca\b/,
-  /^tls\.(secrets|certificates|rotate)$/,
+  /^tls\.(secrets|certificates|rotate|pauseCAChange)$/,
   /^tls\.issuer(\.generation)?$/,
   /^tls\.clients(\[\d+\](\.name)?)?$/,
   /^tls\.certificates\[\d+\](\.(alias|sameAs))?$/,

@@ -136,14 +136,12 @@ const HOSTS: Check<unknown[]> = {
   fix: "List 1, 3 or 5 hosts",
 };
 
-const { ca, certificates, rotate, client, peer, minVersion, cipherSuites } = clusterTls.out.shape;
+const { ca, certificates, rotate, pauseCAChange, client, peer, minVersion, cipherSuites } = clusterTls.out.shape;
 const { name, version, settings, extraArgs, extraEnv, maintenance } = clusterConfig.shape;
 
 const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certificates in PEM, without keys.") }))
   .prefault([])
-  .describe(
-    "Additional CAs that members accept, such as the previous one of `tls.ca` until every client has the new one.",
-  );
+  .describe("Additional CAs that members accept, such as that of clients from another PKI.");
 
 const rollout = section({
   ...rolloutFields,
@@ -236,7 +234,7 @@ export const hostsConfig = z.strictObject({
     .prefault("etcd")
     .describe("System user that etcd runs as; created if missing. Changing it restarts the members one at a time."),
   // Without `ca`, the program provides the certificates.
-  tls: section({ ca, certificates, rotate, client, peer, trustedCAs, minVersion, cipherSuites })
+  tls: section({ ca, certificates, rotate, pauseCAChange, client, peer, trustedCAs, minVersion, cipherSuites })
     .optional()
     .meta({
       description:

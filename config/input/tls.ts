@@ -144,6 +144,11 @@ export const tls = section({
     .describe(
       "A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too.",
     ),
+  pauseCAChange: flag()
+    .optional()
+    .describe(
+      "Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change.",
+    ),
   restartPolicy: z
     .enum(["IfRequired", "Always"])
     .prefault(DEFAULT_RESTART)

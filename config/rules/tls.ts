@@ -1,5 +1,5 @@
-import { HTTP2_SUITES, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
-import { leafSecretName } from "../names";
+import { canonicalWorkload, HTTP2_SUITES, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
+import { heldSecretName, leafSecretName } from "../names";
 import { problem } from "../problems";
 import { ALIASES, certificateSource } from "../source";
 import type { ConfigProblem, EtcdSpec } from "../types";
@@ -53,6 +53,7 @@ export function* tlsProblems(
   yield* repeated("tls.certificates", "alias", tls.certificates, "Merge the two entries");
   yield* repeated("tls.clients", "name", tls.clients ?? [], "Give each application its own name");
   yield* sharedSecrets(tls, spec);
+  yield* restartProblems(tls, spec.name);
   for (const { path, ...certificate } of listedLeaves(tls)) {
     yield* sameAsProblems(certificate, path);
     if (certificate.issuerRef) yield* issuerRefProblems(certificate.issuerRef, `${path}.issuerRef`);
@@ -62,6 +63,14 @@ export function* tlsProblems(
   }
   yield* cipherProblems(tls);
   yield* suiteKeyProblems(spec);
+}
+
+function* restartProblems({ clients = [] }: TlsInput, name: string): Iterable<ConfigProblem> {
+  for (const [index, { restart = [] }] of clients.entries()) {
+    const own = restart.find((ref) => canonicalWorkload(ref) === `statefulset/${name}`);
+    const rule = "must name an application, not the members of this cluster";
+    if (own) yield problem(`tls.clients[${index}].restart`, own, rule, "Write the workload that connects to etcd");
+  }
 }
 
 function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProblem> {
@@ -87,6 +96,7 @@ function* sharedSecrets(tls: TlsInput, spec: Pick<EtcdSpec, "name" | "tls">): It
     (alias) => alias !== "metrics-exporter" && !listed.some((each) => each.alias === alias),
   );
   const owners = new Map(unlisted.map((alias) => [leafSecretName(spec, alias, source), `the ${alias} certificate`]));
+  owners.set(heldSecretName(spec), "a change of the CA");
   if (tls.issuer) owners.set(spec.tls!.issuerRef!.name, "the issuer's CA");
   for (const { alias, path, secretName = leafSecretName(spec, alias, source) } of listed) {
     const owner = owners.get(secretName);

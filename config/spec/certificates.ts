@@ -1,9 +1,9 @@
 import { canonicalIp, hoursOf } from "../formats";
-import { type CaInput, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
+import { type CaInput, canonicalWorkload, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
 import { clientServiceName, headlessServiceName, type Identity, leafSecretName, ownClientName } from "../names";
 import { readCas } from "../pem";
-import { ALIASES, applicationOf, certificateSource, roleOf } from "../source";
-import type { Alias, CaSpec, CertificateSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
+import { ALIASES, applicationAlias, applicationOf, certificateSource, roleOf } from "../source";
+import type { Alias, ApplicationSpec, CaSpec, CertificateSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
 import { keySpec, subjectSpec } from "./fields";
 import { issuerRefOf, issuerSettings, ownIssuerName } from "./issuer";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -39,6 +39,8 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     secrets: input.secrets,
     certificates: input.secrets ? copies(input.secrets, cluster) : certificates(input, cluster, sans),
     clients: clients.length > 0 ? clients : undefined,
+    applications: applicationSpecs(input),
+    pauseCAChange: input.pauseCAChange || undefined,
     rotate: input.rotate,
     ...admissionSpec(input),
     trustedCAs: input.trustedCAs.map((ca) => (ca.pem ? { pem: readCas(ca.pem) } : ca)) as TlsSpec["trustedCAs"],
@@ -46,6 +48,16 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     cipherSuites: unique(input.cipherSuites),
     restartPolicy: input.restartPolicy,
   };
+}
+
+function applicationSpecs({ clients = [] }: TlsInput): ApplicationSpec[] | undefined {
+  const all = clients.map(({ name, restart = [], reloads }) => ({
+    alias: applicationAlias(name),
+    ...(restart.length > 0 && { restart: unique(restart.map((ref) => canonicalWorkload(ref)!)) }),
+    ...(reloads && { reloads }),
+  }));
+  const declared = all.filter(({ restart, reloads }) => restart || reloads);
+  return declared.length > 0 ? declared : undefined;
 }
 
 /** Whom the two ports admit. */

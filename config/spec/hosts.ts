@@ -133,6 +133,7 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
   });
   return {
     certificates,
+    pauseCAChange: tls.pauseCAChange || undefined,
     ...admissionSpec(tls),
     trustedCAs: [],
     minVersion: tls.minVersion,

@@ -1,8 +1,8 @@
-import type { EtcdSpec, OperationKind } from "../../config";
-import { PLAIN, stageOf } from "../../manifests";
+import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
+import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import type { Claim } from "../checks";
 import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
-import type { LivePod, Ports } from "../ports";
+import type { LivePod, Ports, SecretMaterial } from "../ports";
 import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../walk";
 import { revisionOf, type Trust } from "../x509";
 
@@ -17,6 +17,12 @@ export interface UpdateRequest extends Claim {
   ca?: string | undefined;
   /** Only in a preview: whether the update creates a new key for the cluster's own CA. */
   createsCaKey?: boolean;
+  /** Only in a preview: fingerprints of the certificates that Pulumi will write, by alias. An unknown one matches none. */
+  leaves?: Record<string, string> | undefined;
+  /** While a change of the CA is paused: the settings before it. */
+  formerTls?: TlsSpec | undefined;
+  /** If these have `tls.ca`: a server certificate of that CA. `unknown` in a preview if the update creates it. */
+  formerLeaf?: SecretMaterial | "unknown" | undefined;
   /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
   previousOfFirstHalf?: EtcdSpec | undefined;
   /** Only in an update: what its preview has called it. An unchanged config does not tell. */
@@ -69,10 +75,19 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
 }
 
-/** Renders the present number of members: it changes after the last walk. */
-export function renderingOf({ spec: wanted, owner }: UpdateRequest, { observation, bundle }: State): Rendering {
+/**
+ * Renders the present number of members: it changes after the last walk. `keepsHeld`: whether members that serve a copy of their
+ * old server certificate go on doing so.
+ */
+export function renderingOf(
+  { spec: wanted, owner }: UpdateRequest,
+  { observation, bundle }: State,
+  keepsHeld = wanted.tls?.pauseCAChange,
+): Rendering {
   const spec = withSize(wanted, observation);
-  const tls = spec.tls ?? observation.liveTls;
+  const { liveTls } = observation;
+  const tls =
+    spec.tls && keepsHeld && holdsServer(spec, liveTls) ? withHeldServer(spec, spec.tls) : (spec.tls ?? liveTls);
   const offered = offeredDefaults(observation);
   return { spec, owner, offered, ...(tls && { tls }), ...(bundle && { trustRevision: revisionOf(bundle) }) };
 }

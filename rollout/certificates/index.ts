@@ -12,11 +12,19 @@ export { goDurationSeconds, lifetimeFault } from "./lifetime";
 export {
   canUsePlaceholders,
   deleteUnusedSecrets,
+  hasHeldSecret,
   hasUnusedSecrets,
   movedSecrets,
   writePlaceholders,
 } from "./placeholders";
-export { type CertificateSecret, claimSecret, releaseIssuedSecret, releaseSecret, releaseTrustBundle } from "./release";
+export {
+  type CertificateSecret,
+  claimSecret,
+  releaseHeldSecret,
+  releaseIssuedSecret,
+  releaseSecret,
+  releaseTrustBundle,
+} from "./release";
 export { awaitServing, notServing, refreshApplications, refreshMounts } from "./served";
 export {
   type CertificateObject,
@@ -26,6 +34,7 @@ export {
   ISSUED_FOR,
   NO_FAILURE,
   NOT_STARTED,
+  notIssued,
   notReady,
   throwIfFailed,
 } from "./status";

@@ -1,4 +1,4 @@
-import { certificateName, certificateOf, type EtcdSpec, ownCertificates } from "../../config";
+import { certificateName, certificateOf, type EtcdSpec, heldSecretName, ownCertificates } from "../../config";
 import { labels } from "../../manifests";
 import { instanceOf, type KubeCluster, MADE_FOR, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
@@ -9,7 +9,9 @@ import { ISSUED_FOR } from "./status";
 export function movedSecrets({ cluster, liveTls }: Pick<Observation, "cluster" | "liveTls">) {
   return (cluster.spec.tls?.certificates ?? []).flatMap(({ alias, secretName }) => {
     const from = certificateOf(liveTls, alias)?.secretName;
-    return from === undefined || from === secretName ? [] : [{ alias, from, secretName }];
+    return from === undefined || [secretName, heldSecretName(cluster.spec)].includes(from)
+      ? []
+      : [{ alias, from, secretName }];
   });
 }
 
@@ -52,7 +54,7 @@ export async function writePlaceholders(observation: Observation): Promise<void>
  * changed: placeholders, and leaves that Pulumi's state does not have. Pulumi itself deletes the Secrets of the last
  * spec, and cert-manager's own.
  */
-async function unusedSecrets(
+async function strangeSecrets(
   { ports, spec }: KubeCluster,
   previous: EtcdSpec | undefined,
 ): Promise<CertificateSecret[]> {
@@ -70,6 +72,18 @@ async function unusedSecrets(
     if (used.includes(name) || certificateName === undefined || annotations[ISSUED_FOR]) return [];
     return [{ namespace, secretName: name, certificateName, ...instanceOf(annotations) }];
   });
+}
+
+async function unusedSecrets(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<CertificateSecret[]> {
+  return (await strangeSecrets(cluster, previous)).filter(
+    ({ secretName }) => secretName !== heldSecretName(cluster.spec),
+  );
+}
+
+export async function hasHeldSecret(cluster: KubeCluster): Promise<boolean> {
+  return (await strangeSecrets(cluster, undefined)).some(
+    ({ secretName }) => secretName === heldSecretName(cluster.spec),
+  );
 }
 
 function selectorOf(wanted: Record<string, string>): string {

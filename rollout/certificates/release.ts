@@ -1,5 +1,6 @@
-import { bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
+import { bundleCopyName, certificateName, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { isFinished, type PodSpec, type References, referencesOf } from "../applications";
 import { belongsToOtherInstance, MADE_FOR, waitFor } from "../cluster";
 import type { KubePorts } from "../ports";
 import { ISSUED_FOR } from "./status";
@@ -36,7 +37,7 @@ export async function releaseSecret(
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
   if (!secret || madeFor(secret) !== certificateName) return;
   if (await belongsToOtherInstance(ports, { kind: "Secret", namespace, name: secretName }, instance)) return;
-  await untilUnmounted(ports, namespace, `Secret ${secretName}`, (volume) => secretsOf(volume).includes(secretName));
+  await untilUnmounted(ports, namespace, `Secret ${secretName}`, ({ secrets }) => secrets.includes(secretName));
   await ports.kube.delete("v1", "Secret", namespace, secretName);
 }
 
@@ -52,6 +53,15 @@ export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateS
   await releaseSecret(ports, secret);
 }
 
+export function releaseHeldSecret(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
+  const { namespace } = spec;
+  return releaseSecret(ports, {
+    namespace,
+    secretName: heldSecretName(spec),
+    certificateName: certificateName(spec, "server"),
+  });
+}
+
 /**
  * Deletes the trust bundle and its copy when no member mounts it any more, unless another instance of the resource manages
  * it now.
@@ -64,7 +74,9 @@ export async function releaseTrustBundle(
   const { namespace } = spec;
   const name = trustBundleName(spec);
   if (await belongsToOtherInstance(ports, { kind: "ConfigMap", namespace, name }, instance)) return;
-  await untilUnmounted(ports, namespace, `ConfigMap ${name}`, (volume) => volume.configMap?.name === name);
+  await untilUnmounted(ports, namespace, `ConfigMap ${name}`, ({ configMaps }) => configMaps.includes(name));
+  // The cluster may be destroyed in the middle of a change of its CA.
+  await releaseHeldSecret(ports, spec);
   await ports.kube.delete("v1", "ConfigMap", namespace, name);
   await ports.kube.delete("v1", "ConfigMap", namespace, bundleCopyName(spec));
 }
@@ -78,11 +90,13 @@ async function untilUnmounted(
   ports: KubePorts,
   namespace: string,
   what: string,
-  mounts: (volume: Volume) => boolean,
+  mounts: (references: References) => boolean,
 ): Promise<void> {
   await waitFor({ clock: ports.clock, deadlineMs: RELEASE_DEADLINE_MS, what: `${what} to be unused` }, async () => {
     const pods = await ports.kube.list("v1", "Pod", namespace);
-    const users = pods.filter((pod) => !isTerminating(pod) && !isFinished(pod) && volumesOf(pod).some(mounts));
+    const users = pods.filter(
+      (pod) => !isTerminating(pod) && !isFinished(pod) && mounts(referencesOf(pod.spec as PodSpec)),
+    );
     const members = users.filter(isMember);
     if (members.length > 0)
       return `${named(members)} still mounts it, so it was not deleted. Run the update again when no member mounts it`;
@@ -100,8 +114,9 @@ export async function podsMounting(
   namespace: string,
   secretNames: string[],
 ): Promise<KubeObject[]> {
-  const mounts = (volume: Volume): boolean => secretsOf(volume).some((name) => secretNames.includes(name ?? ""));
-  return (await kube.list("v1", "Pod", namespace)).filter((pod) => !isFinished(pod) && volumesOf(pod).some(mounts));
+  const mounts = ({ spec }: KubeObject): boolean =>
+    referencesOf(spec as PodSpec).secrets.some((name) => secretNames.includes(name));
+  return (await kube.list("v1", "Pod", namespace)).filter((pod) => !isFinished(pod) && mounts(pod));
 }
 
 function madeFor(secret: KubeObject): string | undefined {
@@ -118,24 +133,6 @@ function isMember({ metadata: { labels = {} } }: KubeObject): boolean {
   return labels["app.kubernetes.io/name"] === "etcd" && labels["app.kubernetes.io/component"] === "member";
 }
 
-function isFinished({ status }: KubeObject): boolean {
-  return ["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");
-}
-
 function isTerminating(pod: KubeObject): boolean {
   return "deletionTimestamp" in pod.metadata;
-}
-
-function volumesOf(pod: KubeObject): Volume[] {
-  return (pod.spec as { volumes?: Volume[] }).volumes ?? [];
-}
-
-function secretsOf(volume: Volume): (string | undefined)[] {
-  return [volume.secret?.secretName, ...(volume.projected?.sources ?? []).map((source) => source.secret?.name)];
-}
-
-interface Volume {
-  secret?: { secretName?: string };
-  configMap?: { name?: string };
-  projected?: { sources?: { secret?: { name?: string } }[] };
 }

@@ -27,6 +27,10 @@ export interface LeafTerm {
   caEnds?: number;
   /** cert-manager's next renewal, and the time between two renewals; absent if only an update renews the leaf. */
   renewal?: { at: number; everyMs: number; by: CaTerm };
+  /** If it is the copy in the memory of a workload. `from`: when a restart will bring a newer one, if not now. */
+  loaded?: { by: string; from: number | undefined };
+  /** Whether it is the server certificate of the old CA, during a pause. */
+  isHeld?: boolean;
 }
 
 /** The event that ends the trust between running members if no update runs. */
@@ -46,7 +50,8 @@ export function holdsUntil(leaves: LeafTerm[]): Horizon | undefined {
   return leaves.flatMap(horizonsOf).sort((a, b) => a.at - b.at)[0];
 }
 
-function horizonsOf({ alias, ends, caEnds, renewal }: LeafTerm): Horizon[] {
+function horizonsOf({ alias, ends, caEnds, renewal, loaded }: LeafTerm): Horizon[] {
+  if (loaded) return [{ at: ends, alias, cause: "ends", from: loaded.from }];
   const exchange = renewal?.by.exchangedFrom;
   const ended: Horizon = { at: caEnds ?? 0, alias, cause: "caEnds", ...(exchange !== undefined && { from: exchange }) };
   const own = caEnds === undefined ? [] : [ended];
@@ -77,9 +82,12 @@ const TOO_SHORT_MS = DAY_MS;
  */
 export function horizonNote(leaves: LeafTerm[], now: number): { text: string; urgent: boolean } | undefined {
   const horizon = holdsUntil(leaves);
-  const leaf = leaves.find(({ alias }) => alias === horizon?.alias);
+  const leaf = leaves.find((each) => horizonsOf(each).some(({ at }) => at === horizon?.at));
   if (!horizon || !leaf) return undefined;
-  const warnMs = Math.min(WARN_MS, leaf.renewal ? leaf.renewal.everyMs / 3 : WARN_MS);
+  const warnMs = Math.min(
+    WARN_MS,
+    (leaves.find(({ alias }) => alias === leaf.alias)?.renewal?.everyMs ?? Number.POSITIVE_INFINITY) / 3,
+  );
   const { at, from } = horizon;
   const holds = `trust of the running members holds ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
   if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
@@ -90,7 +98,8 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
   };
 }
 
-function reason({ alias, cause, from = 0 }: Horizon, { renewal }: LeafTerm): string {
+function reason({ alias, cause, from = 0 }: Horizon, { renewal, loaded }: LeafTerm): string {
+  if (loaded) return `the certificate that ${loaded.by} has loaded expires then, and only an update restarts it`;
   const label = renewal?.by.label ?? "";
   const renewed = `cert-manager then renews the ${alias} certificate`;
   switch (cause) {
@@ -111,7 +120,7 @@ function advice({ cause, at, from = 0 }: Horizon, now: number, tooShort: boolean
   const longer =
     "give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)";
   if (tooShort) return `There is not enough time for an update between the two: ${longer}`;
-  if (cause === "caEnds" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}`;
+  if (cause !== "rekeyed" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}`;
   if (cause === "rekeyed" && from > now) return `Run an update between ${moment(from)} and ${moment(at)}, or ${longer}`;
   return "Run an update before that";
 }
@@ -122,9 +131,10 @@ export function trustLines(leaves: LeafTerm[]): string[] {
   return [...leaves.map(leafLine), ...[...cas.values()].map(caLine)];
 }
 
-function leafLine({ alias, ends, renewal }: LeafTerm): string {
+function leafLine({ alias, ends, renewal, loaded, isHeld }: LeafTerm): string {
+  if (loaded) return `${alias} certificate as ${loaded.by} has loaded it: expires on ${moment(ends)}`;
   const next = renewal ? `cert-manager renews it on ${moment(renewal.at)}` : "only an update renews it";
-  return `${alias} certificate: expires on ${moment(ends)}, ${next}`;
+  return `${alias} certificate${isHeld ? " of the old CA" : ""}: expires on ${moment(ends)}, ${next}`;
 }
 
 function caLine({ label, trusted, renewal }: CaTerm): string {

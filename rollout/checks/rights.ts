@@ -1,4 +1,5 @@
 import { type ConfigProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
+import { restartRights } from "../applications";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
 import type { Right } from "../ports";
@@ -43,6 +44,7 @@ export function neededRights(spec: EtcdSpec): Right[] {
     ...here("", "configmaps", ["get", "create", "patch", "delete"]),
     ...(auth || [backup, backup?.restore?.from].some(readsSecret) ? here("", "secrets", ["get"]) : []),
     ...sourceOf(spec).rights(spec),
+    ...restartRights(spec),
   ];
 }
 
@@ -51,7 +53,10 @@ export function neededRights(spec: EtcdSpec): Right[] {
  * cluster had before; their objects are deleted at the end.
  */
 export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<ConfigProblem[]> {
-  const needed = [...neededRights(spec), ...(former ? neededRights({ ...spec, tls: former }) : [])];
+  const needed = [
+    ...neededRights(spec),
+    ...(former ? neededRights({ ...spec, tls: { ...former, applications: [] } }) : []),
+  ];
   const distinct = new Map(needed.map((right) => [JSON.stringify(right), right]));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights([...distinct.values()]));
   return problem ? [problem] : [];

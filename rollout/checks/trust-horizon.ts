@@ -1,10 +1,20 @@
-import { certificateName, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
+import {
+  certificateName,
+  certificateOf,
+  type EtcdSpec,
+  heldSecretName,
+  type IssuerRef,
+  type LeafAlias,
+  type LeafSpec,
+  ownCertificates,
+} from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
+import { readLoaded } from "../applications";
 import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
 import { expected, Failure, type KubePorts } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
-import { certificatesOf, chainsTo, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
+import { anchorsOf, certificatesOf, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
 import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./horizon";
 
 /** How long the trust between members and clients holds without an update, for the stack's outputs. */
@@ -43,9 +53,24 @@ export async function readTerms(cluster: KubeCluster): Promise<LeafTerm[]> {
     cas.set(key, known);
     return known;
   };
-  const own = ownCertificates(spec.tls);
-  const terms = await Promise.all(own.map((certificate) => readLeaf(cluster, certificate, bundle, caOf)));
-  return terms.filter((term) => term !== undefined);
+  const own = [...ownCertificates(spec.tls), ...heldLeaves(spec)];
+  const found = await Promise.all(own.map((certificate) => readLeaf(cluster, certificate, bundle, caOf)));
+  const terms = found.filter((term) => term !== undefined);
+  const renewal = (alias: LeafAlias): LeafTerm["renewal"] => terms.find((term) => term.alias === alias)?.renewal;
+  const loaded = (await readLoaded(cluster, bundle, (alias) => renewal(alias)?.everyMs)).map(
+    ({ ref, alias, ends, isOutdated }): LeafTerm => ({
+      alias,
+      ends,
+      loaded: { by: ref, from: isOutdated ? undefined : renewal(alias)?.at },
+    }),
+  );
+  return [...terms, ...loaded];
+}
+
+/** cert-manager does not renew the server certificate that members keep during a pause. */
+function heldLeaves(spec: EtcdSpec): LeafSpec[] {
+  if (!spec.tls?.pauseCAChange) return [];
+  return [{ ...certificateOf(spec.tls, "server")!, secretName: heldSecretName(spec), issuerRef: undefined }];
 }
 
 async function readLeaf(
@@ -59,12 +84,13 @@ async function readLeaf(
   const material = await cluster.secret(secretName);
   const [leaf] = certificatesOf(material?.certificate ?? "");
   if (!material || !leaf) return undefined;
-  const anchors = certificatesOf(bundle).filter((anchor) => chainsTo(material.certificate, anchor.toString()));
+  const anchors = anchorsOf(material.certificate, bundle);
   const caEnds = Math.max(...anchors.map(({ validTo }) => Date.parse(validTo)));
   const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), Date.parse(leaf.validFrom)));
   return {
     alias,
     ends: Date.parse(leaf.validTo),
+    ...(secretName === heldSecretName(spec) && { isHeld: true }),
     ...(anchors.length > 0 && { caEnds }),
     ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
   };

@@ -17,6 +17,8 @@ export interface PlanStep {
   member?: string;
   /** Instead of `member`, if the effect is on several. */
   members?: string[];
+  /** The Certificate that it reissues. */
+  certificate?: string;
   effect: Effect;
   /** For people only: a preview prints it, and an update records it. */
   text: string;

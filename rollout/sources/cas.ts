@@ -1,20 +1,20 @@
 import type { CaSpec } from "../../config";
 import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
-import { inOneLine, union } from "../x509";
+import { inOneLine, type Trust, union } from "../x509";
 import type { LookUp } from "./source";
 import { sourceOf } from "./sources";
 
 /**
- * What the trust bundle will hold in the end, PEM: the CAs of the certificates, and those that the spec names.
+ * What the trust bundle will hold in the end: the CAs of the certificates, and those that the spec names.
  * Undefined as soon as one is not known. `ca`: the cluster's own CA, if it exists; `lookUp` finds the CA of an issuer.
  */
-export async function settledBundle<Ca extends string | undefined>(
+export async function settledBundle(
   cluster: Cluster,
   ca: string | undefined,
-  lookUp: LookUp<Ca>,
-): Promise<Ca | undefined> {
+  lookUp: LookUp<string | undefined>,
+): Promise<Trust | undefined> {
   const cas = isOnKubernetes(cluster) ? await sourceOf(cluster.spec).cas(cluster, ca, lookUp) : [];
-  return cas && (union(...cas, ...(await readTrustedCas(cluster))) as Ca);
+  return cas && { pem: union(...cas, ...(await readTrustedCas(cluster))), server: cas[0] };
 }
 
 /** The subject of the cluster's own CA, as a plan shows it before the CA exists. */

@@ -147,9 +147,9 @@ function untrusted(
 }
 
 /** The CAs in the Secrets, PEM. Throws `FatalError` if a Secret is missing. */
-export async function givenCas(cluster: KubeCluster): Promise<string> {
-  const cas = await Promise.all(given(cluster.spec).map(async ({ alias }) => (await readGiven(cluster, alias)).ca));
-  return cas.join("\n");
+export function givenCas(cluster: KubeCluster): Promise<string[]> {
+  const { certificates } = cluster.spec.tls!;
+  return Promise.all(certificates.map(async ({ alias }) => (await readGiven(cluster, alias)).ca ?? ""));
 }
 
 /** Reads a Secret of `tls.secrets`. Throws `FatalError` if it does not exist or cannot be used. */

@@ -1,7 +1,9 @@
 export { settledBundle, subjectOf } from "./cas";
 export { OBJECT, ownIssuerRights } from "./cert-manager-rights";
+export { comingWrite, type Write } from "./coming-write";
+export { givenFiles } from "./given-files";
 export { copyGiven, demandGivenSecrets, wantedCopy } from "./given-secrets";
-export { caSecretOf, deleteProbes, hasProbes, learnCa, peekCa } from "./issuer-ca";
+export { caSecretOf, deleteProbes, hasProbes, issueOnce, learnCa, peekCa } from "./issuer-ca";
 export { noCertManager } from "./issuer-problems";
 export { issuersOf } from "./issuers";
 export type { LeafRequest } from "./source";

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import {
   CLUSTER_RESOURCE_NAMESPACE,
-  certificateName,
   containsCertificate,
   type EtcdSpec,
   type IssuerRef,
@@ -12,9 +11,9 @@ import {
   ownCertificates,
   readCas,
 } from "../../config";
-import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
+import { CERT_MANAGER, type KubeObject, renderCertificate } from "../../manifests";
 import { awaitCertificate, NO_FAILURE } from "../certificates";
-import { FatalError, type KubeCluster, type NamedCluster } from "../cluster";
+import { early, FatalError, type KubeCluster, type NamedCluster } from "../cluster";
 import { expected, type KubePorts, type Right, type SecretMaterial } from "../ports";
 import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
 
@@ -30,16 +29,26 @@ const PROBE_OF = "pulumi-etcd/probe-of";
  */
 export async function learnCa(cluster: KubeCluster, ref: IssuerRef, further: string): Promise<string> {
   const { ports, spec } = cluster;
-  const probe = probeCertificate(spec, ref);
+  const peeked = early(peekIssuer(ports, spec.namespace, ref));
+  const certificates = certificatesFrom(spec, ref);
+  if (!certificates[0]) throw new FatalError(`${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
+  // That is usually the server's, which has the usages of all others.
+  const material = await issueOnce(cluster, { ...certificates[0], issuerRef: ref });
+  const terms = { now: ports.clock.now(), purposes: purposesOf(...certificates.map(aliasOf)) };
+  return withRoot(checkedCa(material.certificate, material.ca ?? "", ref, further, terms), await peeked);
+}
+
+type Request = LeafSpec & { issuerRef: IssuerRef };
+
+/** Has a certificate issued by way of a probe, and leaves nothing behind. */
+export async function issueOnce(cluster: KubeCluster, request: Request): Promise<SecretMaterial> {
+  const { ports, spec } = cluster;
+  const probe = probeCertificate(spec, request);
   const { name } = probe.metadata;
-  const peeked = peekIssuer(ports, spec.namespace, ref);
   await ports.kube.apply(probe);
   try {
-    const awaited = { name, secretName: name, issuerRef: ref, failedBefore: NO_FAILURE };
-    const material = await awaitCertificate(cluster, awaited, () => undefined);
-    const terms = { now: ports.clock.now(), purposes: purposesOf(...certificatesFrom(spec, ref).map(aliasOf)) };
-    const ca = checkedCa(material.certificate, material.ca ?? "", ref, further, terms);
-    return withRoot(ca, await peeked);
+    const awaited = { name, secretName: name, issuerRef: request.issuerRef, failedBefore: NO_FAILURE };
+    return await awaitCertificate(cluster, awaited, () => undefined);
   } finally {
     await ports.kube.delete(CERT_MANAGER, "Certificate", spec.namespace, name);
     await ports.kube.delete("v1", "Secret", spec.namespace, name);
@@ -138,7 +147,8 @@ function withRoot(ca: string, issuer: SecretMaterial | undefined): string {
  * A Certificate with the same spec as the cluster's, under another name. Some issuers have rules for names, lifetimes,
  * keys or usages (roles of Vault, approver-policy). They answer this request as they will answer the real one.
  */
-function probeCertificate(spec: EtcdSpec, ref: IssuerRef): KubeObject {
+function probeCertificate(spec: EtcdSpec, request: Request): KubeObject {
+  const { issuerRef: ref } = request;
   const { name: cluster, namespace } = spec;
   const name = `${cluster}-probe-${createHash("sha256").update(JSON.stringify(ref)).digest("hex").slice(0, 8)}`;
   return {
@@ -146,20 +156,11 @@ function probeCertificate(spec: EtcdSpec, ref: IssuerRef): KubeObject {
     kind: "Certificate",
     metadata: { name, namespace, labels: { "app.kubernetes.io/instance": cluster, [PROBE_OF]: cluster } },
     spec: {
-      ...askedOf(spec, ref),
+      ...(renderCertificate(spec, request).spec as object),
       secretName: name,
       secretTemplate: { labels: { [PROBE_OF]: cluster } },
     },
   };
-}
-
-/** The spec of the issuer's first Certificate. That is usually the server's, which has the usages of all others. */
-function askedOf(spec: EtcdSpec, ref: IssuerRef): object {
-  const [first] = certificatesFrom(spec, ref);
-  const name = first && certificateName(spec, first.alias);
-  const rendered = renderCertificates(spec).find(({ metadata }) => metadata.name === name);
-  if (!rendered) throw new FatalError(`${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
-  return rendered.spec as object;
 }
 
 function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): LeafSpec[] {

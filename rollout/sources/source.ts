@@ -20,7 +20,7 @@ export interface CertificateSource {
   /** Problems of the source itself, found before anything changes. */
   problems(cluster: KubeCluster): Promise<ConfigProblem[]>;
   /**
-   * The CAs of the certificates to come, PEM; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
+   * The CAs of the certificates to come, PEM, the server's first; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
    * exists.
    */
   cas(cluster: KubeCluster, ca: string | undefined, lookUp: LookUp<string | undefined>): Promise<string[] | undefined>;

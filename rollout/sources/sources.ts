@@ -1,4 +1,5 @@
-import { certificateSource, type EtcdSpec } from "../../config";
+import { isDeepStrictEqual } from "node:util";
+import { certificateOf, certificateSource, type EtcdSpec } from "../../config";
 import { demandCertificates } from "../certificates";
 import { readBundle } from "../cluster";
 import { withTrusted } from "../x509";
@@ -27,9 +28,11 @@ const issuer: CertificateSource = {
     for (const ref of issuersOf(cluster.spec)) {
       const ca = await lookUp(ref, cluster);
       if (ca === undefined) return undefined;
-      cas.push(ca);
+      if (isDeepStrictEqual(ref, certificateOf(cluster.spec.tls, "server")?.issuerRef)) cas.unshift(ca);
+      else cas.push(ca);
     }
-    return [withTrusted(cas.join("\n"), await readBundle(cluster), cluster.ports.clock.now())];
+    const bundle = await readBundle(cluster);
+    return cas.map((ca) => withTrusted(ca, bundle, cluster.ports.clock.now()));
   },
   preview: previewCertificates,
   sync: syncCertificates,
@@ -57,7 +60,7 @@ const ownCa: CertificateSource = {
 const givenSecrets: CertificateSource = {
   ...written,
   problems: checkGivenSecrets,
-  cas: async (cluster) => [await givenCas(cluster)],
+  cas: givenCas,
 };
 
 const SOURCES = { issuer, ca: ownCa, secrets: givenSecrets };

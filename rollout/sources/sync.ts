@@ -105,7 +105,7 @@ function restoreStep({ metadata }: KubeObject): PlanStep {
 }
 
 function reissueStep({ metadata }: KubeObject): PlanStep {
-  return { kind: "reissue", effect: "none", text: `reissue Certificate ${metadata.name}` };
+  return { kind: "reissue", certificate: metadata.name, effect: "none", text: `reissue Certificate ${metadata.name}` };
 }
 
 function pairs(spec: EtcdSpec): { certificate: LeafSpec; rendered: KubeObject }[] {

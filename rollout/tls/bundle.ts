@@ -25,13 +25,13 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
   async run(running, spec) {
     const cluster = running.cluster.withSpec(spec);
     const further = (await readTrustedCas(cluster)).join("\n");
-    const pem = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
+    const trust = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
       const ca = await learnCa(issuing, ref, further);
       running.journal.note(askStep(ref), "", "CertificateSynced");
       return ca;
     });
-    if (pem === undefined) throw new FatalError(`${spec.namespace}/${spec.name}: the cluster's own CA was not created`);
-    return { pem };
+    if (!trust) throw new FatalError(`${spec.namespace}/${spec.name}: the cluster's own CA was not created`);
+    return trust;
   },
 };
 

@@ -18,8 +18,8 @@ export async function foreseeCas(
   previous: EtcdSpec | undefined,
 ): Promise<Foreseen> {
   const { spec } = cluster;
-  const pem = await settledBundle(cluster, request.ca, (ref, { ports }) => peekCa(ports, spec.namespace, ref));
-  if (pem !== undefined) return { trust: { pem }, warnings: [] };
+  const known = await settledBundle(cluster, request.ca, (ref, { ports }) => peekCa(ports, spec.namespace, ref));
+  if (known) return { trust: known, warnings: [] };
   if (!isOnKubernetes(cluster)) return { warnings: [] };
   const { ca, issuer, issuerRef } = spec.tls ?? {};
   if (issuer && issuerRef && previous?.tls?.issuerRef?.name === issuerRef.name) {

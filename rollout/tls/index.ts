@@ -1,5 +1,8 @@
+export { checkApplications, restartApplications } from "./applications";
 export { learnCas, restoreBundle, setBundle } from "./bundle";
+export { dropHeld, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
+export { keptTrust, renewHeld } from "./pause";
 export {
   findDistrust,
   makeLeavesUsable,

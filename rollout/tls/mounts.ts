@@ -30,9 +30,12 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
 
 /** Whether every member mounts the Secrets of the spec. Which Secrets a pod mounts follows from its template. */
 export function mountsWanted(observation: Observation): boolean {
-  const { workload, pods } = observation;
+  return movedSecrets(observation).length === 0 && runsTemplate(observation);
+}
+
+export function runsTemplate({ workload, pods }: Observation): boolean {
   const hash = workload?.templateAnnotations[TEMPLATE_HASH];
-  return movedSecrets(observation).length === 0 && pods.every((pod) => pod.annotations[TEMPLATE_HASH] === hash);
+  return pods.every((pod) => pod.annotations[TEMPLATE_HASH] === hash);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { classify } from "../../config";
-import { finalStage } from "../../manifests";
+import { finalStage, withHeldServer } from "../../manifests";
 import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
 import { saveFirst } from "../operations/snapshot";
 import { currentStage } from "../repair";
@@ -17,8 +17,9 @@ import {
 } from "../walk";
 import { beyond, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
+import { holdServer, isHeld, mustHold } from "./held-server";
 import { copyLeaves } from "./leaves";
-import { mountsFor, mountsWanted, trustsAlready } from "./mounts";
+import { mountsFor, mountsWanted, runsTemplate, trustsAlready } from "./mounts";
 import { afterVersion, beforeVersion } from "./version";
 
 interface Walk {
@@ -72,8 +73,11 @@ export async function walkOntoBundle(update: Update, bundle: Trust, settled: Tru
   const { spec } = observation.cluster;
   const mounts = await mountsFor(observation, bundle);
   const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
-  if (!mustMove && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
-  const tls = mounts.tls && admittingBoth(mounts.tls, spec);
+  const holds = await update.do(mustHold, settled);
+  const isInPlace = !mustMove && (!holds || (isHeld(observation) && runsTemplate(observation)));
+  if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
+  if (holds && !isHeld(observation)) await update.do(holdServer);
+  const tls = mounts.tls && admittingBoth(holds ? withHeldServer(spec, mounts.tls) : mounts.tls, spec);
   const offered = offeredDefaults(observation);
   const rendering = { spec, owner, offered, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
   const plan = planWalk(observation, rendering, currentStage(observation), { label: "widen" });
@@ -86,7 +90,7 @@ export async function walkOntoSecrets(update: Update): Promise<boolean> {
   const state = await update.look();
   const { observation } = state;
   if (mountsWanted(observation)) return false;
-  const rendering = renderingOf({ ...update.request, spec: observation.cluster.spec }, state);
+  const rendering = renderingOf({ ...update.request, spec: observation.cluster.spec }, state, true);
   const plan = planWalk(observation, rendering, finalStage(update.request.spec), { label: "move" });
   await walkEarly(update, { plan, rendering });
   return true;

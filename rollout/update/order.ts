@@ -13,16 +13,23 @@ import { restore } from "../operations/restore";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import {
+  checkApplications,
   findDistrust,
+  isHeld,
+  keptTrust,
   learnCas,
   makeLeavesUsable,
   mendTrust,
   mustServe,
+  releaseServer,
   renewExpired,
+  renewHeld,
   repairTrust,
+  restartApplications,
   restoreBundle,
   serveLeaves,
   setBundle,
+  staysHeld,
   sweepProbes,
   syncLeaves,
   walkOntoBundle,
@@ -71,6 +78,7 @@ export async function widen(update: Update): Promise<Trust | undefined> {
   await restoreBundle(update);
   if (restartsFirst) await operate(update, ORDER.members);
   const settled = await update.do(learnCas, update.request.spec);
+  await update.do(checkApplications, settled);
   await update.do(renewExpired, "before certificates");
   const found = await update.do(findDistrust, { wanted: settled, phase: "before certificates" });
   const before = await update.look();
@@ -100,17 +108,33 @@ export async function settle(update: Update, settled: Trust | undefined, renewed
   await operate(update, ORDER.joining);
   await restoreBundle(update);
   await operate(update, ORDER.members);
+  await update.do(checkApplications, settled);
   await update.do(renewExpired, "after certificates");
   const last = await makeLeavesUsable(update);
   await mendTrust(update, settled ?? last);
   await operate(update, ORDER.beforeRestarts);
-  const drops = settled !== undefined && beyond((await update.look()).bundle, settled).length > 0;
+  const kept = await keptTrust(update, settled);
+  const drops = kept !== undefined && beyond((await update.look()).bundle, kept).length > 0;
   // Members move to the Secrets of the spec as long as both CAs are trusted.
   const moves = drops && (await walkOntoSecrets(update));
-  if (moves || (await mustServe(update, { isNew, drops }))) await update.do(serveLeaves);
-  if (update.request.spec.tls && settled) await update.do(setBundle, settled);
+  if (update.request.spec.tls) {
+    await handOver(update, settled, moves || (await mustServe(update, { isNew, drops })));
+    if (kept) await update.do(setBundle, kept);
+  }
   await walkToSpec(update, drops);
   await operate(update, ORDER.afterRestarts);
+}
+
+/** Applications read their new files, and members serve their new certificates: in this order if the CA changes. */
+async function handOver(update: Update, settled: Trust | undefined, hasNewLeaves: boolean): Promise<void> {
+  const pauses = await staysHeld(update);
+  const releases = !pauses && isHeld((await update.look()).observation);
+  const isRenewed = pauses && (await update.do(renewHeld));
+  if (!releases && (hasNewLeaves || isRenewed)) await update.do(serveLeaves);
+  await update.do(restartApplications, settled);
+  if (!releases) return;
+  await update.do(releaseServer);
+  await update.do(serveLeaves);
 }
 
 /** Before both halves on hosts: there is one member on each host, with the right data. `prepare`: gives hosts their files. */

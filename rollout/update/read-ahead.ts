@@ -1,5 +1,6 @@
 import { certificateName, ownCertificates, ownIssuerOf } from "../../config";
 import { CERT_MANAGER, renderIssuer } from "../../manifests";
+import { readApplications } from "../applications";
 import { hasUnusedSecrets } from "../certificates";
 import {
   deletedObjects,
@@ -40,6 +41,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     hasUnusedSecrets(cluster, spec),
     sourceOf(spec).problems(cluster),
     readTerms(cluster),
+    readApplications(cluster),
     ...ownCertificates(spec.tls).map(({ secretName }) => cluster.secret(secretName)),
     ...issued.map(({ alias }) => cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, alias))),
     ...Array.from({ length: spec.replicas }, (_, ordinal) => readClaim(cluster, ordinal)),

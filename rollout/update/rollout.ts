@@ -4,7 +4,7 @@ import type { UpdateRequest } from "../action";
 import { clockSkew, lateClockProblem, withClockSkew, withMissingPods } from "../checks";
 import { Cluster, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
 import type { KubePorts } from "../ports";
-import { SERVE_STEP } from "../tls";
+import { SERVE_STEP, staysHeld } from "../tls";
 import type { Trust } from "../x509";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
@@ -23,6 +23,8 @@ export interface Preview extends Findings {
   operation: OperationKind;
   /** The plan as readable lines; empty if there is nothing to do. */
   plan: string[];
+  /** Whether members serve a copy of their old server certificate afterwards. */
+  holdsServer?: true;
 }
 
 export interface Outcome extends Record {
@@ -49,7 +51,11 @@ export async function previewOf(rehearsal: Rehearsal, play: () => Promise<Operat
   const { ports } = rehearsal.cluster;
   const skew = await clockSkew(ports);
   const operation = await withClockSkew(ports, play);
-  const preview = withPlan({ ...rehearsal.findings, operation });
+  const preview = withPlan({
+    ...rehearsal.findings,
+    operation,
+    ...((await staysHeld(rehearsal)) && { holdsServer: true as const }),
+  });
   if (!skew) return preview;
   const issues = operation === "add" || preview.steps.some(({ kind }) => kind === SERVE_STEP.kind);
   const problem = issues ? lateClockProblem(skew) : undefined;

@@ -39,6 +39,11 @@ export function chainsTo(chainPem: string, bundlePem: string): boolean {
   return false;
 }
 
+/** The certificates of the bundle to which a leaf chains. */
+export function anchorsOf(chainPem: string, bundlePem: string): X509Certificate[] {
+  return certificatesOf(bundlePem).filter((anchor) => chainsTo(chainPem, anchor.toString()));
+}
+
 /** The subject alternative names of the first certificate of a PEM text, such as `DNS:db.data.svc`. */
 export function subjectAltNames(chainPem: string): string[] {
   return certificatesOf(chainPem)[0]?.subjectAltName?.split(", ") ?? [];

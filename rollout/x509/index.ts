@@ -1,6 +1,6 @@
 export { unadmitted } from "./admitted";
-export { inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
-export { certificatesOf, chainsTo, matchesKey, subjectAltNames } from "./certificate";
+export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
+export { anchorsOf, certificatesOf, chainsTo, matchesKey, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";
 export { unservableKey } from "./served-key";

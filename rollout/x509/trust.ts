@@ -6,6 +6,8 @@ import { certificatesOf } from "./certificate";
 export interface Trust {
   /** PEM; absent if the only CA does not exist yet. */
   pem?: string | undefined;
+  /** Those that sign the server certificate, PEM, as far as its source tells. Only the first half of an update knows them. */
+  server?: string | undefined;
   /** A CA that this update will create. */
   coming?: ComingCa | undefined;
 }

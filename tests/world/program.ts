@@ -1,8 +1,14 @@
 import { UNKNOWN } from "../../components/providers/base";
-import { fingerprint } from "../../components/state/fingerprint";
-import { declaredSpec } from "../../components/state/walked-spec";
+import { declaredSpec, mountedSpec } from "../../components/state/walked-spec";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../config";
-import { finalStage, type KubeObject, ownerText, renderCertificates, renderWorkload } from "../../manifests";
+import {
+  finalStage,
+  fingerprint,
+  type KubeObject,
+  ownerText,
+  renderCertificates,
+  renderWorkload,
+} from "../../manifests";
 import type { Cost, Ports, RestartRecord } from "../../rollout";
 import { OwnCa } from "./own-ca";
 import { declareIssuer, dropIssuers } from "./own-issuer";
@@ -110,7 +116,9 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   if (!run.dryRun) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
     state.storage ??= spec.storage;
-    await ports.kube.apply(renderWorkload({ ...spec, storage: state.storage }, template, { owner }));
+    await ports.kube.apply(
+      renderWorkload({ ...mountedSpec(spec, rollout.spec), storage: state.storage }, template, { owner }),
+    );
   }
   await run.declare("membership", { spec, rolloutCompletedAt: completedAt });
   if (maintainsUsers(spec)) await run.declare("authentication", { spec });

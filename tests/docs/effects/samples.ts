@@ -236,6 +236,12 @@ export const STEERING: Record<string, Steering> = {
   "tls.secrets.peer": [COPIED, GIVEN],
   "tls.secrets.client": [COPIED, GIVEN],
   "tls.secrets.metrics-exporter": [COPIED, GIVEN],
+  "tls.clients[].restart": [
+    "these workloads restart when they need new files",
+    "tests/simulation/applications.test.ts",
+  ],
+  "tls.clients[].reloads": ["the preview does not warn of a new CA", "tests/config/applications.test.ts"],
+  "tls.pauseCAChange": ["a change of the CA stops while both CAs are trusted", "tests/simulation/applications.test.ts"],
   "tls.rotate": ["every certificate is reissued once", "tests/rollout/sources/reissue.test.ts"],
   "tls.trustedCAs[].configMap.name": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],
   "tls.trustedCAs[].configMap.key": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],

@@ -1,0 +1,109 @@
+import { createHash, type X509Certificate } from "node:crypto";
+import { certificateOf, type EtcdSpec, type LeafSpec } from "../../config";
+import type { KubeCluster } from "../cluster";
+import type { ManagedFields } from "../ports";
+import { anchorsOf, certificatesOf } from "../x509";
+import { type Application, type ApplicationPod, createdAt } from "./workloads";
+
+/** Begins an annotation of a pod template. One application may use several clusters, so their names follow. */
+const LOADED = "pulumi-etcd/loaded-";
+
+/** The files that were in place when an update restarted a workload. Its pods have read these or newer ones. */
+export interface Stamp {
+  /** Hashes of the client certificates, and of the CAs of the server certificate. */
+  certificates: string;
+  cas: string;
+  /** When the first of them expires, RFC 3339. */
+  expires: string;
+}
+
+/** What a pod reads if it starts now. */
+export interface Files {
+  stamp: Stamp;
+  leaves: LeafFile[];
+  /** The CAs by which it will trust the members once the update has ended. */
+  cas: X509Certificate[];
+}
+
+export interface LeafFile {
+  spec: LeafSpec;
+  leaf: X509Certificate;
+  /** When the Secret was created, and when it got this content. */
+  createdAt: number;
+  writtenAt: number;
+}
+
+export function stampName({ name }: Pick<EtcdSpec, "name">): string {
+  return `${LOADED}${name}`;
+}
+
+export function stampText({ certificates, cas, expires }: Stamp): string {
+  return `${certificates} ${cas} ${expires}`;
+}
+
+export function stampOf(spec: Pick<EtcdSpec, "name">, annotations: Record<string, string> = {}): Stamp | undefined {
+  const [certificates, cas, expires] = annotations[stampName(spec)]?.split(" ") ?? [];
+  return certificates && cas && expires ? { certificates, cas, expires } : undefined;
+}
+
+/** `trusted`: the CAs that stay, PEM. */
+export async function readFiles(
+  cluster: KubeCluster,
+  application: Pick<Application, "leaves">,
+  trusted: string,
+): Promise<Files> {
+  const [server, ...found] = await Promise.all([
+    cluster.secret(certificateOf(cluster.spec.tls, "server")!.secretName),
+    ...application.leaves.map((spec) => readLeafFile(cluster, spec)),
+  ]);
+  const leaves = found.flat();
+  const certificates = leaves.map(({ leaf }) => leaf);
+  const cas = anchorsOf(server?.certificate ?? "", trusted);
+  const endOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
+  const expires = new Date(Math.min(Math.max(0, ...cas.map(endOf)), ...certificates.map(endOf))).toISOString();
+  return { leaves, cas, stamp: { certificates: hashOf(certificates), cas: hashOf(cas), expires } };
+}
+
+async function readLeafFile(cluster: KubeCluster, spec: LeafSpec): Promise<LeafFile[]> {
+  const { secretName } = spec;
+  const [secret, material] = await Promise.all([cluster.get("v1", "Secret", secretName), cluster.secret(secretName)]);
+  const [leaf] = certificatesOf(material?.certificate ?? "");
+  if (!secret || !leaf) return [];
+  // The certificate's own date would be too early: issuers backdate, and `tls.ca` signs before the first rolling restart.
+  const { managedFields = [] } = secret.metadata as { managedFields?: (ManagedFields & { time?: string })[] };
+  const writes = managedFields.flatMap(({ fieldsV1, time }) => (fieldsV1["f:data"]?.["f:tls.crt"] && time) || []);
+  const writtenAt = Math.max(...[leaf.validFrom, ...writes].map((time) => Date.parse(time)));
+  return [{ spec, leaf, createdAt: createdAt(secret), writtenAt }];
+}
+
+function hashOf(certificates: X509Certificate[]): string {
+  const fingerprints = certificates.map(({ fingerprint256 }) => fingerprint256).sort();
+  return createHash("sha256").update(fingerprints.join()).digest("hex").slice(0, 12);
+}
+
+/**
+ * The pods that may have read older files. `changesCa`: whether the CA by which they trust the members is being replaced. Nothing
+ * tells when the trust bundle got the new one, so only a stamp counts then.
+ */
+export function outdatedPods(
+  spec: EtcdSpec,
+  pods: ApplicationPod[],
+  files: Files,
+  changesCa: boolean,
+): ApplicationPod[] {
+  return pods.filter((pod) => {
+    const stamp = stampOf(spec, pod.annotations);
+    const startedAt = Math.min(...pod.starts);
+    const lacksCa = changesCa || files.cas.every(({ validFrom }) => startedAt < Date.parse(validFrom));
+    if (stamp?.cas !== files.stamp.cas && lacksCa) return true;
+    return stamp?.certificates !== files.stamp.certificates && files.leaves.some((file) => isOlder(pod, file));
+  });
+}
+
+/** The start of a container proves less than that of the pod: the kubelet updates the files of a running pod with a delay. */
+export function isOlder(pod: ApplicationPod, { spec, createdAt: existsSince, writtenAt }: LeafFile): boolean {
+  // A pod of an earlier template, which its controller replaces anyway.
+  if (!pod.secrets.includes(spec.secretName)) return false;
+  const isFirstContent = writtenAt <= existsSince;
+  return isFirstContent ? Math.min(...pod.starts) < existsSince : pod.createdAt <= writtenAt;
+}

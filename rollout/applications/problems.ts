@@ -1,0 +1,90 @@
+import {
+  type ConfigProblem,
+  certificateOf,
+  type EtcdSpec,
+  leafPath,
+  leafSecretName,
+  problem,
+  suggestion,
+  trustBundleName,
+} from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { type PodSpec, referencesOf, workloadOf } from "./references";
+import {
+  type Application,
+  type Declared,
+  declaredWorkloads,
+  readApplications,
+  readPods,
+  readsOurFiles,
+  whyNotRolling,
+} from "./workloads";
+
+/** Something wrong with an entry of `tls.clients[].restart`. */
+export interface Obstacle {
+  problem: ConfigProblem;
+  /** Whether completing a change of the CA would cut the application off. */
+  cutsOff: boolean;
+}
+
+export async function findObstacles(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<Obstacle[]> {
+  const { spec } = cluster;
+  const declared = declaredWorkloads(spec);
+  if (declared.length === 0) return [];
+  const [applications, pods] = await Promise.all([readApplications(cluster), readPods(cluster)]);
+  return declared.flatMap((entry) => {
+    const application = applications.find(({ ref }) => ref === entry.ref);
+    const found = application ? obstacleOf(application, spec, previous) : absent(entry, spec, pods);
+    if (!found) return [];
+    const { rule, fix, cutsOff = false } = found;
+    return { problem: problem(`${leafPath(entry.alias)}.restart`, entry.ref, rule, fix), cutsOff };
+  });
+}
+
+interface Found {
+  rule: string;
+  fix: string;
+  cutsOff?: boolean;
+}
+
+/** The same program may create it later. But if an unlisted workload has the certificate, the name is probably wrong. */
+function absent({ ref, alias }: Declared, spec: EtcdSpec, pods: KubeObject[]): Found {
+  const { secretName } = certificateOf(spec.tls, alias)!;
+  const listed = declaredWorkloads(spec).map((each) => each.ref);
+  const others = pods.filter((pod) => !listed.includes(workloadOf(pod)));
+  const user = others.find((pod) => referencesOf(pod.spec as PodSpec).secrets.includes(secretName));
+  const rule = `does not exist in the namespace ${spec.namespace}, so no update can restart it`;
+  if (!user)
+    return { rule, fix: suggestion(ref, others.map(workloadOf), "Correct the name, unless it is created later") };
+  return { rule, fix: `Did you mean \`${workloadOf(user)}\`, which uses Secret ${secretName}?`, cutsOff: true };
+}
+
+function obstacleOf(application: Application, spec: EtcdSpec, previous: EtcdSpec | undefined): Found | undefined {
+  const { alias, secrets } = application;
+  const { secretName } = certificateOf(spec.tls, alias)!;
+  const before = certificateOf(previous?.tls, alias)?.secretName;
+  const names = [before, leafSecretName(spec, alias, "ca"), leafSecretName(spec, alias, "issuer")];
+  const former = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
+  if (former) {
+    const rule = `uses Secret ${former}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
+    const fix = "Let it mount the new Secret. If the CA changes, do so while etcd:tls.pauseCAChange is true";
+    return { rule, fix, cutsOff: true };
+  }
+  const bundle = `ConfigMap ${trustBundleName(spec)}`;
+  if (!readsOurFiles(application)) {
+    // It cannot have them before they exist, and need not while plaintext works.
+    if (before === undefined || spec.tls!.client.alsoPlaintext) return undefined;
+    const rule = `uses neither Secret ${secretName} nor ${bundle}, so no update restarts it`;
+    return { rule, fix: "Mount both, or correct the name" };
+  }
+  const fixed = whyNotRolling(application);
+  if (fixed) {
+    const fix = "Change that, or remove the entry and restart its pods yourself while etcd:tls.pauseCAChange is true";
+    return { rule: `cannot be restarted, because ${fixed}`, fix, cutsOff: true };
+  }
+  if (application.readsBundle) return undefined;
+  const rule = `does not use ${bundle}, and the ca.crt of its Secret lacks the members' CA while the CA changes`;
+  const fix = "Let it read its CAs from that ConfigMap, or give it the new CA while etcd:tls.pauseCAChange is true";
+  return { rule, fix, cutsOff: !previous?.tls?.pauseCAChange };
+}

@@ -1,0 +1,49 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import type { KubeObject } from "../../manifests";
+
+export type PodSpec = Partial<core.v1.PodSpec>;
+
+/** The names of the objects that a pod reads, as files or as variables. */
+export interface References {
+  secrets: string[];
+  configMaps: string[];
+}
+
+export function referencesOf({ volumes = [], containers = [], initContainers = [] }: PodSpec): References {
+  const all = [...containers, ...initContainers];
+  const projected = volumes.flatMap((volume) => volume.projected?.sources ?? []);
+  const whole = all.flatMap(({ envFrom }) => envFrom ?? []);
+  const single = all.flatMap(({ env }) => env ?? []).map(({ valueFrom }) => valueFrom);
+  return {
+    secrets: [
+      ...volumes.map(({ secret }) => secret?.secretName),
+      ...projected.map(({ secret }) => secret?.name),
+      ...whole.map(({ secretRef }) => secretRef?.name),
+      ...single.map((from) => from?.secretKeyRef?.name),
+    ].filter(Boolean),
+    configMaps: [
+      ...[...volumes, ...projected].map(({ configMap }) => configMap?.name),
+      ...whole.map(({ configMapRef }) => configMapRef?.name),
+      ...single.map((from) => from?.configMapKeyRef?.name),
+    ].filter(Boolean),
+  };
+}
+
+/** What has created a pod, such as `deployment/storefront`, or else `pod/<name>`. It needs no right to read the owners. */
+export function workloadOf({ metadata }: KubeObject): string {
+  const { ownerReferences = [] } = metadata as { ownerReferences?: Owner[] };
+  const { kind, name } = ownerReferences.find(({ controller }) => controller) ?? { kind: "Pod", name: metadata.name };
+  const hash = `-${metadata.labels?.["pod-template-hash"]}`;
+  if (kind === "ReplicaSet" && name.endsWith(hash)) return `deployment/${name.slice(0, -hash.length)}`;
+  return `${kind.toLowerCase()}/${name}`;
+}
+
+interface Owner {
+  kind: string;
+  name: string;
+  controller?: boolean;
+}
+
+export function isFinished({ status }: KubeObject): boolean {
+  return ["Succeeded", "Failed"].includes((status as { phase?: string } | undefined)?.phase ?? "");
+}

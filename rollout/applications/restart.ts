@@ -1,0 +1,82 @@
+import { leafPath } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { FatalError, type KubeCluster, overdue, type PlanStep } from "../cluster";
+import { endangered, type Restart, type Stakes } from "./due";
+import { outdatedPods, stampName, stampText } from "./loaded";
+import { type Application, type ApplicationPod, type Declared, notRolledOut, readApplications } from "./workloads";
+
+export function restartStep({ application }: { application: Declared }): PlanStep {
+  return { kind: "restart-application", effect: "none", text: `restart the application ${application.ref}` };
+}
+
+/** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */
+export async function restartApplication(cluster: KubeCluster, restart: Restart, stakes: Stakes): Promise<void> {
+  const { application } = restart;
+  cluster.ports.report.progress?.(`restarting ${application.ref}`);
+  await cluster.retry(`${application.ref} to be restarted`, () => writeStamp(cluster, restart));
+  try {
+    // Each pod that is replaced begins a new deadline, so that the size of a workload does not matter.
+    let left: number | undefined = application.pods.length;
+    while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left);
+  } catch (error) {
+    throw new FatalError(`${overdue(error).message}. ${wayOn(restart)}`);
+  }
+}
+
+/** Under a field manager of its own, so that the tool that maintains the workload neither sees a difference nor removes it. */
+async function writeStamp(cluster: KubeCluster, { application, files }: Restart): Promise<void> {
+  const { ports, spec } = cluster;
+  const { apiVersion, kind, metadata } = application.object;
+  if (!(await cluster.get(apiVersion, kind, metadata.name))) return;
+  const template = { metadata: { annotations: { [stampName(spec)]: stampText(files.stamp) } } };
+  const patch: KubeObject = {
+    apiVersion,
+    kind,
+    metadata: { name: metadata.name, namespace: spec.namespace },
+    spec: { template },
+  };
+  await ports.kube.apply(patch, { fieldManager: `pulumi-etcd-restart-${spec.name}` });
+}
+
+/** Returns how many outdated pods are left as soon as they are fewer than `before`; undefined when the restart is over. */
+function awaitProgress(
+  cluster: KubeCluster,
+  restart: Restart,
+  stakes: Stakes,
+  before: number,
+): Promise<number | undefined> {
+  const mustBeAvailable = stakes.changesCa || restart.stuck === undefined;
+  const look = async (): Promise<{ done: number | undefined } | string> => {
+    const [application] = await readApplications(cluster, [restart.application]);
+    if (!application) return { done: undefined };
+    const outdated = outdatedPods(cluster.spec, application.pods, restart.files, stakes.changesCa);
+    const { metadata, status } = application.object;
+    if (status?.observedGeneration !== metadata.generation) return "its controller has not seen the change yet";
+    await evictBlocking(cluster, application, outdated);
+    const [awaited] = mustBeAvailable ? outdated : endangered(outdated, stakes);
+    const reason = notRolledOut(application);
+    if (!awaited && !(mustBeAvailable && reason)) return { done: undefined };
+    if (outdated.length < before) return { done: outdated.length };
+    return reason ?? `pod ${awaited!.name} still runs with the old files`;
+  };
+  return cluster.wait(`${restart.application.ref} to be available with its new certificates`, look, {
+    intervalMs: 500,
+  });
+}
+
+/** A StatefulSet replaces no pod while one is not ready, not even that one. */
+async function evictBlocking(
+  { ports, spec }: KubeCluster,
+  { object }: Application,
+  outdated: ApplicationPod[],
+): Promise<void> {
+  if (object.kind !== "StatefulSet") return;
+  for (const { name, uid } of outdated.filter(({ ready }) => !ready)) await ports.kube.evict(spec.namespace, name, uid);
+}
+
+function wayOn({ application: { alias }, isVital }: Restart): string {
+  const state = isVital
+    ? "The members still trust the old and the new CA"
+    : "Its old certificate works until it expires";
+  return `${state}. Fix the application and run the update again, or revert the change. To go on without the application, remove it from etcd:${leafPath(alias)}.restart`;
+}

@@ -1,0 +1,40 @@
+import { certificateName, type LeafSpec } from "../../config";
+import { CERT_MANAGER, fingerprint, renderCertificates } from "../../manifests";
+import { type CertificateObject, notIssued } from "../certificates";
+import { contains, type KubeCluster, type PlanStep } from "../cluster";
+
+/** What changes in a Secret. */
+export type Write = "certificate" | "metadata" | undefined;
+
+interface Foreseen {
+  /** Those of the source of certificates. */
+  steps: PlanStep[];
+  /** See `UpdateRequest`. */
+  leaves: Record<string, string> | undefined;
+}
+
+/** For a preview: what the update will have written to a certificate's Secret. It compares with the cluster, not with the last config. */
+export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps, leaves }: Foreseen): Promise<Write> {
+  const alias = leaf.sameAs ?? leaf.alias;
+  const material = await cluster.secret(leaf.secretName);
+  if (!material) return "certificate";
+  if (!leaf.issuerRef) return leaves && leaves[alias] !== fingerprint(material.certificate) ? "certificate" : undefined;
+  const name = certificateName(cluster.spec, alias);
+  const live = (await cluster.get(CERT_MANAGER, "Certificate", name)) as CertificateObject | undefined;
+  if (!live || notIssued(live) || steps.some(({ certificate }) => certificate === name)) return "certificate";
+  const wanted = renderCertificates(cluster.spec).find(({ metadata }) => metadata.name === name)!;
+  const [before, after] = [live.spec, wanted.spec] as [Fields, Fields];
+  if (!isSame(requested(before), requested(after))) return "certificate";
+  return isSame(before.secretTemplate, after.secretTemplate) ? undefined : "metadata";
+}
+
+type Fields = Record<string, unknown>;
+
+function requested({ issuerRef, commonName, subject, duration, dnsNames, usages, privateKey }: Fields): Fields {
+  const { algorithm, size } = (privateKey ?? {}) as Fields;
+  return { issuerRef, commonName, subject, duration, dnsNames, usages, algorithm, size };
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return contains(a, b) && contains(b, a);
+}

@@ -1,0 +1,106 @@
+import { certificateOf, classify, describeProblem, type LeafSpec } from "../../config";
+import type { KubeAction, Planning } from "../action";
+import {
+  declaredWorkloads,
+  findObstacles,
+  findRestart,
+  isActedOn,
+  type Restart,
+  readApplications,
+  readStakes,
+  restartApplication,
+  restartStep,
+  type Stakes,
+  stampOf,
+} from "../applications";
+import { refuse } from "../cluster";
+import type { KubePorts } from "../ports";
+import { comingWrite, type Write } from "../sources";
+import { beyond, type Trust } from "../x509";
+import { holdServer, replacesServerCa } from "./held-server";
+import { syncLeaves } from "./leaves";
+
+/** Only in the preview: refuses a change of the CA that a declared application would not survive, before anything changes. */
+export const checkApplications: KubeAction<Trust | undefined> = {
+  needsKubernetes: true,
+  keepsState: true,
+  isPlannedOnce: true,
+  assume: async () => ({}),
+  run: async () => {},
+
+  async plan(planning, settled) {
+    const { cluster, previous } = planning;
+    const obstacles = await findObstacles(cluster, previous);
+    if (obstacles.length === 0) return {};
+    const changes = settled
+      ? await replacesServerCa(planning, settled)
+      : classify(previous, cluster.spec).issuerChanged;
+    if (changes && !cluster.spec.tls?.pauseCAChange)
+      refuse(obstacles.filter(({ cutsOff }) => cutsOff).map(({ problem }) => problem));
+    return { warnings: obstacles.map(({ problem }) => describeProblem(problem)) };
+  },
+};
+
+/** Restarts the workloads of `tls.clients[].restart` that have read older files. The input: the CAs that stay. */
+export const restartApplications: KubeAction<Trust | undefined> = {
+  needsKubernetes: true,
+  keepsState: true,
+
+  async plan(planning, settled) {
+    const restarts = await foreseeRestarts(planning, settled);
+    const steps = restarts.filter(isActedOn).map(restartStep);
+    const warnings = restarts.flatMap(({ application: { ref }, stuck }) =>
+      stuck ? [`${ref} needs a restart to read its new certificates, but ${stuck}`] : [],
+    );
+    return { steps, warnings, ...(steps.length > 0 && { kind: "reissue" }) };
+  },
+
+  async assume(planning) {
+    const { spec } = planning.request;
+    const { aliases } = classify(planning.previous, spec);
+    const due = declaredWorkloads(spec).filter(({ alias }) => planning.did(holdServer) || aliases.includes(alias));
+    return { steps: planning.previous?.tls ? due.map((application) => restartStep({ application })) : [] };
+  },
+
+  async run(running, settled) {
+    const { cluster, journal } = running;
+    if (declaredWorkloads(cluster.spec).length === 0) return;
+    const { observation, bundle } = await running.look();
+    const { stakes, due } = await cluster.retry("the applications to be read", async () => {
+      const stakes = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: settled?.pem ?? "" });
+      const found = await Promise.all(
+        (await readApplications(cluster)).map((each) => findRestart(cluster, each, stakes)),
+      );
+      return { stakes, due: found.filter((each) => each !== undefined).filter(isActedOn) };
+    });
+    // One after the other: certificates that break one application must not reach them all.
+    for (const restart of due) {
+      await restartApplication(cluster, restart, stakes);
+      journal.note(restartStep(restart), "", "CertificateSynced");
+      running.forget();
+    }
+  },
+};
+
+async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | undefined): Promise<Restart[]> {
+  const { cluster, request } = planning;
+  const applications = await readApplications(cluster);
+  if (applications.length === 0) return [];
+  const [{ observation }, { bundle }] = await Promise.all([planning.live(), planning.look()]);
+  const staying = (settled ?? bundle)?.pem ?? "";
+  const steps = planning.partsOf(syncLeaves).flatMap((part) => part.steps ?? []);
+  const writeOf = (leaf: LeafSpec): Promise<Write> => comingWrite(cluster, leaf, { steps, leaves: request.leaves });
+  const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
+  const found = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
+  const changesCa = found.changesCa || planning.did(holdServer);
+  const stakes: Stakes = { ...found, changesCa, drops: beyond(bundle, settled ?? bundle).length > 0 };
+  const restarts = applications.map(async (application) => {
+    const writes = await Promise.all(application.leaves.map(writeOf));
+    // Without a stamp, any write to the Secret counts as a new certificate.
+    const seemsNew =
+      writes.includes("metadata") && application.pods.some((pod) => !stampOf(cluster.spec, pod.annotations));
+    const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && isReissued);
+    return findRestart(cluster, application, stakes, getsNewFiles);
+  });
+  return (await Promise.all(restarts)).filter((each) => each !== undefined);
+}

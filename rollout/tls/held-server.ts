@@ -1,0 +1,137 @@
+import { certificateName, certificateOf, classify, type EtcdSpec, heldSecretName } from "../../config";
+import { holdsServer, type MemberTls } from "../../manifests";
+import type { KubeAction, Update } from "../action";
+import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
+import { hasHeldSecret, releaseHeldSecret } from "../certificates";
+import { demandSecretRights } from "../checks";
+import { type Cluster, FatalError, type Observation, type PlanStep } from "../cluster";
+import type { KubePorts, SecretMaterial } from "../ports";
+import { chainsTo, type Trust } from "../x509";
+
+/*
+ * The rolling restart that adds a CA also moves the members to a copy of their server certificate, and the one that drops the old
+ * CA moves them back. In between, the update decides when clients see the new CA.
+ */
+
+export function isHeld({ cluster, liveTls }: Observation): boolean {
+  return holdsServer(cluster.spec, liveTls);
+}
+
+/** Whether clients need another CA for the server certificate to come than for the one that members serve. */
+export async function replacesServerCa(update: Update, settled: Trust): Promise<boolean> {
+  const { cluster, liveTls } = (await update.live()).observation;
+  const served = liveTls && (await serverLeaf(cluster, liveTls));
+  if (!served) return false;
+  if (settled.coming) return !settled.coming.keepsKey;
+  if (!chainsTo(served.certificate, settled.server || settled.pem!)) return true;
+  // The issuer returns no CA, and `tls.trustedCAs` has both.
+  return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;
+}
+
+/** Whether some clients must read the trust bundle before members may serve their next certificate. */
+export const mustHold: KubeAction<Trust, boolean | undefined> = {
+  needsKubernetes: true,
+  keepsState: true,
+  plan: async (planning, settled) => ({ result: await hasWaitingClients(planning, settled) }),
+
+  async assume(planning, settled) {
+    const { spec } = planning.request;
+    const isAsked = declaredWorkloads(spec).length > 0 || spec.tls?.pauseCAChange === true;
+    return { result: isAsked && settled.pem !== (await planning.live()).bundle?.pem };
+  },
+
+  run: hasWaitingClients,
+};
+
+async function hasWaitingClients(update: Update<KubePorts>, settled: Trust): Promise<boolean> {
+  const { cluster } = update;
+  const isAsked = cluster.spec.tls?.pauseCAChange || (await readApplications(cluster)).some(readsOurFiles);
+  return isAsked && replacesServerCa(update, settled);
+}
+
+export const holdServer: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  assume: async ({ cluster }) => ({ steps: [holdStep(cluster.spec)] }),
+
+  async plan({ cluster }) {
+    await demandSecretRights(cluster);
+    return { steps: [holdStep(cluster.spec)] };
+  },
+
+  async run(running) {
+    const { cluster, liveTls } = (await running.look()).observation;
+    await copyToHeld(cluster, liveTls!);
+    running.journal.note(holdStep(cluster.spec), "", "CertificateSynced");
+  },
+};
+
+/** Members serve the certificate of the spec as soon as the kubelet brings it. */
+export const releaseServer: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  plan: async ({ cluster }) => ({ steps: [releaseStep(cluster.spec)] }),
+
+  async run({ cluster, journal }) {
+    await copyToHeld(cluster, cluster.spec.tls!);
+    journal.note(releaseStep(cluster.spec), "", "CertificateSynced");
+  },
+};
+
+/** Deletes the copy once the members have left it. */
+export const dropHeld: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+
+  async plan(planning) {
+    const exists = planning.did(holdServer) || (await hasHeldSecret(planning.cluster));
+    return { steps: exists && !(await staysHeld(planning)) ? [dropStep(planning.cluster.spec)] : [] };
+  },
+
+  async run(running) {
+    const { cluster, journal } = running;
+    if (!(await hasHeldSecret(cluster)) || (await staysHeld(running))) return;
+    await releaseHeldSecret(cluster.ports, cluster.spec);
+    journal.note(dropStep(cluster.spec), "", "CertificateSynced");
+  },
+};
+
+/** Whether members still serve the copy after this update. */
+export async function staysHeld(update: Update): Promise<boolean> {
+  return update.request.spec.tls?.pauseCAChange === true && isHeld((await update.look()).observation);
+}
+
+export function serverLeaf(cluster: Cluster, tls: MemberTls): Promise<SecretMaterial | undefined> {
+  return cluster.secret(certificateOf(tls, "server")!.secretName);
+}
+
+async function copyToHeld(cluster: Cluster, from: MemberTls): Promise<void> {
+  const material = await serverLeaf(cluster, from);
+  if (material) return writeHeld(cluster, material);
+  const { secretName } = certificateOf(from, "server")!;
+  throw new FatalError(
+    `Secret ${cluster.spec.namespace}/${secretName} was deleted during the update. Run the update again`,
+  );
+}
+
+export function writeHeld({ platform, spec }: Cluster, material: SecretMaterial): Promise<void> {
+  const leaf = { secretName: heldSecretName(spec), madeFor: certificateName(spec, "server"), material };
+  return platform.certificates.writeLeaf(spec, leaf, "seed");
+}
+
+function holdStep(spec: EtcdSpec): PlanStep {
+  const text = `copy the old server certificate to Secret ${heldSecretName(spec)}, from which members will serve it`;
+  return { kind: "hold-server", effect: "none", text };
+}
+
+function releaseStep(spec: EtcdSpec): PlanStep {
+  return {
+    kind: "release-server",
+    effect: "none",
+    text: `copy the new server certificate to Secret ${heldSecretName(spec)}`,
+  };
+}
+
+function dropStep(spec: EtcdSpec): PlanStep {
+  return { kind: "drop-held", effect: "none", text: `delete Secret ${heldSecretName(spec)}` };
+}

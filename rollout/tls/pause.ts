@@ -1,0 +1,141 @@
+import { certificateOf, classify, heldSecretName, type IssuerRef, memberHost, problem } from "../../config";
+import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
+import { checkMaterial, checkNames } from "../certificates";
+import { failedStep, type PlanStep, Refusal } from "../cluster";
+import type { KubePorts, SecretMaterial } from "../ports";
+import { givenFiles, issueOnce } from "../sources";
+import { anchorsOf, beyond, certificatesOf, mergeTrust, type Trust } from "../x509";
+import { isHeld, serverLeaf, writeHeld } from "./held-server";
+
+const KEY = "etcd:tls.pauseCAChange";
+
+/** What the trust bundle holds after this update: during a pause, no CA leaves it. */
+export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
+  if (!update.request.spec.tls?.pauseCAChange) return settled;
+  await update.do(mentionPause, settled);
+  const { observation, bundle } = await update.look();
+  return settled && hasTlsMembers(observation) ? mergeTrust(bundle, settled) : settled;
+}
+
+const mentionPause: Action<Trust | undefined> = {
+  keepsState: true,
+  run: async () => {},
+
+  async plan(planning, settled) {
+    const { observation, bundle } = await planning.look();
+    const old = beyond(bundle, settled ?? bundle).map(({ subject }) => subject);
+    const warning =
+      old.length > 0 || isHeld(observation)
+        ? `${KEY} pauses the change of the CA: members still trust ${old.join(" and ") || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
+        : `${KEY} is set: a change of the CA pauses as soon as the members trust both CAs`;
+    return { warnings: [warning] };
+  },
+};
+
+const RENEW_STEP: PlanStep = {
+  kind: "renew-held",
+  effect: "none",
+  text: "renew the server certificate with the old CA",
+};
+
+/** Renews the server certificate that members keep during a pause. The result: whether it is new. */
+export const renewHeld: KubeAction<void, boolean | undefined> = {
+  needsKubernetes: true,
+  keepsState: true,
+  assume: async () => ({ result: false }),
+
+  async plan(planning) {
+    const renewal = await findRenewal(planning);
+    if (!renewal) return { result: false };
+    const { formerTls, formerLeaf } = planning.request;
+    const isComing = formerTls?.ca !== undefined && formerLeaf === "unknown";
+    if (renewal.ready || renewal.issuer || isComing) return { steps: [RENEW_STEP], kind: "reissue", result: true };
+    return { warnings: [notRenewed(planning, renewal)], result: false };
+  },
+
+  async run(running) {
+    const { cluster, journal } = running;
+    const renewal = await findRenewal(running);
+    if (!renewal?.ready && !renewal?.issuer) return false;
+    const server = { ...certificateOf(cluster.spec.tls, "server")!, issuerRef: renewal.issuer! };
+    // An issuer that is being retired must not keep updates from everything else.
+    const material = renewal.ready ?? (await issueOnce(cluster, server).catch(failedStep));
+    if (material instanceof Error || !renewal.fits(material)) {
+      const why = material instanceof Error ? material.message : "its issuer signs with another CA now";
+      cluster.ports.report.warn?.(notRenewed(running, renewal, why));
+      return false;
+    }
+    await writeHeld(cluster, material);
+    journal.note(RENEW_STEP, "", "CertificateSynced");
+    return true;
+  },
+};
+
+interface Renewal {
+  held: SecretMaterial;
+  /** Whether a certificate can take its place. */
+  fits(material: SecretMaterial): boolean;
+  /** Such a certificate, or else an issuer to ask. */
+  ready: SecretMaterial | undefined;
+  issuer: IssuerRef | undefined;
+}
+
+/** It is due in the last third of the lifetime, for new names, and with a rotation. */
+async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefined> {
+  const { cluster, previous } = update;
+  const { spec } = cluster;
+  const { observation, bundle } = await update.live();
+  const held = await serverLeaf(cluster, observation.liveTls!);
+  const [leaf] = certificatesOf(held?.certificate ?? "");
+  if (!held || !leaf) return undefined;
+  const asked = certificateOf(spec.tls, "server")!;
+  const [from, to, now] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo), cluster.ports.clock.now()];
+  const lacksNames = checkNames(held, asked) !== undefined || unnamedMember(update, held) !== undefined;
+  if (to - now > (to - from) / 3 && !lacksNames && classify(previous, spec).kind !== "rotate") return undefined;
+  const cas = anchorsOf(held.certificate, bundle?.pem ?? "").join("");
+  const fits = (material: SecretMaterial): boolean =>
+    material.certificate !== held.certificate &&
+    checkMaterial(material, asked, cas, cluster.ports.clock.now()) === undefined &&
+    unnamedMember(update, material) === undefined &&
+    (lacksNames || Date.parse(certificatesOf(material.certificate)[0]!.validFrom) >= from);
+  return { held, fits, ready: (await existingLeaves(update)).find(fits), issuer: await formerIssuer(update) };
+}
+
+/** The certificate of the spec is among them: after a revert, it has the old CA again. */
+async function existingLeaves({
+  cluster,
+  request: { formerTls, formerLeaf },
+}: Update<KubePorts>): Promise<SecretMaterial[]> {
+  const name = formerTls?.secrets?.server;
+  const given = name === undefined ? undefined : givenFiles(await cluster.get("v1", "Secret", name));
+  const all = [
+    await serverLeaf(cluster, cluster.spec.tls!),
+    formerLeaf,
+    given && "material" in given && given.material,
+  ];
+  return all.filter((each) => typeof each === "object");
+}
+
+async function formerIssuer({ cluster: { ports, spec }, request }: Update<KubePorts>): Promise<IssuerRef | undefined> {
+  const [ref, present] = [request.formerTls, spec.tls].map((tls) => certificateOf(tls, "server")?.issuerRef);
+  if (!ref || (ref.kind === present?.kind && ref.name === present.name)) return undefined;
+  return (await ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup))?.ready ? ref : undefined;
+}
+
+function unnamedMember({ request: { spec } }: Update, { certificate }: SecretMaterial): string | undefined {
+  const hosts = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
+  return hosts.find((host) => certificatesOf(certificate)[0]?.checkHost(host, { subject: "never" }) === undefined);
+}
+
+/** The warning. Throws `Refusal` if the update cannot do without a new certificate. */
+function notRenewed(update: Update, { held }: Renewal, why = "the old CA issues no other"): string {
+  const unnamed = unnamedMember(update, held);
+  if (unnamed) {
+    const rule = `keeps a server certificate that does not name ${unnamed}, and ${why}`;
+    throw new Refusal([
+      problem("tls.pauseCAChange", true, rule, "Complete the change of the CA before you add members"),
+    ]);
+  }
+  const { validTo } = certificatesOf(held.certificate)[0]!;
+  return `the server certificate in Secret ${heldSecretName(update.request.spec)} is not renewed: ${why}. Remove ${KEY} before it expires on ${validTo}`;
+}

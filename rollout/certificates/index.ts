@@ -11,16 +11,13 @@ export { differs, writeOwnLeaf } from "./leaf-secret";
 export { goDurationSeconds, lifetimeFault } from "./lifetime";
 export {
   canUsePlaceholders,
-  deleteUnusedSecrets,
-  hasHeldSecret,
-  hasUnusedSecrets,
   movedSecrets,
+  unusedSecrets,
   writePlaceholders,
 } from "./placeholders";
 export {
   type CertificateSecret,
   claimSecret,
-  releaseHeldSecret,
   releaseIssuedSecret,
   releaseSecret,
   releaseTrustBundle,

@@ -2,7 +2,7 @@ import { certificateName, certificateOf, type EtcdSpec, heldSecretName, ownCerti
 import { labels } from "../../manifests";
 import { instanceOf, type KubeCluster, MADE_FOR, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
-import { type CertificateSecret, releaseSecret } from "./release";
+import type { CertificateSecret } from "./release";
 import { ISSUED_FOR } from "./status";
 
 /** The Secrets of the spec that the members do not mount yet, each with the Secret that they mount instead. */
@@ -52,9 +52,9 @@ export async function writePlaceholders(observation: Observation): Promise<void>
 /**
  * Secrets that an update made for another source of certificates, before it was killed and the config was reverted or
  * changed: placeholders, and leaves that Pulumi's state does not have. Pulumi itself deletes the Secrets of the last
- * spec, and cert-manager's own.
+ * spec, and cert-manager's own. The copy of the old server certificate is among them, even while members serve it.
  */
-async function strangeSecrets(
+export async function unusedSecrets(
   { ports, spec }: KubeCluster,
   previous: EtcdSpec | undefined,
 ): Promise<CertificateSecret[]> {
@@ -74,31 +74,8 @@ async function strangeSecrets(
   });
 }
 
-async function unusedSecrets(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<CertificateSecret[]> {
-  return (await strangeSecrets(cluster, previous)).filter(
-    ({ secretName }) => secretName !== heldSecretName(cluster.spec),
-  );
-}
-
-export async function hasHeldSecret(cluster: KubeCluster): Promise<boolean> {
-  return (await strangeSecrets(cluster, undefined)).some(
-    ({ secretName }) => secretName === heldSecretName(cluster.spec),
-  );
-}
-
 function selectorOf(wanted: Record<string, string>): string {
   return Object.entries(wanted)
     .map(([label, value]) => `${label}=${value}`)
     .join(",");
-}
-
-export async function hasUnusedSecrets(cluster: KubeCluster, previous?: EtcdSpec): Promise<boolean> {
-  return (await unusedSecrets(cluster, previous)).length > 0;
-}
-
-/** Deletes these Secrets, and returns whether there were any. */
-export async function deleteUnusedSecrets(cluster: KubeCluster, previous?: EtcdSpec): Promise<boolean> {
-  const unused = await unusedSecrets(cluster, previous);
-  for (const secret of unused) await releaseSecret(cluster.ports, secret);
-  return unused.length > 0;
 }

@@ -53,7 +53,7 @@ export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateS
   await releaseSecret(ports, secret);
 }
 
-export function releaseHeldSecret(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
+function releaseHeldSecret(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
   const { namespace } = spec;
   return releaseSecret(ports, {
     namespace,

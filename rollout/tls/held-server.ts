@@ -2,7 +2,6 @@ import { certificateName, certificateOf, classify, type EtcdSpec, heldSecretName
 import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
 import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
-import { hasHeldSecret, releaseHeldSecret } from "../certificates";
 import { demandSecretRights } from "../checks";
 import { type Cluster, FatalError, type Observation, type PlanStep } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
@@ -78,24 +77,6 @@ export const releaseServer: KubeAction = {
   },
 };
 
-/** Deletes the copy once the members have left it. */
-export const dropHeld: KubeAction = {
-  needsKubernetes: true,
-  keepsState: true,
-
-  async plan(planning) {
-    const exists = planning.did(holdServer) || (await hasHeldSecret(planning.cluster));
-    return { steps: exists && !(await staysHeld(planning)) ? [dropStep(planning.cluster.spec)] : [] };
-  },
-
-  async run(running) {
-    const { cluster, journal } = running;
-    if (!(await hasHeldSecret(cluster)) || (await staysHeld(running))) return;
-    await releaseHeldSecret(cluster.ports, cluster.spec);
-    journal.note(dropStep(cluster.spec), "", "CertificateSynced");
-  },
-};
-
 /** Whether members still serve the copy after this update. */
 export async function staysHeld(update: Update): Promise<boolean> {
   return update.request.spec.tls?.pauseCAChange === true && isHeld((await update.look()).observation);
@@ -132,6 +113,6 @@ function releaseStep(spec: EtcdSpec): PlanStep {
   };
 }
 
-function dropStep(spec: EtcdSpec): PlanStep {
+export function dropHeldStep(spec: EtcdSpec): PlanStep {
   return { kind: "drop-held", effect: "none", text: `delete Secret ${heldSecretName(spec)}` };
 }

@@ -1,6 +1,6 @@
 export { checkApplications, restartApplications } from "./applications";
 export { learnCas, restoreBundle, setBundle } from "./bundle";
-export { dropHeld, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
+export { isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
 export { keptTrust, renewHeld } from "./pause";
 export {

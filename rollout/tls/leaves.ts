@@ -1,19 +1,23 @@
-import { applicationOf, classify } from "../../config";
+import { applicationOf, classify, type EtcdSpec, heldSecretName } from "../../config";
 import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
 import {
   awaitServing,
-  deleteUnusedSecrets,
-  hasUnusedSecrets,
+  type CertificateSecret,
   movedSecrets,
   notServing,
   refreshApplications,
+  releaseSecret,
+  unusedSecrets,
   writePlaceholders,
 } from "../certificates";
 import { demandSecretRights } from "../checks";
+import type { PlanStep } from "../cluster";
 import { guardBootstrap } from "../data";
+import type { KubePorts } from "../ports";
 import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
+import { dropHeldStep, holdServer, staysHeld } from "./held-server";
 import { DROP_STEP, SERVE_STEP, SWEEP_STEP } from "./steps";
 
 /** Deletes the throwaway certificates that a killed update left behind. */
@@ -29,15 +33,37 @@ export const sweepProbes: KubeAction = {
   },
 };
 
-/** Deletes the Secrets that a killed update made for another source of certificates. */
+/** Deletes the copy of the old server certificate, and the Secrets that a killed update made for another source. */
 export const dropSecrets: KubeAction = {
   needsKubernetes: true,
-  plan: async ({ cluster, previous }) => ({ steps: (await hasUnusedSecrets(cluster, previous)) ? [DROP_STEP] : [] }),
 
-  async run({ cluster, previous, journal }) {
-    if (await deleteUnusedSecrets(cluster, previous)) journal.note(DROP_STEP, "", "CertificateSynced");
+  async plan(planning) {
+    const { spec } = planning.cluster;
+    const coming = planning.did(holdServer) && !(await staysHeld(planning)) ? [heldSecretName(spec)] : [];
+    return { steps: dropSteps(spec, [...(await toDrop(planning)).map(({ secretName }) => secretName), ...coming]) };
+  },
+
+  async run(running) {
+    const { cluster, journal } = running;
+    const secrets = await toDrop(running);
+    for (const secret of secrets) await releaseSecret(cluster.ports, secret);
+    const names = secrets.map(({ secretName }) => secretName);
+    for (const step of dropSteps(cluster.spec, names)) journal.note(step, "", "CertificateSynced");
   },
 };
+
+async function toDrop(update: Update<KubePorts>): Promise<CertificateSecret[]> {
+  const kept = (await staysHeld(update)) && heldSecretName(update.cluster.spec);
+  return (await unusedSecrets(update.cluster, update.previous)).filter(({ secretName }) => secretName !== kept);
+}
+
+function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
+  const held = heldSecretName(spec);
+  return [
+    ...(names.includes(held) ? [dropHeldStep(spec)] : []),
+    ...(names.some((name) => name !== held) ? [DROP_STEP] : []),
+  ];
+}
 
 /** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
 export const syncLeaves: KubeAction<Trust | undefined, boolean | undefined> = {

@@ -1,7 +1,7 @@
 import { certificateName, ownCertificates, ownIssuerOf } from "../../config";
 import { CERT_MANAGER, renderIssuer } from "../../manifests";
 import { readApplications } from "../applications";
-import { hasUnusedSecrets } from "../certificates";
+import { unusedSecrets } from "../certificates";
 import {
   deletedObjects,
   demandRights,
@@ -38,7 +38,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     lastBackup(cluster),
     readPolicy(cluster),
     hasProbes(cluster),
-    hasUnusedSecrets(cluster, spec),
+    unusedSecrets(cluster, spec),
     sourceOf(spec).problems(cluster),
     readTerms(cluster),
     readApplications(cluster),

@@ -14,7 +14,7 @@ import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthenticat
 import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf, wordsFor } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
-import { dropHeld, dropSecrets, planFinal } from "../tls";
+import { dropSecrets, planFinal } from "../tls";
 import { memberStates, refuseUnhealthy } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import { Execution } from "./execution";
@@ -36,7 +36,6 @@ export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed 
   await settle(update, await firstHalf(), renewed);
   if (start !== "new") {
     await update.do(confirm);
-    await update.do(dropHeld);
     await update.do(dropSecrets);
   }
   await update.do(checkPods);

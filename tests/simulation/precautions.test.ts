@@ -135,7 +135,7 @@ describe("the engine with one of its precautions taken out", () => {
     ],
     [
       "no deletion of unused placeholders",
-      () => jest.spyOn(placeholders, "deleteUnusedSecrets").mockResolvedValue(false),
+      () => jest.spyOn(placeholders, "unusedSecrets").mockResolvedValue([]),
       turnedBack("issuer to own-ca"),
       /Certificates or Secrets are left/,
     ],

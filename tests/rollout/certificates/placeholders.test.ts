@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../config/types";
 import { carryOut, previewRollout } from "../../../rollout";
-import { deleteUnusedSecrets, writePlaceholders } from "../../../rollout/certificates/placeholders";
+import { releaseSecret } from "../../../rollout/certificates";
+import { unusedSecrets, writePlaceholders } from "../../../rollout/certificates/placeholders";
 import { Cluster } from "../../../rollout/cluster/cluster";
 import { observe } from "../../../rollout/cluster/observe";
 import type { Ports } from "../../../rollout/ports";
@@ -28,7 +29,11 @@ test("a placeholder has the leaf that is served now; if that is missing, there i
 
 describe("unused placeholders", () => {
   const deleteUnused = (scenario: Scenario, spec: EtcdSpec, change: (ports: Ports) => Ports = (ports) => ports) =>
-    scenario.faults.run((ports) => deleteUnusedSecrets(new Cluster(change(ports), spec)));
+    scenario.faults.run(async (ports) => {
+      const unused = await unusedSecrets(new Cluster(change(ports), spec), undefined);
+      for (const secret of unused) await releaseSecret(change(ports), secret);
+      return unused.length > 0;
+    });
 
   test("are deleted, unless the spec names them", async () => {
     const scenario = await withPlaceholders();

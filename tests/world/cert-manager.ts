@@ -6,7 +6,7 @@ import { givenCa, type Habits } from "./habits";
 import { authority, casOfLeaf, issue, type LeafWish, noteCa } from "./leaves";
 import type { Authority, Leaf } from "./pki";
 import { renewedWithSameKey } from "./same-key";
-import { BEGINNING } from "./timeline";
+import { BEGINNING, timestamp } from "./timeline";
 import { lastRenewalTime, nextTurn, renewalTime } from "./validity";
 
 export interface Issuer extends LiveIssuer {
@@ -233,9 +233,13 @@ export class CertManager {
     const labels = { ...live?.labels, ...object.metadata.labels };
     const { data: _, ...rest } = object;
     this.written += 1;
+    const time = timestamp(this.now());
+    const isSame = this.secrets.get(name)?.certificate === material.certificate;
+    const managedFields = isSame ? live.managedFields : [{ time, fieldsV1: { "f:data": { "f:tls.crt": {} } } }];
+    const times = { creationTimestamp: live?.creationTimestamp ?? time, managedFields };
     this.secrets.set(name, {
       ...material,
-      object: frozen({ ...rest, metadata: { ...object.metadata, annotations, labels } }),
+      object: frozen({ ...rest, metadata: { ...object.metadata, annotations, labels, ...times } }),
     });
   }
 

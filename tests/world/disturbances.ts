@@ -33,6 +33,9 @@ export type FaultKind =
   | "template-edit" // kubectl edit: another image
   | "template-rolled" // the same, and every pod made again from it
   | "object-deleted" // one that the members or updates need
+  | "application-crash"
+  | "application-evicted"
+  | "application-unready" // its new pods, for up to five minutes
   | "clock-set" // the operator's clock is set forward or back
   | "time-passes"; // the engine dies, and the next update is run so many months later
 
@@ -120,6 +123,15 @@ export class Disturbances {
       case "object-deleted":
         world.people.deleteObject(choice);
         break;
+case "application-crash":
+world.clients.hit("crash", choice);
+break;
+case "application-evicted":
+world.clients.hit("evict", choice);
+break;
+case "application-unready":
+world.clients.breakOne(choice, 5000 * choice);
+break;
       case "clock-set":
         world.clockOffset = (choice % 2 === 0 ? 1 : -1) * CLOCK_OFF_MS[choice % CLOCK_OFF_MS.length]!;
         break;

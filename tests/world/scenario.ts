@@ -1,3 +1,4 @@
+import { mountedSpec } from "../../components/state/walked-spec";
 import {
   bootstrapName,
   type EtcdSpec,
@@ -246,10 +247,12 @@ export class Scenario {
     const { workload, pods, raft } = this.world;
     const stage = finalStage(spec);
     const bundle = spec.tls && bundleOf(this.world.configMaps.get(trustBundleName(spec)));
-    const defaults = this.state.dynamic.outputs("rollout")?.spec.podDefaults;
+    const walked = this.state.dynamic.outputs("rollout")?.spec;
+const defaults = walked?.podDefaults;
+const isPaused = spec.tls?.pauseCAChange;
     const template = { stage, defaults, ...(bundle && { trustRevision: trustRevision(bundle) }) };
     const { storage = spec.storage } = this.state;
-    const wanted = renderWorkload({ ...spec, storage }, template, { owner: OWNER });
+    const wanted = renderWorkload({ ...(isPaused ? mountedSpec(spec, walked) : spec), storage }, template, { owner: OWNER });
     const fail = (what: string) => this.invariants.fail(`after success ${what}`);
     if (!same(workload?.applied, wanted)) fail("the workload was not applied as it was rendered");
     if (!workload?.edited && !same(workload?.own(), wanted)) fail("the workload is not what was rendered");
@@ -279,7 +282,7 @@ export class Scenario {
       if (this.world.volumes.isHeld(ordinal)) fail(`the volume of db-${ordinal} could not be deleted any more`);
     }
     this.checkVersions(spec, fail);
-    this.checkCertificates(spec, fail);
+if (!isPaused) this.checkCertificates(spec, fail);
   }
 
   /** Every member runs the release that was asked for, and the cluster has come to it. */

@@ -47,7 +47,7 @@ export interface Schedule {
   faults: Fault[];
 }
 
-const KINDS: Record<FaultKind, number> = {
+const KINDS: Record<Exclude<FaultKind, `application-${string}`>, number> = {
   "kill-before": 3,
   "kill-after": 4,
   "lost-answer": 3,

@@ -4,6 +4,9 @@ const TICK_MS = 200;
 /** When every world begins: now, to the hour, because certificates are judged by the machine's clock, too. */
 export const BEGINNING = Math.floor(Date.now() / 3_600_000) * 3_600_000;
 
+/** As the API server writes times: in whole seconds. */
+export const timestamp = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
+
 /**
  * Virtual time. Nothing happens unless somebody lets time pass; then what was due happens, in order.
  */

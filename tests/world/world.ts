@@ -4,6 +4,7 @@ import { type KubeObject, PLAIN, stageOf } from "../../manifests";
 import type { WorkloadEvent } from "../../rollout/ports";
 import { SimulatedAccounts } from "./accounts";
 import { CertManager } from "./cert-manager";
+import { Clients } from "./clients";
 import { LiveData } from "./data/live";
 import { Snapshots } from "./data/snapshots";
 import { Databases } from "./databases";
@@ -60,6 +61,7 @@ export class World {
   readonly databases = new Databases(this);
   readonly data = new LiveData(this);
   readonly snapshots = new Snapshots(this);
+  readonly clients = new Clients(this);
   readonly people = new People(this);
   readonly configMaps = new Map<string, KubeObject>();
   /** Names the update that may change the cluster. */
@@ -226,6 +228,7 @@ export class World {
       if (pod.phase === "running" && this.now() - pod.filesAt >= KUBELET_SYNC_MS) this.kubelet.refreshFiles(pod);
       this.probe(pod);
     }
+    for (const application of this.clients.applications) application.tick();
     this.onStep();
   }
 

@@ -1,4 +1,13 @@
-import { certificateOf, certificateSource, type EtcdSpec, ownCertificates, roleOf, trustBundleName } from "../config";
+import {
+  ConfigError,
+  certificateOf,
+  certificateSource,
+  type EtcdSpec,
+  ownCertificates,
+  problem,
+  roleOf,
+  trustBundleName,
+} from "../config";
 import {
   closedBootstrap,
   finalStage,
@@ -29,11 +38,20 @@ export interface MissingObject {
 
 /** The objects after an update to this spec. `trusted`: the CAs that members accept, PEM; absent if not known. */
 export function settledObjects(spec: EtcdSpec, trusted: string | undefined): ChangingObjects {
+  refusePause(spec);
   return {
     workload: settledWorkload(spec, trusted),
     trustBundle: spec.tls && trusted !== undefined ? renderTrustBundle(spec, trusted) : undefined,
     certificates: certManagerObjects(spec),
   };
+}
+
+/** Only the running cluster tells whether a change of the CA is paused, and so which Secret the members mount. */
+function refusePause({ tls }: EtcdSpec): void {
+  if (!tls?.pauseCAChange) return;
+  const rule = "works only with `pulumi up`, which reads from the cluster how far the change has got";
+  const fix = "Leave it out, and move the clients between two stages of --walk (docs/gitops.md, Clients and a new CA)";
+  throw new ConfigError([problem("tls.pauseCAChange", true, rule, fix)]);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { clientUrl, type EtcdSpec, memberName, peerUrl, type Scheme } from "../config";
+import { certificateOf, clientUrl, type EtcdSpec, heldSecretName, memberName, peerUrl, type Scheme } from "../config";
 import { SERVER_PATH, TRUST_BUNDLE_KEY, TRUST_PATH } from "../manifests";
 import { textsOf } from "../rollout";
 import type { Walk, WalkStage } from "./walk";
@@ -14,7 +14,7 @@ export function walkText({ from, to, stages, notes }: Walk): string {
   if (stages.length === 0) return "Nothing changes: the members keep running as they are.\n";
   const list = stages.map(({ folder }) => `- [${folder}](${folder}/README.md)`);
   const steps = stages.flatMap(({ before, after }) => [...before, ...after]);
-  const rows = commands(to).flatMap(([kind, step, how]) =>
+  const rows = commands(to, from).flatMap(([kind, step, how]) =>
     steps.some((each) => each.kind === kind) ? [`| ${step} | ${how} |`] : [],
   );
   return `# Change of ${to.namespace}/${to.name}
@@ -54,9 +54,12 @@ function statusCommands(from: EtcdSpec, to: EtcdSpec): string {
 }
 
 /** How to do each kind of step. */
-function commands(spec: EtcdSpec): [kind: string, step: string, how: string][] {
+function commands(spec: EtcdSpec, from: EtcdSpec): [kind: string, step: string, how: string][] {
   const [http, https] = [peerUrl(spec, 0, "http"), peerUrl(spec, 0, "https")];
   const register = "`etcdctl member update ID --peer-urls=";
+  const kubectl = `kubectl -n ${spec.namespace}`;
+  const server = ({ tls }: EtcdSpec): string =>
+    `\`tls.crt\`, \`tls.key\` and \`ca.crt\` of Secret ${certificateOf(tls, "server")?.secretName}`;
   return [
     [
       "take-snapshot",
@@ -72,6 +75,23 @@ function commands(spec: EtcdSpec): [kind: string, step: string, how: string][] {
     ["register-both", "register the peer URLs", `${register}${http},${https}\``],
     ["register-final", "register the peer URL of", "the same with only the URL of this scheme"],
     ["copy-secret", "copy Secret", "create a Secret with the same `tls.crt`, `tls.key` and `ca.crt`"],
+    [
+      "hold-server",
+      "copy the old server certificate",
+      `create the Secret with ${server(from)}, without its labels and annotations`,
+    ],
+    [
+      "await-certificates",
+      "wait until every Certificate is Ready",
+      "its condition `Ready` is true for its present generation, and it has no condition `Issuing`",
+    ],
+    [
+      "restart-application",
+      "restart the application",
+      `\`${kubectl} rollout restart KIND/NAME\`, then \`rollout status\`, and wait until its old pods are gone. If its Secret has a new name, mount that instead`,
+    ],
+    ["release-server", "copy the new server certificate", `replace the data with ${server(spec)}`],
+    ["drop-held", "delete Secret", `\`${kubectl} delete secret ${heldSecretName(spec)}\``],
     ["reissue", "reissue Certificate", `\`cmctl renew -n ${spec.namespace} NAME\``],
     [
       "await-serving",

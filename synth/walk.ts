@@ -33,14 +33,15 @@ export interface Walk {
  * config alone. Throws `ConfigError` for changes that `pulumi preview` refuses, too.
  */
 export async function planWalk(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
+  const first = allObjects(from, settledObjects(from, cas.from));
+  const settled = allObjects(to, settledObjects(to, cas.to));
   demandCas(from, to, cas);
   const outline = await outlineUpdate({ from, to, cas });
   const stages = outline.stages.map(({ objects, ...stage }) => ({
     ...stage,
     objects: allObjects(to, objects, false, to.tls ? to : from),
   }));
-  const settled = allObjects(to, settledObjects(to, cas.to));
-  const last = stages.at(-1)?.objects ?? allObjects(from, settledObjects(from, cas.from));
+  const last = stages.at(-1)?.objects ?? first;
   if (JSON.stringify(last) !== JSON.stringify(settled))
     stages.push({ name: "settled", before: [], objects: settled, after: [] });
   const numbered = stages.map(({ name, ...stage }, index) => ({ folder: `${index + 1}-${name}`, ...stage }));

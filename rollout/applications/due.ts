@@ -73,7 +73,10 @@ export async function findRestart(
   // With the strategy Recreate, or a single pod of a StatefulSet, no old pod is left while the new ones fail.
   const isAwaited = stakes.changesCa && isBegun && notRolledOut(application) !== undefined;
   if (outdated.length === 0 && !isAwaited) return undefined;
-  return { application, files, stuck, isBegun, isVital: isAwaited || endangered(outdated, stakes).length > 0 };
+  const isAtRisk = endangered(outdated, stakes).length > 0;
+  // A pause is the time to restart such a workload by hand, and a later outage of an application must not stop scheduled updates.
+  const isVital = spec.tls?.pauseCAChange ? isAtRisk && !whyNotRolling(application) : isAtRisk || isAwaited;
+  return { application, files, stuck, isBegun, isVital };
 }
 
 /** Those of the outdated pods that may lose their access. */

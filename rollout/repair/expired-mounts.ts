@@ -1,5 +1,5 @@
-import { type Alias, certificateName } from "../../config";
-import { CERT_MANAGER, type MemberTls } from "../../manifests";
+import { type Alias, certificateName, heldSecretName } from "../../config";
+import { CERT_MANAGER, holdsServer, type MemberTls } from "../../manifests";
 import { ISSUED_FOR, refreshMounts } from "../certificates";
 import { demandSecretRights } from "../checks";
 import {
@@ -43,7 +43,7 @@ export type RenewalPhase = "before certificates" | "after certificates";
 
 /** Finds such Secrets. `known`: the result of `mountedSecrets`. */
 export async function expiredMounts(observation: KubeObservation, known?: Map<string, Alias>): Promise<ExpiredMount[]> {
-  const { cluster, lastTls } = observation;
+  const { cluster, lastTls, liveTls } = observation;
   if (!cluster.spec.tls) return [];
   const mounted = known ?? (await mountedSecrets(observation));
   const inspect = async ([secretName, alias]: [string, Alias]): Promise<ExpiredMount[]> => {
@@ -52,6 +52,8 @@ export async function expiredMounts(observation: KubeObservation, known?: Map<st
     const others = all.filter((each) => each !== secretName);
     if (others.length === 0) return [];
     const exists = (await cluster.secret(secretName)) !== undefined;
+    // `restoreHeld` asks the old CA first.
+    if (!exists && secretName === heldSecretName(cluster.spec) && holdsServer(cluster.spec, liveTls)) return [];
     if (exists && !(await hasExpired(cluster, secretName))) return [];
     if (await isRenewed(cluster, secretName, alias)) return [];
     const source = await sourceOf(observation, others);

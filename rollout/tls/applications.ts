@@ -19,6 +19,7 @@ import { comingWrite, type Write } from "../sources";
 import { beyond, type Trust } from "../x509";
 import { holdServer, replacesServerCa } from "./held-server";
 import { syncLeaves } from "./leaves";
+import { ISSUED_STEP } from "./steps";
 
 /** Only in the preview: refuses a change of the CA that a declared application would not survive, before anything changes. */
 export const checkApplications: KubeAction<Trust | undefined> = {
@@ -59,7 +60,9 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     const { spec } = planning.request;
     const { aliases } = classify(planning.previous, spec);
     const due = declaredWorkloads(spec).filter(({ alias }) => planning.did(holdServer) || aliases.includes(alias));
-    return { steps: planning.previous?.tls ? due.map((application) => restartStep({ application })) : [] };
+    if (!planning.previous?.tls || due.length === 0) return {};
+    const waits = spec.tls?.issuerRef ? [ISSUED_STEP] : [];
+    return { steps: [...waits, ...due.map((application) => restartStep({ application }))] };
   },
 
   async run(running, settled) {
@@ -94,12 +97,13 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
   const found = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(holdServer);
   const stakes: Stakes = { ...found, changesCa, drops: beyond(bundle, settled ?? bundle).length > 0 };
+  const getsNewCa = isReissued && (planning.did(holdServer) || classify(planning.previous, cluster.spec).issuerChanged);
   const restarts = applications.map(async (application) => {
     const writes = await Promise.all(application.leaves.map(writeOf));
     // Without a stamp, any write to the Secret counts as a new certificate.
     const seemsNew =
       writes.includes("metadata") && application.pods.some((pod) => !stampOf(cluster.spec, pod.annotations));
-    const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && isReissued);
+    const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && getsNewCa);
     return findRestart(cluster, application, stakes, getsNewFiles);
   });
   return (await Promise.all(restarts)).filter((each) => each !== undefined);

@@ -5,7 +5,7 @@ import { declaredWorkloads, readApplications, readsOurFiles } from "../applicati
 import { demandSecretRights } from "../checks";
 import { type Cluster, FatalError, type Observation, type PlanStep } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
-import { chainsTo, type Trust } from "../x509";
+import { beyond, chainsTo, type Trust } from "../x509";
 
 /*
  * The rolling restart that adds a CA also moves the members to a copy of their server certificate, and the one that drops the old
@@ -34,9 +34,14 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
   plan: async (planning, settled) => ({ result: await hasWaitingClients(planning, settled) }),
 
   async assume(planning, settled) {
-    const { spec } = planning.request;
-    const isAsked = declaredWorkloads(spec).length > 0 || spec.tls?.pauseCAChange === true;
-    return { result: isAsked && settled.pem !== (await planning.live()).bundle?.pem };
+    const {
+      previous,
+      request: { spec },
+    } = planning;
+    const { bundle } = await planning.live();
+    // Nobody can read the server certificate. A CA that is only added to `tls.trustedCAs` replaces none.
+    const replaces = beyond(bundle, settled).length > 0 || classify(previous, spec).issuerChanged;
+    return { result: declaredWorkloads(spec).length > 0 && beyond(settled, bundle).length > 0 && replaces };
   },
 
   run: hasWaitingClients,

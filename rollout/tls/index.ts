@@ -1,6 +1,7 @@
 export { checkApplications, restartApplications } from "./applications";
 export { learnCas, restoreBundle, setBundle } from "./bundle";
-export { isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
+export { restoreHeld } from "./deleted-held";
+export { dropHeldStep, holdServer, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
 export { keptTrust, renewHeld } from "./pause";
 export {
@@ -12,5 +13,5 @@ export {
   repairTrust,
   withUnknown,
 } from "./repair";
-export { SERVE_STEP } from "./steps";
+export { ISSUED_STEP, SERVE_STEP } from "./steps";
 export { planFinal, walkOntoBundle, walkOntoSecrets, walkToSpec } from "./walks";

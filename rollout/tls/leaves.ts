@@ -17,7 +17,7 @@ import type { KubePorts } from "../ports";
 import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
-import { dropHeldStep, holdServer, staysHeld } from "./held-server";
+import { dropHeldStep, holdServer, isHeld, staysHeld } from "./held-server";
 import { DROP_STEP, SERVE_STEP, SWEEP_STEP } from "./steps";
 
 /** Deletes the throwaway certificates that a killed update left behind. */
@@ -39,7 +39,8 @@ export const dropSecrets: KubeAction = {
 
   async plan(planning) {
     const { spec } = planning.cluster;
-    const coming = planning.did(holdServer) && !(await staysHeld(planning)) ? [heldSecretName(spec)] : [];
+    const isWritten = planning.did(holdServer) || isHeld((await planning.live()).observation);
+    const coming = isWritten && !(await staysHeld(planning)) ? [heldSecretName(spec)] : [];
     return { steps: dropSteps(spec, [...(await toDrop(planning)).map(({ secretName }) => secretName), ...coming]) };
   },
 

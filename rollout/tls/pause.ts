@@ -102,21 +102,25 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
 }
 
 /** The certificate of the spec is among them: after a revert, it has the old CA again. */
-async function existingLeaves({
+async function existingLeaves(update: Update<KubePorts>): Promise<SecretMaterial[]> {
+  const present = await serverLeaf(update.cluster, update.cluster.spec.tls!);
+  return [...(present ? [present] : []), ...(await formerLeaves(update))];
+}
+
+export async function formerLeaves({
   cluster,
   request: { formerTls, formerLeaf },
 }: Update<KubePorts>): Promise<SecretMaterial[]> {
   const name = formerTls?.secrets?.server;
   const given = name === undefined ? undefined : givenFiles(await cluster.get("v1", "Secret", name));
-  const all = [
-    await serverLeaf(cluster, cluster.spec.tls!),
-    formerLeaf,
-    given && "material" in given && given.material,
-  ];
+  const all = [formerLeaf, given && "material" in given && given.material];
   return all.filter((each) => typeof each === "object");
 }
 
-async function formerIssuer({ cluster: { ports, spec }, request }: Update<KubePorts>): Promise<IssuerRef | undefined> {
+export async function formerIssuer({
+  cluster: { ports, spec },
+  request,
+}: Update<KubePorts>): Promise<IssuerRef | undefined> {
   const [ref, present] = [request.formerTls, spec.tls].map((tls) => certificateOf(tls, "server")?.issuerRef);
   if (!ref || (ref.kind === present?.kind && ref.name === present.name)) return undefined;
   return (await ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup))?.ready ? ref : undefined;

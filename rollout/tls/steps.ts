@@ -52,3 +52,10 @@ export function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle
 function day(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
+
+/** Only for GitOps: an update waits without a step. */
+export const ISSUED_STEP: PlanStep = {
+  kind: "await-certificates",
+  effect: "none",
+  text: "wait until every Certificate is Ready",
+};

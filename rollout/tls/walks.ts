@@ -17,6 +17,7 @@ import {
 } from "../walk";
 import { beyond, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
+import { restoreHeld } from "./deleted-held";
 import { holdServer, isHeld, mustHold } from "./held-server";
 import { copyLeaves } from "./leaves";
 import { mountsFor, mountsWanted, runsTemplate, trustsAlready } from "./mounts";
@@ -76,6 +77,7 @@ export async function walkOntoBundle(update: Update, bundle: Trust, settled: Tru
   const holds = await update.do(mustHold, settled);
   const isInPlace = !mustMove && (!holds || (isHeld(observation) && runsTemplate(observation)));
   if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
+  await update.do(restoreHeld);
   if (holds && !isHeld(observation)) await update.do(holdServer);
   const tls = mounts.tls && admittingBoth(holds ? withHeldServer(spec, mounts.tls) : mounts.tls, spec);
   const offered = offeredDefaults(observation);

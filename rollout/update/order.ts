@@ -27,6 +27,7 @@ import {
   repairTrust,
   restartApplications,
   restoreBundle,
+  restoreHeld,
   serveLeaves,
   setBundle,
   staysHeld,
@@ -89,7 +90,10 @@ export async function widen(update: Update): Promise<Trust | undefined> {
   if (bundle) await update.do(setBundle, bundle);
   // Unusable leaves come first: a member that restarts now could not connect to any other.
   if (found?.blocked !== undefined) return settled;
-  if (found?.repair) await update.do(repairTrust, found.repair);
+  if (found?.repair) {
+    await update.do(restoreHeld);
+    await update.do(repairTrust, found.repair);
+  }
   if (settled && bundle) await walkOntoBundle(update, bundle, settled);
   return settled;
 }
@@ -102,6 +106,7 @@ export async function settle(update: Update, settled: Trust | undefined, renewed
   await update.do(sweepProbes);
   const isNew = (await update.do(syncLeaves, settled)) || renewed;
   if (!(await hasWorkload(update, settled)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return;
+  await update.do(restoreHeld);
   await operate(update, ORDER.data);
   // A new cluster whose restore was called off begins again.
   if (!(await hasWorkload(update, settled))) return;

@@ -1,6 +1,7 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
 import { renderTrustBundle } from "../../manifests";
 import type { Action, Planned, Script, State } from "../action";
+import { dropHeldStep, holdServer, ISSUED_STEP } from "../tls";
 import { notesWithoutLeader } from "../walk";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
 import { OPERATIONS, settle, widen } from "./order";
@@ -36,6 +37,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   const settled = to.tls && (await widen(outline));
   applyCertificates(stages);
   await settle(outline, settled);
+  if (outline.did(holdServer)) stages.tell(dropHeldStep(to));
   // Nobody knows which member leads.
   return { stages: stages.all, notes: notesWithoutLeader(outline.findings) };
 }
@@ -73,8 +75,7 @@ function applyCertificates(script: Script): void {
   script.begin("certificates");
   script.apply({ certificates });
   // The members' Secrets must exist before the next template mounts them.
-  if (!script.from.tls)
-    script.tell({ kind: "await-certificates", effect: "none", text: "wait until every Certificate is Ready" });
+  if (!script.from.tls) script.tell(ISSUED_STEP);
 }
 
 /** Pulumi writes these Secrets if cert-manager does not. */

@@ -2,6 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
 import { trustRevision } from "../../manifests";
 import { textsOf } from "../../rollout";
+import { walkText } from "../../synth/instructions";
 import { planWalk, type WalkStage } from "../../synth/walk";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../world";
 import { authority } from "../world/leaves";
@@ -103,4 +104,56 @@ test("while members are restarted, the trust bundle keeps what they have mounted
   expect(keys.map((each) => [...each].sort())).toEqual(
     [[old, both], [old, both], [old, both, next], [next]].map((each) => [...each].sort()),
   );
+});
+
+describe("with a declared application", () => {
+  const declared = (name: string, more = {}): EtcdSpec =>
+    tlsSpec(3, {
+      tls: { issuerRef: { name, kind: "Issuer" }, clients: [{ name: "shop", restart: ["deployment/shop"] }], ...more },
+    });
+  const cas = { from: ca("ca-a"), to: ca("ca-b") };
+
+  test("members keep their old server certificate until it has restarted with its new one", async () => {
+    const walk = await planWalk(declared("ca-a"), declared("ca-b"), cas);
+    const others = (steps: WalkStage["after"]): string[] =>
+      steps.map(({ kind }) => kind).filter((kind) => !["restart", "move-leader"].includes(kind));
+    const applied = (objects: unknown): string =>
+      JSON.stringify(objects).includes("db-server-held") ? "apply with the copy" : "apply";
+    expect(
+      walk.stages.map(({ folder, before, objects, after }) => [
+        folder,
+        ...others(before),
+        applied(objects),
+        ...others(after),
+      ]),
+    ).toEqual([
+      ["1-trust", "apply", "hold-server"],
+      ["2-widen", "apply with the copy"],
+      [
+        "3-certificates",
+        "apply with the copy",
+        "await-certificates",
+        "restart-application",
+        "release-server",
+        "await-serving",
+      ],
+      ["4-settle", "apply", "drop-held"],
+      ["5-settled", "apply"],
+    ]);
+    expect(walkText(walk)).toMatch(/of Secret db-server-cert.*rollout restart.*delete secret db-server-held/s);
+  });
+
+  test("a further trusted CA does not restart it", async () => {
+    const to = declared("ca-a", { trustedCAs: [{ pem: cas.to }] });
+    const { stages } = await planWalk(declared("ca-a"), to, { ...cas, to: cas.from + cas.to });
+    expect(stepsOf(stages).join()).not.toMatch(/held|application/);
+  });
+
+  test("the pause is refused on either side, and without a walk", async () => {
+    const paused = declared("ca-b", { pauseCAChange: true });
+    const refusal = /tls.pauseCAChange.*works only with `pulumi up`/s;
+    await expect(planWalk(declared("ca-a"), paused, cas)).rejects.toThrow(refusal);
+    await expect(planWalk(paused, declared("ca-b"), cas)).rejects.toThrow(refusal);
+    expect(() => settledObjects(paused, cas.to)).toThrow(refusal);
+  });
 });

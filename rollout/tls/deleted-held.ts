@@ -1,0 +1,66 @@
+import { certificateOf, type EtcdSpec, heldSecretName } from "../../config";
+import type { KubeAction, Update } from "../action";
+import { FatalError, failedStep, type PlanStep } from "../cluster";
+import type { KubePorts, SecretMaterial } from "../ports";
+import { issueOnce } from "../sources";
+import { isAccepted } from "../x509";
+import { isHeld, serverLeaf, writeHeld } from "./held-server";
+import { formerIssuer, formerLeaves } from "./pause";
+
+/** No member starts without the copy of the old server certificate. If it was deleted, the old CA is asked for another. */
+export const restoreHeld: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  assume: async () => ({}),
+
+  async plan(planning) {
+    const isPlanned = planning.partsOf(restoreHeld).some(({ mends }) => mends);
+    if (isPlanned || !(await isDeleted(planning))) return {};
+    const { spec, formerLeaf } = planning.request;
+    const hasOldCa = formerLeaf || (await formerLeaves(planning)).length > 0 || (await formerIssuer(planning));
+    return { steps: [restoreStep(spec)], mends: true, warnings: hasOldCa ? [] : [withoutOldCa(spec)] };
+  },
+
+  async run(running) {
+    if (!(await isDeleted(running))) return;
+    const { cluster, journal, previous } = running;
+    const { spec, ports } = cluster;
+    const { bundle } = await running.look();
+    const isUsable = (material: SecretMaterial | undefined): boolean =>
+      material !== undefined && isAccepted(material.certificate, [bundle?.pem ?? ""], ports.clock.now());
+    const old = (await ofOldCa(running)).find(isUsable);
+    const others = await Promise.all([previous?.tls, spec.tls].map((tls) => tls && serverLeaf(cluster, tls)));
+    const material = old ?? others.find(isUsable);
+    if (!material)
+      throw new FatalError(
+        `Secret ${spec.namespace}/${heldSecretName(spec)} was deleted, and there is no valid server certificate to copy. Create it with one, and run the update again`,
+      );
+    if (!old) ports.report.warn?.(withoutOldCa(spec));
+    await writeHeld(cluster, material);
+    journal.note(restoreStep(spec), "", "CertificateSynced");
+  },
+};
+
+async function isDeleted(update: Update): Promise<boolean> {
+  const { cluster } = update;
+  if (!cluster.spec.tls || !isHeld((await update.live()).observation)) return false;
+  return (await cluster.secret(heldSecretName(cluster.spec))) === undefined;
+}
+
+async function ofOldCa(update: Update<KubePorts>): Promise<SecretMaterial[]> {
+  const { cluster } = update;
+  const issuerRef = await formerIssuer(update);
+  if (!issuerRef) return formerLeaves(update);
+  const issued = await issueOnce(cluster, { ...certificateOf(cluster.spec.tls, "server")!, issuerRef }).catch(
+    failedStep,
+  );
+  return issued instanceof Error ? [] : [issued];
+}
+
+function restoreStep(spec: EtcdSpec): PlanStep {
+  return { kind: "renew-held", effect: "none", text: `write Secret ${heldSecretName(spec)} again, which was deleted` };
+}
+
+function withoutOldCa(spec: EtcdSpec): string {
+  return `Secret ${heldSecretName(spec)} was deleted, and the old CA issues no other server certificate. Members get the present one, so clients that do not trust its CA lose access`;
+}

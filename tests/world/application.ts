@@ -171,7 +171,8 @@ export class Application {
   podObject(pod: ClientPod): KubeObject {
     const { name, uid, template, process } = pod;
     const [kind, hash] = [kindOf(this.shape), `h${this.templates.indexOf(template)}`];
-    const owner = kind === "Deployment" ? { kind: "ReplicaSet", name: `${this.name}-${hash}` } : { kind, name: this.name };
+    const owner =
+      kind === "Deployment" ? { kind: "ReplicaSet", name: `${this.name}-${hash}` } : { kind, name: this.name };
     const metadata = {
       ...template.metadata,
       name,

@@ -173,7 +173,12 @@ export const clientSchedule: fc.Arbitrary<ClientSchedule> = fc
     pauses: fc.constantFrom(false, false, true),
     revert: fc.boolean(),
     wavering: fc.boolean(),
-    habits: fc.constantFrom<Habits | undefined>(undefined, { datesBackHours: 24 }, { slowMs: 30_000 }, { gives: "a chain" }),
+    habits: fc.constantFrom<Habits | undefined>(
+      undefined,
+      { datesBackHours: 24 },
+      { slowMs: 30_000 },
+      { gives: "a chain" },
+    ),
     durations,
     faults: fc.array(fault, { minLength: 1, maxLength: 7 }),
   })

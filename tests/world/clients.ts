@@ -45,12 +45,12 @@ export class Clients {
     found?.application[what](found.pod);
   }
 
-breakOne(choice: number, ms: number): void {
-const application = this.applications[choice % this.applications.length];
-if (!application) return;
-application.isBroken = true;
-this.world.timeline.after(ms, () => application.mend());
-}
+  breakOne(choice: number, ms: number): void {
+    const application = this.applications[choice % this.applications.length];
+    if (!application) return;
+    application.isBroken = true;
+    this.world.timeline.after(ms, () => application.mend());
+  }
 
   /** The handshakes that would fail now; none if nothing has changed since the last call. */
   newRefusals(): string[] {

@@ -123,15 +123,15 @@ export class Disturbances {
       case "object-deleted":
         world.people.deleteObject(choice);
         break;
-case "application-crash":
-world.clients.hit("crash", choice);
-break;
-case "application-evicted":
-world.clients.hit("evict", choice);
-break;
-case "application-unready":
-world.clients.breakOne(choice, 5000 * choice);
-break;
+      case "application-crash":
+        world.clients.hit("crash", choice);
+        break;
+      case "application-evicted":
+        world.clients.hit("evict", choice);
+        break;
+      case "application-unready":
+        world.clients.breakOne(choice, 5000 * choice);
+        break;
       case "clock-set":
         world.clockOffset = (choice % 2 === 0 ? 1 : -1) * CLOCK_OFF_MS[choice % CLOCK_OFF_MS.length]!;
         break;

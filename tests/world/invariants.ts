@@ -75,7 +75,7 @@ export class Invariants {
     this.checkAcknowledged();
     this.copies.check();
     this.checkLeaves();
-for (const refusal of world.clients.newRefusals()) this.fail(refusal);
+    for (const refusal of world.clients.newRefusals()) this.fail(refusal);
     if (world.raft.members.length === 1 || !this.stagesChanged()) return;
     this.checkNeighbours();
     this.checkTemplate();

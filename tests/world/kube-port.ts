@@ -52,9 +52,9 @@ export class SimulatedKube implements KubePort {
   async apply(object: KubeObject, options: ApplyOptions = {}) {
     if (options.dryRun) return frozen(object);
     const { kind } = object;
-const application = this.world.clients.find(kind, object.metadata.name);
-if (application) application.change({ ...application.template, ...(object.spec as { template: object }).template });
-else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
+    const application = this.world.clients.find(kind, object.metadata.name);
+    if (application) application.change({ ...application.template, ...(object.spec as { template: object }).template });
+    else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
     else if (options.fieldManager === "pulumi-etcd-replacement")
       this.world.workload!.record(options.fieldManager, object);
     else if (options.fieldManager === "pulumi-etcd-migration") this.migrate(options.fieldManager, object);
@@ -137,8 +137,8 @@ else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
     }
     if (kind === "PersistentVolumeClaim")
       return this.world.surroundings.get(`${kind}/${name}`) ?? this.claim(kind, name);
-if (["Deployment", "StatefulSet", "DaemonSet"].includes(kind) && ![this.world.spec.name, OLD].includes(name))
-return this.world.clients.find(kind, name)?.object();
+    if (["Deployment", "StatefulSet", "DaemonSet"].includes(kind) && ![this.world.spec.name, OLD].includes(name))
+      return this.world.clients.find(kind, name)?.object();
     if (kind === workload?.object.kind) return workload.object;
     throw new Error(`the simulated world knows no ${kind}`);
   }
@@ -164,7 +164,7 @@ return this.world.clients.find(kind, name)?.object();
       return [
         ...this.world.pods.map((pod) => podObject(pod, namespace ?? "")),
         ...this.world.otherPods,
-...this.world.clients.podObjects(),
+        ...this.world.clients.podObjects(),
         ...this.world.jobs.pods(),
       ];
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
@@ -211,9 +211,9 @@ return this.world.clients.find(kind, name)?.object();
   }
 
   async evict(_namespace: string, name: string, uid: string) {
-const client = this.world.clients.pods.find(({ pod }) => pod.uid === uid);
-client?.application.evict(client.pod);
-if (client) return "evicted" as const;
+    const client = this.world.clients.pods.find(({ pod }) => pod.uid === uid);
+    client?.application.evict(client.pod);
+    if (client) return "evicted" as const;
     const pod = this.world.pods.find((candidate) => candidate.name === name && candidate.uid === uid);
     if (!pod) return "gone" as const;
     if (pod.phase === "terminating") return "evicted" as const;
@@ -244,8 +244,8 @@ if (client) return "evicted" as const;
   async annotatePod(_namespace: string, name: string) {
     const pod = this.world.pods.find((candidate) => candidate.name === name);
     if (pod) this.world.timeline.after(200, () => this.world.kubelet.refreshFiles(pod));
-const client = this.world.clients.pods.find((each) => each.pod.name === name);
-if (client) this.world.timeline.after(200, () => client.application.refreshFiles(client.pod));
+    const client = this.world.clients.pods.find((each) => each.pod.name === name);
+    if (client) this.world.timeline.after(200, () => client.application.refreshFiles(client.pod));
   }
 
   async configMapData(_namespace: string, name: string) {

@@ -58,7 +58,7 @@ export class Kubelet {
   /** For a while the kubelet sees the Secrets and ConfigMaps that it watches as they are now. */
   lag(ms: number): void {
     const pods = [...this.world.pods, ...this.world.clients.pods.map(({ pod }) => pod)];
-const watched = new Set(pods.flatMap((pod) => secretsOf(pod.template)));
+    const watched = new Set(pods.flatMap((pod) => secretsOf(pod.template)));
     const secrets = [...this.world.certManager.secrets].filter(([name]) => watched.has(name));
     this.stale = { secrets: new Map(secrets), configMaps: new Map(this.world.configMaps) };
     this.staleUntil = this.world.now() + ms;

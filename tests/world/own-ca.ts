@@ -22,6 +22,7 @@ interface Made<T> {
 export class OwnCa {
   private readonly cas = new Map<number, Made<Authority>>();
   private readonly leaves = new Map<LeafAlias, Made<SecretMaterial>>();
+  private held: Made<SecretMaterial> | undefined;
   private due: Authority | undefined;
   /** No two CAs of one cluster have the same key, and no two leaves the same serial. */
   private count = 0;
@@ -75,9 +76,24 @@ export class OwnCa {
     return this.knownLeaves(tls)!;
   }
 
+  /** A server certificate of the CA from before a pause; absent in a preview while it would have to be made. */
+  formerLeaf(former: TlsSpec, tls: TlsSpec, dryRun: boolean): SecretMaterial | undefined {
+    const { commonName, duration, renewBefore = "0h" } = certificateOf(former, "server")!;
+    const { dnsNames, ipAddresses } = certificateOf(tls, "server")!;
+    const wish = { commonName, duration, dnsNames, ipAddresses };
+    const inputs = JSON.stringify([wish, tls.rotate]);
+    const soon = this.now() + hoursOf(renewBefore) * 3_600_000;
+    if (this.held?.inputs === inputs && isInTime(this.held.made.certificate, soon)) return this.held.made;
+    if (dryRun) return undefined;
+    this.held = { inputs, made: issue(this.caOf(former.ca!)!, wish, ++this.count, this.now()) };
+    return this.held.made;
+  }
+
   /** At the end of an update: what the program no longer declares. */
-  forget(tls: TlsSpec | undefined): void {
-    for (const generation of this.cas.keys()) if (generation !== tls?.ca?.generation) this.cas.delete(generation);
+  forget(tls: TlsSpec | undefined, former?: TlsSpec): void {
+    const kept = [tls, former].map((each) => each?.ca?.generation);
+    if (!former) this.held = undefined;
+    for (const generation of this.cas.keys()) if (!kept.includes(generation)) this.cas.delete(generation);
     if (!tls?.ca) this.leaves.clear();
   }
 

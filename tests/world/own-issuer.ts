@@ -37,8 +37,9 @@ export async function declareIssuer(run, ports, spec, known) {
   known.set(name, "created");
 }
 
-export async function dropIssuers(ports, spec, known) {
-  for (const name of [...known.keys()].filter((each) => each !== spec.tls?.issuerRef?.name)) {
+export async function dropIssuers(ports, spec, known, former) {
+  const kept = [spec.tls, former].map((tls) => tls?.issuerRef?.name);
+  for (const name of [...known.keys()].filter((each) => !kept.includes(each))) {
     known.set(name, "deleting");
     await ports.kube.delete("cert-manager.io/v1", "Issuer", spec.namespace, name);
     known.delete(name);

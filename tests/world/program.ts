@@ -46,6 +46,12 @@ export class State {
     return spec && declaredSpec(spec);
   }
 
+  /** During a pause, the program goes on declaring the CA of these settings. */
+  formerTls({ tls }: EtcdSpec): EtcdSpec["tls"] {
+    const { spec } = this.dynamic.outputs("rollout") ?? {};
+    return tls?.pauseCAChange ? (spec?.pausedFrom ?? spec?.tls) : undefined;
+  }
+
   get trust(): { settled: string } | undefined {
     return this.dynamic.outputs("trustBundle") as { settled: string } | undefined;
   }
@@ -78,11 +84,12 @@ export interface UpdateResult {
 export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<UpdateResult> {
   const shown = await preview(ports, spec, state);
   const update = new Deployment(ports, state.dynamic, false);
+  const former = state.formerTls(spec);
   await declareCluster(update, ports, spec, state);
   await dropCertificates(ports, spec, state);
-  await dropIssuers(ports, spec, state.issuers);
+  await dropIssuers(ports, spec, state.issuers, former);
   await update.deleteOthers();
-  state.ownCa.forget(spec.tls);
+  state.ownCa.forget(spec.tls, former);
   const recorded = (["trustBundle", "rollout"] as const).flatMap((kind) => update.changed.get(kind)?.steps ?? []);
   const outcome = { restarts: update.changed.get("rollout")?.restarts ?? [] };
   return { planned: shown.planned, preview: shown, warnings: update.warnings, recorded, outcome };
@@ -109,9 +116,16 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const ca = tls?.ca && (run.dryRun ? (state.ownCa.known(tls) ?? UNKNOWN) : state.ownCa.makeCa(tls));
   const caKey = run.dryRun && tls?.ca ? (state.ownCa.knownKey(tls) ?? UNKNOWN) : undefined;
   await declareIssuer(run, ports, spec, state.issuers);
+  const former = state.formerTls(spec);
+  if (former?.issuer && former.issuerRef!.name !== tls!.issuerRef?.name)
+    await declareIssuer(run, ports, { ...spec, tls: former }, state.issuers);
+  const paused = former?.ca &&
+    former.ca.generation !== tls!.ca?.generation && {
+      formerLeaf: state.ownCa.formerLeaf(former, tls!, run.dryRun) ?? UNKNOWN,
+    };
   const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
-  const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves });
+  const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves, ...paused });
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };

@@ -248,11 +248,13 @@ export class Scenario {
     const stage = finalStage(spec);
     const bundle = spec.tls && bundleOf(this.world.configMaps.get(trustBundleName(spec)));
     const walked = this.state.dynamic.outputs("rollout")?.spec;
-const defaults = walked?.podDefaults;
-const isPaused = spec.tls?.pauseCAChange;
+    const defaults = walked?.podDefaults;
+    const isPaused = spec.tls?.pauseCAChange;
     const template = { stage, defaults, ...(bundle && { trustRevision: trustRevision(bundle) }) };
     const { storage = spec.storage } = this.state;
-    const wanted = renderWorkload({ ...(isPaused ? mountedSpec(spec, walked) : spec), storage }, template, { owner: OWNER });
+    const wanted = renderWorkload({ ...(isPaused ? mountedSpec(spec, walked) : spec), storage }, template, {
+      owner: OWNER,
+    });
     const fail = (what: string) => this.invariants.fail(`after success ${what}`);
     if (!same(workload?.applied, wanted)) fail("the workload was not applied as it was rendered");
     if (!workload?.edited && !same(workload?.own(), wanted)) fail("the workload is not what was rendered");
@@ -282,7 +284,7 @@ const isPaused = spec.tls?.pauseCAChange;
       if (this.world.volumes.isHeld(ordinal)) fail(`the volume of db-${ordinal} could not be deleted any more`);
     }
     this.checkVersions(spec, fail);
-if (!isPaused) this.checkCertificates(spec, fail);
+    if (!isPaused) this.checkCertificates(spec, fail);
   }
 
   /** Every member runs the release that was asked for, and the cluster has come to it. */

@@ -1,4 +1,4 @@
-import type { TlsSpec } from "../../config";
+import type { PemLeaf, TlsSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   Cluster,
@@ -41,6 +41,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
    * Fingerprints of the certificates that cert-manager does not issue. A preview does not know those that are reissued.
    */
   leaves?: Record<string, string> | string;
+  /** During a pause: a server certificate of the former `tls.ca`. A Pulumi secret. */
+  formerLeaf?: PemLeaf;
   /** Found by `check`, as are the fields below: the plan of the rollout. */
   plan?: string[];
   operation?: LastOperation["operation"];
@@ -143,6 +145,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     previousOfFirstHalf: trustOf(news)?.previous,
     leaves: typeof leaves === "string" ? {} : leaves,
     formerTls: formerTlsOf(olds),
+    formerLeaf: isUnknown(news.formerLeaf) ? "unknown" : (news.formerLeaf ?? undefined),
     renewed: leaves !== undefined && !same(olds.leaves, leaves),
   };
 }

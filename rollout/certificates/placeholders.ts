@@ -1,8 +1,8 @@
 import { certificateName, certificateOf, type EtcdSpec, heldSecretName, ownCertificates } from "../../config";
-import { labels } from "../../manifests";
+import { CERT_MANAGER, labels } from "../../manifests";
 import { instanceOf, type KubeCluster, MADE_FOR, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
-import type { CertificateSecret } from "./release";
+import { type CertificateSecret, isForClient } from "./release";
 import { ISSUED_FOR } from "./status";
 
 /** The Secrets of the spec that the members do not mount yet, each with the Secret that they mount instead. */
@@ -52,7 +52,8 @@ export async function writePlaceholders(observation: Observation): Promise<void>
 /**
  * Secrets that an update made for another source of certificates, before it was killed and the config was reverted or
  * changed: placeholders, and leaves that Pulumi's state does not have. Pulumi itself deletes the Secrets of the last
- * spec, and cert-manager's own. The copy of the old server certificate is among them, even while members serve it.
+ * spec, and cert-manager's own. The copy of the old server certificate is among them, even while members serve it,
+ * and so are the former Secrets of clients that a pause has kept.
  */
 export async function unusedSecrets(
   { ports, spec }: KubeCluster,
@@ -67,11 +68,23 @@ export async function unusedSecrets(
   const found = await Promise.all(
     components.map((component) => ports.kube.list("v1", "Secret", namespace, selectorOf(labels(spec, component)))),
   );
-  return found.flat().flatMap(({ metadata: { name, annotations = {} } }) => {
-    const certificateName = annotations[MADE_FOR];
-    if (used.includes(name) || certificateName === undefined || annotations[ISSUED_FOR]) return [];
-    return [{ namespace, secretName: name, certificateName, ...instanceOf(annotations) }];
-  });
+  const isHeld = found.flat().some(({ metadata }) => metadata.name === heldSecretName(spec));
+  const isLeftByPause = async (name: string, secretName: string): Promise<boolean> => {
+    if (!isHeld || !isForClient(spec, name)) return false;
+    const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name);
+    return (certificate?.spec as { secretName?: string } | undefined)?.secretName !== secretName;
+  };
+  // The copy comes last: after a kill, it still tells of the pause.
+  const unused = found
+    .flat()
+    .reverse()
+    .map(async ({ metadata: { name, annotations = {} } }) => {
+      const certificateName = annotations[ISSUED_FOR] || annotations[MADE_FOR];
+      if (used.includes(name) || certificateName === undefined) return [];
+      if (annotations[ISSUED_FOR] && !(await isLeftByPause(certificateName, name))) return [];
+      return [{ namespace, secretName: name, certificateName, ...instanceOf(annotations) }];
+    });
+  return (await Promise.all(unused)).flat();
 }
 
 function selectorOf(wanted: Record<string, string>): string {

@@ -37,8 +37,23 @@ export async function releaseSecret(
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
   if (!secret || madeFor(secret) !== certificateName) return;
   if (await belongsToOtherInstance(ports, { kind: "Secret", namespace, name: secretName }, instance)) return;
+  if (await outlastsPause(ports, namespace, secret)) return;
   await untilUnmounted(ports, namespace, `Secret ${secretName}`, ({ secrets }) => secrets.includes(secretName));
   await ports.kube.delete("v1", "Secret", namespace, secretName);
+}
+
+/** Clients move to the Secrets of another source during a pause, and must be able to start until then. Its end deletes these. */
+async function outlastsPause(ports: KubePorts, namespace: string, secret: KubeObject): Promise<boolean> {
+  const name = secret.metadata.labels?.["app.kubernetes.io/instance"];
+  if (name === undefined || !isForClient({ name }, madeFor(secret))) return false;
+  const holding = await podsMounting(ports, namespace, [heldSecretName({ name })]);
+  if (holding.every(isTerminating)) return false;
+  return (await podsMounting(ports, namespace, [secret.metadata.name])).length > 0;
+}
+
+/** Whether it is the name of the cluster's client certificate, or of one of `tls.clients`. */
+export function isForClient({ name }: Pick<EtcdSpec, "name">, certificate = ""): boolean {
+  return certificate.startsWith(`${name}-client-`);
 }
 
 /**

@@ -54,8 +54,7 @@ export const dropSecrets: KubeAction = {
 };
 
 async function toDrop(update: Update<KubePorts>): Promise<CertificateSecret[]> {
-  const kept = (await staysHeld(update)) && heldSecretName(update.cluster.spec);
-  return (await unusedSecrets(update.cluster, update.previous)).filter(({ secretName }) => secretName !== kept);
+  return (await staysHeld(update)) ? [] : unusedSecrets(update.cluster, update.previous);
 }
 
 function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {

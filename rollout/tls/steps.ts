@@ -19,7 +19,7 @@ export const SWEEP_STEP: PlanStep = {
 export const DROP_STEP: PlanStep = {
   kind: "delete-secrets",
   effect: "none",
-  text: "delete the Secrets that an interrupted update made and no member needs",
+  text: "delete the Secrets that an earlier update made and no member needs",
 };
 
 /** Note of a preview that cannot see the issuer's CA. */

@@ -48,7 +48,7 @@ describe("unused placeholders", () => {
     const spec = tlsSpec();
     const request = { spec, owner: OWNER, settled: scenario.state.trust!.settled };
     const { plan } = await scenario.faults.run((ports) => previewRollout(ports, request, spec));
-    expect(plan).toEqual(["delete the Secrets that an interrupted update made and no member needs"]);
+    expect(plan).toEqual(["delete the Secrets that an earlier update made and no member needs"]);
     const { steps } = await scenario.faults.run((ports) => carryOut(ports, request, spec));
     expect(steps).toEqual(plan);
     expect(placeholders(scenario)).toEqual([]);

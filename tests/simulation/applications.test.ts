@@ -1,0 +1,135 @@
+import "../world/quick";
+import fc from "fast-check";
+import { Tally } from "../world";
+import { SHAPES } from "../world/application";
+import { CLIENT_CHANGES, ClientStory, clientSchedule } from "../world/client-story";
+import { refresh } from "../world/program";
+import { report, searchParameters } from "../world/search";
+
+const NEW_CA = "another issuer";
+const begin = (change = NEW_CA): Promise<ClientStory> => ClientStory.begin({ change, shapes: ["Deployment"] });
+const restarting = (...restart: string[]) => ({ clients: [{ name: "app0", restart }] });
+
+test.each(Object.keys(CLIENT_CHANGES).filter((change) => !CLIENT_CHANGES[change]!.needsPause))(
+  "%s restarts each application once",
+  async (change) => {
+    const story = await ClientStory.begin({ change, shapes: [...SHAPES], habits: { datesBackHours: 24 } });
+    await story.step(story.spec("to"));
+    expect(story.restarts).toEqual({ members: story.transition.keepsCa ? 0 : 6, applications: [1, 1, 1, 1] });
+  },
+);
+
+test("the check can fail: an application that is not declared is cut off", async () => {
+  const story = await begin();
+  await story.once(story.spec("to", { clients: [{ name: "app0" }] }));
+  expect(() => story.verify()).toThrow(/app0-0 refuses the certificate of db-.*refuses the certificate of app0-0/s);
+});
+
+test("declaring an application or the pause restarts nothing", async () => {
+  const story = await begin();
+  for (const tls of [{ clients: [{ name: "app0" }] }, {}, { pauseCAChange: true }, {}])
+    await story.step(story.spec("from", tls));
+  expect(story.restarts).toEqual({ members: 0, applications: [0] });
+});
+
+describe.each(SHAPES)("an application that does not become ready (%s)", (shape) => {
+  async function stopped(): Promise<ClientStory> {
+    const story = await ClientStory.begin({ change: NEW_CA, shapes: [shape] });
+    story.world.clients.applications[0]!.isBroken = true;
+    await expect(story.once(story.spec("to"))).rejects.toThrow(/is not ready.*still trust the old and the new CA/);
+    expect(story.restarts).toEqual({ members: 3, applications: [1] });
+    return story;
+  }
+
+  test("stops every update until it is ready", async () => {
+    const story = await stopped();
+    await expect(story.once(story.spec("to"))).rejects.toThrow("is not ready");
+    story.world.clients.applications[0]!.mend();
+    story.world.timeline.advance(30_000);
+    await story.step(story.spec("to"));
+    expect(story.restarts).toEqual({ members: 6, applications: [1] });
+  });
+
+  test.each([false, true])("lets a revert go back (stays broken: %s)", async (isBroken) => {
+    const story = await stopped();
+    story.world.clients.applications[0]!.isBroken = isBroken;
+    const { planned, recorded } = await story.once(story.spec("from"));
+    // The preview cannot tell whether Pulumi or the engine will put the Certificates back.
+    expect(recorded).toEqual(planned.filter((step) => !/^(restore|reissue) Certificate/.test(step)));
+    story.checkReached(story.spec("from"));
+    await story.checkQuiet(story.spec("from"), 1);
+    story.verify();
+    expect(story.restarts).toEqual({ members: 6, applications: [2] });
+  });
+});
+
+test("trustHoldsUntil counts the certificate that an application has loaded", async () => {
+  const story = await begin();
+  const { world, state } = story;
+  const start = world.now();
+  const daysLeft = (): number =>
+    Math.round((Date.parse(state.dynamic.outputs("membership")!.trustHoldsUntil) - start) / 86_400_000);
+  expect(daysLeft()).toBe(90);
+  world.passTime(65);
+  await story.faults.run((ports) => refresh(ports, state));
+  expect(daysLeft()).toBe(90);
+  await story.step(story.spec("from"));
+  expect(daysLeft()).toBe(150);
+});
+
+test.each(["renewal", "a CA renewed with its key"])(
+  "regular updates keep an application connected for over a year after %s",
+  async (change) => {
+    const story = await begin(change);
+    story.world.certManager.issuers.get("Issuer/ca-a")!.habits = { keepsKey: true };
+    for (let days = 0; days < 400; days += 25) {
+      await story.step(story.spec("from"));
+      story.world.passTime(25);
+    }
+    expect(story.restarts.applications[0]).toBeLessThanOrEqual(9);
+  },
+);
+
+describe("the preview", () => {
+  test("warns of a workload that does not exist, and goes on", async () => {
+    const story = await begin();
+    const { preview } = await story.step(story.spec("to", restarting("deployment/app0", "daemonset/later")));
+    expect(preview.warnings.join()).toMatch(/daemonset\/later.*does not exist/s);
+  });
+
+  test("refuses a new CA with a misspelt name", async () => {
+    const story = await begin();
+    await expect(story.once(story.spec("to", restarting("deployment/ap0")))).rejects.toThrow(
+      "Did you mean `deployment/app0`",
+    );
+    story.verify();
+  });
+
+  test("refuses a missing permission", async () => {
+    const story = await begin();
+    story.world.forbidden.add("patch deployments");
+    await expect(story.once(story.spec("to"))).rejects.toThrow(/patch.*deployments/);
+    story.verify();
+  });
+
+  test("refuses a new CA with OnDelete, and only warns for a rotation", async () => {
+    const story = await ClientStory.begin({ change: NEW_CA, shapes: ["StatefulSet"] });
+    story.world.clients.applications[0]!.settings = { updateStrategy: { type: "OnDelete" } };
+    await expect(story.once(story.spec("to"))).rejects.toThrow("its update strategy is OnDelete");
+    const { preview } = await story.step(story.spec("from", { rotate: "1" }));
+    expect(preview.warnings.join()).toContain("OnDelete");
+    expect(story.restarts).toEqual({ members: 0, applications: [0] });
+  });
+});
+
+test("a declared application can always connect, under faults", async () => {
+  const tally = new Tally("applications");
+  const property = fc.asyncProperty(clientSchedule, async (drawn) => {
+    const story = await (await ClientStory.begin(drawn)).live();
+    tally.add(story, { change: `applications: ${drawn.change}`, replicas: story.world.replicas });
+    story.verify();
+  });
+  const details = await fc.check(property, searchParameters(40));
+  tally.write();
+  if (details.failed) throw new Error(report("applications", details, [JSON.stringify(details.counterexample?.[0])]));
+}, 3_600_000);

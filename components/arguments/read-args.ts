@@ -77,12 +77,13 @@ export function refuseDeciding(
 /** The part of `tls` that decides which resources exist, for `Reader.decidingOnly`. */
 export function decidingTls({ tls }: Args): Args {
   if (tls === undefined || tls === null) return {};
-  const { ca, secrets, issuer, issuerRef, certificates, clients, rotate } = tls as Args;
+  const { ca, secrets, issuer, issuerRef, certificates, clients, rotate, pauseCAChange } = tls as Args;
   const made = (certificates ?? []) as Args[];
   return {
     tls: {
       ...(ca !== undefined && { ca }),
       ...(rotate !== undefined && { rotate }),
+      ...(pauseCAChange !== undefined && { pauseCAChange }),
       ...(secrets !== undefined && {
         secrets: Object.fromEntries(
           Object.entries(secrets as Args).map(([alias, name]) => [alias, name == null ? name : "secret"]),

@@ -7,6 +7,7 @@ import {
   type LeafAlias,
   type LeafSpec,
   ownCertificates,
+  type PemLeaf,
   type SubjectSpec,
   type TlsSpec,
 } from "../../config";
@@ -71,6 +72,19 @@ export class OwnCa {
     );
   }
 
+  /** Declares the CA from before a paused change. Returns a server certificate of it, as a secret. */
+  static former(
+    name: string,
+    ca: CaSpec,
+    opts: pulumi.CustomResourceOptions,
+    server: pulumi.Input<LeafSpec>,
+    rotate: string | undefined,
+  ): pulumi.Output<PemLeaf> {
+    const own = new OwnCa(name, { certificates: [] }, ca, opts, () => server);
+    const { certificate, key } = own.#leaf(`${name}-server-held-${ca.generation}`, "server", server, rotate);
+    return pulumi.secret({ certificate, key });
+  }
+
   #leaf(title: string, alias: LeafAlias, spec: pulumi.Input<LeafSpec>, rotate: string | undefined): OwnLeaf {
     const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
     // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
@@ -127,7 +141,7 @@ function lifetime({ duration, renewBefore }: Pick<CaSpec, "duration" | "renewBef
   return { validityPeriodHours: hoursOf(duration), earlyRenewalHours: hoursOf(renewBefore) };
 }
 
-function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
+export function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
   switch (algorithm) {
     case "RSA":
       return { algorithm, rsaBits: size };
@@ -138,7 +152,7 @@ function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
   }
 }
 
-function subjectArgs(commonName: string, subject: SubjectSpec) {
+export function subjectArgs(commonName: string, subject: SubjectSpec) {
   return {
     commonName: commonName || undefined,
     country: subject.countries?.[0],

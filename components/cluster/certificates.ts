@@ -16,6 +16,7 @@ import { declareObject } from "../resources/kubernetes-resource";
 import { Part } from "../resources/parts";
 import { forcedIfContested } from "./forced";
 import { onlyTrusted } from "./only-trusted";
+import { declareFormerSource, type FormerSource } from "./pause";
 
 /** The resources that must exist before Rollout, and its inputs from them. */
 export interface DeclaredTls {
@@ -26,6 +27,8 @@ export interface DeclaredTls {
   caKey?: pulumi.Input<string> | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: Record<string, pulumi.Output<string>>;
+  /** Only with `tls.pauseCAChange`. */
+  former?: Promise<FormerSource> | undefined;
 }
 
 /** Declares the trust bundle, then the certificates: members must trust a new CA before its certificates are issued. */
@@ -41,22 +44,31 @@ export function declareTls(
   const issuer = declareOwnIssuer(place, cluster, prerequisites);
   const { within } = new Part("EtcdCertificates", place);
   // After a refused rename, a CA under the new name would take the place of the present one.
+  const caOpts = { ...within, dependsOn: place.first };
+  const former = tls.pauseCAChange ? declareFormerSource(place, cluster, owner, issuer.keep, caOpts) : undefined;
+  // The same holds for a CA that the pause refuses.
+  const first = former?.then(() => (place.first ? [place.first] : [])) ?? place.first;
   const own =
     tls.ca &&
-    new OwnCa(name, tls, tls.ca, { ...within, dependsOn: place.first }, (alias) =>
+    new OwnCa(name, tls, tls.ca, { ...within, dependsOn: first }, (alias) =>
       cluster.from((spec) => certificateOf(spec.tls, alias)!),
     );
   const { certificate: ca, keyId: caKey } = own ?? {};
   const { spec, awaits } = cluster;
+  const needed = [...prerequisites, ...issuer.objects];
   const bundle = new TrustBundle(
     name,
     { spec, owner, awaits, ca, caKey },
-    { parent, connection, dependsOn: [...prerequisites, ...issuer] },
+    {
+      parent,
+      connection,
+      dependsOn: former?.then<pulumi.Resource[], never>(({ resources }) => [...needed, ...resources]) ?? needed,
+    },
   );
   const declared = { name, cluster, opts: { ...within, connection, dependsOn: [bundle] } };
-  if (own) return { bundle, ca, caKey, ...ownLeaves(declared, own) };
-  if (tls.secrets) return { bundle, ...copies(declared) };
-  return { bundle, certificates: issued(declared, bundle, place) };
+  if (own) return { bundle, former, ca, caKey, ...ownLeaves(declared, own) };
+  if (tls.secrets) return { bundle, former, ...copies(declared) };
+  return { bundle, former, certificates: issued(declared, bundle, place) };
 }
 
 interface Declared {

@@ -178,13 +178,14 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     const { namespace, services, objects } = this.declareSurroundings(place, given, cluster, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;
-    const { bundle, certificates, ca, caKey, leaves } = declareTls(place, cluster, owner, prerequisites);
+    const { bundle, certificates, ca, caKey, leaves, former } = declareTls(place, cluster, owner, prerequisites);
     const { awaits, adopt } = cluster;
     const needed = [...prerequisites, ...certificates];
     const migration = declareMigration(place, cluster, args.migrate, needed);
+    const paused = former && { formerLeaf: pulumi.output(former.then(({ leaf }) => leaf)) };
     const rollout = new Rollout(
       name,
-      { spec: cluster.spec, owner, awaits, adopt, settled: bundle?.settled, ca, caKey, leaves },
+      { spec: cluster.spec, owner, awaits, adopt, settled: bundle?.settled, ca, caKey, leaves, ...paused },
       { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
     );
     const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);

@@ -5,7 +5,10 @@ import {
   type EtcdSpec,
   endpointsOf,
   type LeafAlias,
+  type LeafSpec,
   type ParsedHosts,
+  type PemLeaf,
+  parseHosts,
   type TrustedCa,
 } from "../../config";
 import { cloudInit, type HostMaterial, installScript, smallCloudInit } from "../../manifests";
@@ -15,10 +18,11 @@ import { offeredVersion } from "../arguments/kept-defaults";
 import type { ReadArgs } from "../arguments/read-args";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
+import { casOfHosts, casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
 import { HostRollout, Identity } from "../resources/dynamic";
 import { onceThere } from "../resources/once-there";
-import { findOwner } from "../resources/own-state";
+import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
@@ -72,25 +76,27 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const hosts = readHosts(name, keys, certificates, opts, (problem) =>
       pulumi.log.warn(describeProblem(problem), this),
     );
-    const { ca, leaves } = this.declareTls(name, args, hosts);
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);
     const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
     const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
+    const former = hosts.shape.spec.tls?.pauseCAChange ? this.declareFormerCas(name, hosts, owner) : undefined;
+    const { ca, leaves } = this.declareTls(name, args, hosts, former);
+    const formerLeaves = former && pulumi.secret(former);
     // `protect: false` would override the option of a protected component.
     const protection = hosts.shape.access.protect && { protect: true };
     const rollout = new HostRollout(
       name,
-      { spec, access, owner, awaits: hosts.awaits, leaves, ca, defaultVersion: offeredVersion(keys) },
-      { parent: this, additionalSecretOutputs: ["__leaves"], ...protection },
+      { spec, access, owner, awaits: hosts.awaits, leaves, formerLeaves, ca, defaultVersion: offeredVersion(keys) },
+      { parent: this, additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])], ...protection },
     );
     this.endpoints = onceThere(
       mapInput(hosts.real, (real) => endpointsOf(real.spec)),
       [rollout],
     );
     this.members = rollout.members;
-    this.caBundle = pulumi.output(ca) as TlsOutput<Given>;
+    this.caBundle = (former ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
@@ -103,12 +109,32 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     this.registerOutputs({ endpoints: this.endpoints, members: this.members, conditions: this.conditions });
   }
 
+  /** Keeps the generations of `tls.ca` from before a paused change. Returns a server certificate of each. */
+  private async declareFormerCas(
+    name: string,
+    { shape: { own }, real }: ReadArgs<ParsedHosts>,
+    owner: pulumi.Output<string>,
+  ): Promise<pulumi.Output<PemLeaf>[]> {
+    const last = await readLastUpdate("HostRollout", { name, parent: this }, owner);
+    const server = mapInput(real, serverOfOwnCa);
+    return casToKeep(last ? casOfHosts(last) : [], own?.ca).map((ca) =>
+      OwnCa.former(name, ca, { parent: this }, server, own?.rotate),
+    );
+  }
+
   /** The members' CA and certificates: those of the cluster's own CA, or those that the program provides. */
-  private declareTls(name: string, { certificates, ca }: EtcdHostsArgs, { shape, real }: ReadArgs<ParsedHosts>): Tls {
+  private declareTls(
+    name: string,
+    { certificates, ca }: EtcdHostsArgs,
+    { shape, real }: ReadArgs<ParsedHosts>,
+    former?: Promise<unknown>,
+  ): Tls {
     const { spec, own } = shape;
     if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
     const leafOf = (alias: LeafAlias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
-    const made = own?.ca && new OwnCa(name, own, own.ca, { parent: this }, leafOf);
+    // A CA that the pause refuses must not take the place of the present one.
+    const opts = { parent: this, dependsOn: former?.then(() => []) };
+    const made = own?.ca && new OwnCa(name, own, own.ca, opts, leafOf);
     const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
     const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
     return {
@@ -130,6 +156,12 @@ interface Tls {
 function bundle(ca: pulumi.Output<string>, trusted: pulumi.Input<TrustedCa[]>): pulumi.Output<string> {
   const pems = (all: TrustedCa[]) => all.flatMap((each) => ("pem" in each ? each.pem : []));
   return pulumi.all([ca, trusted]).apply(([own, others]) => [own, ...pems(others as TrustedCa[])].join("\n"));
+}
+
+/** If the program provides the certificates now, it has the defaults of `tls.ca`. */
+function serverOfOwnCa({ own, spec }: ParsedHosts): LeafSpec {
+  const tls = own?.ca ? own : parseHosts({ name: spec.name, hosts: spec.hosts!.members, tls: { ca: {} } }, []).own;
+  return certificateOf(tls, "server")!;
 }
 
 function byAlias({ leaves }: OwnCa): Record<string, HostCertificate> {

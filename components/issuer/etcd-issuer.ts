@@ -15,7 +15,8 @@ import { connectionOf, providerRef } from "../resources/connection";
 import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
-import { declareIssuer } from "./issuer";
+import { declareIssuer, issuerKeeper } from "./issuer";
+import { noteSharedIssuer } from "./shared";
 
 /**
  * A cert-manager issuer with a CA that suits etcd: it is long-lived, and keeps its key. Several clusters can share one. For
@@ -40,17 +41,14 @@ export class EtcdIssuer extends pulumi.ComponentResource {
       warn: (problem) => pulumi.log.warn(describeProblem(problem), this),
     };
     const { shape, real, awaits } = readArgs({ ...args }, opts, reader);
-    const objects = declareIssuer(
-      { name, parent: this, connection: connectionOf(this, name) },
-      {
-        shape: shape.spec,
-        from: (map) => mapInput(real, ({ spec }) => map(spec)),
-        path: "",
-        stack: stackName(),
-        awaits,
-        via: providerRef(this),
-      },
-    );
+    const place = { name, parent: this, connection: connectionOf(this, name) };
+    const facts = { path: "", stack: stackName(), awaits, via: providerRef(this) };
+    const objects = declareIssuer(place, {
+      ...facts,
+      shape: shape.spec,
+      from: (map) => mapInput(real, ({ spec }) => map(spec)),
+    });
+    noteSharedIssuer({ name, keep: issuerKeeper(() => place, shape.spec, facts, objects) });
     this.issuerRef = onceThere(issuerRefOf(shape.spec), objects);
     this.registerOutputs({ issuerRef: this.issuerRef });
   }

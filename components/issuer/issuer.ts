@@ -16,12 +16,14 @@ interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | 
 
 /**
  * Declares the objects of an issuer, and returns them. Their names have the generation, so Pulumi creates the next CA beside
- * the present one, and deletes that only at the end of an update that has succeeded.
+ * the present one, and deletes that only at the end of an update that has succeeded. `hasRoot`: whether another
+ * generation has declared the self-signing Issuer, which all share.
  */
 export function declareIssuer(
   { name, parent, connection }: Place,
   { shape, from, ...facts }: Settings,
   dependsOn: pulumi.Resource[] = [],
+  hasRoot = false,
 ): pulumi.Resource[] {
   const title = `${name}-${shape.generation}`;
   const namespace = from((issuer) => issuer.namespace);
@@ -39,6 +41,7 @@ export function declareIssuer(
       spec: from((each) => renderIssuer(each)[index]!.spec),
     } as KubeObject;
     const isRoot = metadata.name !== secret.secretName;
+    if (isRoot && hasRoot) continue;
     declared.push(
       kubernetesResource(isRoot ? `${name}-root` : title, object, { parent, dependsOn: [cleared, ...declared] }),
     );
@@ -61,11 +64,35 @@ function findKey(
   return pulumi.unsecret(found);
 }
 
-/** The issuer of `tls.issuer`; none if the cluster has another source of certificates. */
-export function declareOwnIssuer(place: Place, cluster: ClusterArgs, dependsOn: pulumi.Resource[]): pulumi.Resource[] {
+/** Declares an earlier generation of an issuer, unless the program has it already. Returns its objects. */
+export type KeepIssuer = (former: IssuerSpec) => pulumi.Resource[];
+
+export function issuerKeeper(
+  place: () => Place,
+  present: IssuerSpec | undefined,
+  facts: Omit<Settings, "shape" | "from">,
+  dependsOn: pulumi.Resource[],
+): KeepIssuer {
+  const declared = present ? [present] : [];
+  return (shape) => {
+    if (declared.some(({ generation }) => generation === shape.generation)) return [];
+    const hasRoot = declared.some(({ issuerRef }) => !issuerRef);
+    declared.push(shape);
+    return declareIssuer(place(), { ...facts, shape, from: (map) => map(shape) }, dependsOn, hasRoot);
+  };
+}
+
+/** The issuer of `tls.issuer`. It has no objects if the cluster has another source of certificates. */
+export function declareOwnIssuer(
+  place: Place,
+  cluster: ClusterArgs,
+  dependsOn: pulumi.Resource[],
+): { objects: pulumi.Resource[]; keep: KeepIssuer } {
   const shape = ownIssuerOf(cluster.shape);
-  if (!shape) return [];
   const from: Settings["from"] = (map) => cluster.from((spec) => map(ownIssuerOf(spec)!));
-  const parent = new Part("EtcdIssuer", place);
-  return declareIssuer({ ...place, parent }, { shape, from, path: "tls.issuer", awaits: cluster.awaits }, dependsOn);
+  const part = shape && new Part("EtcdIssuer", place);
+  const within = (): Place => ({ ...place, parent: part ?? new Part("EtcdIssuer", place) });
+  const facts = { path: "tls.issuer", awaits: cluster.awaits };
+  const objects = shape ? declareIssuer(within(), { ...facts, shape, from }, dependsOn) : [];
+  return { objects, keep: issuerKeeper(within, shape, facts, [...dependsOn, ...objects]) };
 }

@@ -12,6 +12,7 @@ import {
   type HostsRequest,
   previewHosts,
   Refusal,
+  readBundle,
   unforeseenCost,
   verifyMembership,
 } from "../../rollout";
@@ -31,6 +32,8 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   ca?: string;
   /** Certificates with their keys, by folder on the hosts. A Pulumi secret. */
   leaves?: Record<string, HandedLeaf>;
+  /** See `HostsRequest`. A Pulumi secret. */
+  formerLeaves?: HandedLeaf[];
   /** Found by `check`, as are the fields below. */
   operation?: LastOperation["operation"];
   plan?: string[];
@@ -58,7 +61,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       return version;
     }
     // A preview does not know the certificates that the update creates.
-    const unknown = isUnknown([news.ca, news.leaves]);
+    const unknown = isUnknown([news.ca, news.leaves, news.formerLeaves]);
     const { operation, plan, drift, discards, ...found } = await previewHosts(
       ports,
       requestOf(olds, news),
@@ -98,9 +101,11 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       { ...requestOf(olds, news), holder, planned: news.operation },
       earlierOf(olds),
     );
-    const { endpoints, members } = await verifyMembership(new Cluster(ports, news.spec));
+    const cluster = new Cluster(ports, news.spec);
+    const { endpoints, members } = await verifyMembership(cluster);
+    const caBundle = news.spec.tls?.pauseCAChange ? await readBundle(cluster) : undefined;
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
-    return { ...last, endpoints, members };
+    return { ...last, endpoints, members, caBundle };
   },
 
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
@@ -133,12 +138,16 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
   return olds.spec !== undefined || access?.adopt !== undefined;
 }
 
-function requestOf(olds: Partial<HostsInputs>, { spec, access, owner, ca, leaves = {} }: HostsInputs): HostsRequest {
+function requestOf(
+  olds: Partial<HostsInputs>,
+  { spec, access, owner, ca, leaves = {}, formerLeaves }: HostsInputs,
+): HostsRequest {
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
     spec,
     ...claimOf(olds, { owner, adopt }),
     leaves,
+    formerLeaves,
     ca,
     discardData: access.discardData,
     discarded: olds.discarded,

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness } from "../../config";
+import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness, PemLeaf } from "../../config";
 import { ownerText } from "../../manifests";
 import type { ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member } from "../state/outputs";
@@ -148,12 +148,15 @@ export interface RolloutArgs {
   caKey?: pulumi.Input<string> | undefined;
   /** Fingerprints of the certificates that cert-manager does not issue, by alias. */
   leaves?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
+  /** A Pulumi secret. */
+  formerLeaf?: pulumi.Input<PemLeaf | undefined>;
 }
 
 /** Restarts the members one at a time until they match the spec. */
 export class Rollout extends WalkResource {
   constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
-    super("rollout", "Rollout", name, { ...args, ...WALK_RECORD }, { ...opts, hideDiffs: ["cost"] });
+    const secrets = args.formerLeaf && { additionalSecretOutputs: ["__formerLeaf"] };
+    super("rollout", "Rollout", name, { ...args, ...WALK_RECORD }, { ...opts, ...secrets, hideDiffs: ["cost"] });
   }
 
   /** The spec that all members match. */
@@ -293,6 +296,8 @@ export interface HostRolloutArgs {
   ca?: pulumi.Input<string> | undefined;
   /** A Pulumi secret. */
   leaves: pulumi.Input<Record<string, { certificate: string; key: string }>>;
+  /** A Pulumi secret. */
+  formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
 }
 
 /** Installs, restarts and verifies the members on hosts. */
@@ -301,7 +306,12 @@ export class HostRollout extends WalkResource {
   declare readonly members: pulumi.Output<Member[]>;
 
   constructor(name: string, args: HostRolloutArgs, opts: DynamicOptions) {
-    const outputs = { ...WALK_RECORD, endpoints: undefined, members: undefined };
+    const outputs = { ...WALK_RECORD, endpoints: undefined, members: undefined, caBundle: undefined };
     super("hosts", "HostRollout", name, { ...args, ...outputs }, { ...opts, hideDiffs: ["cost"] });
+  }
+
+  /** Only with `tls.pauseCAChange`: the CAs that members accept, PEM. */
+  get caBundle(): pulumi.Output<string> {
+    return this.output("caBundle");
   }
 }

@@ -1,15 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
+import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
+import { ifPresent } from "./known";
 import { stackName } from "./rollout-outputs";
 
 type Fields = Record<string, unknown>;
+
+/** The resources of the stack, by URN. */
+export type State = Record<string, { type: string; outputs: Fields }>;
 
 /**
  * The URN under which this stack's state has a dynamic resource with such outputs. It tells a renamed component from one whose
  * state was lost. Pulumi loads the whole state for it.
  */
 export async function findInState(type: string, matches: (outputs: Fields) => boolean): Promise<string | undefined> {
-  const found = Object.entries(await readState()).find(
+  const found = Object.entries(await readState().catch(warnOfRenames)).find(
     ([, each]) => each.type === `pulumi-nodejs:dynamic/etcd:${type}` && matches(fromWire(each.outputs)),
   );
   return found?.[0];
@@ -20,7 +25,34 @@ export function findOwner(owner: string): Promise<string | undefined> {
   return findInState("Identity", ({ ownerId }) => ownerId === owner.split(" ").at(-1));
 }
 
-async function readState(): Promise<Record<string, { type: string; outputs: Fields }>> {
+/** The resource that has last updated a component's members. */
+export interface LastUpdate {
+  urn: string;
+  outputs: Fields;
+  state: State;
+}
+
+/** For `tls.pauseCAChange`. The owner's ID finds the resource of a component that this update renames. */
+export async function readLastUpdate(
+  kind: "Rollout" | "HostRollout",
+  { name, parent }: { name: string; parent: pulumi.Resource },
+  owner: pulumi.Output<string>,
+): Promise<LastUpdate | undefined> {
+  const state = await readState().catch((failure) => {
+    throw runError(
+      `etcd:tls.pauseCAChange = true: needs the stack's state to keep the old CA, but it could not be read (${failure}). Check the access to the backend, and run the command again`,
+    );
+  });
+  const type = `pulumi-nodejs:dynamic/etcd:${kind}`;
+  const [own, by] = await Promise.all([ifPresent(pulumi.createUrn(name, type, parent)), ifPresent(owner)]);
+  const idOf = (text: unknown): string | undefined => String(text).split(" ").at(-1);
+  const isOwned = (urn: string): boolean =>
+    by !== undefined && state[urn]!.type === type && idOf(fromWire(state[urn]!.outputs).owner) === idOf(by);
+  const urn = own !== undefined && own in state ? own : Object.keys(state).find(isOwned);
+  return urn === undefined ? undefined : { urn, outputs: fromWire(state[urn]!.outputs), state };
+}
+
+async function readState(): Promise<State> {
   let failure: unknown;
   // Backends of Pulumi's first layout know a stack only by its last name.
   for (const name of [stackName(), pulumi.getStack()]) {
@@ -32,6 +64,10 @@ async function readState(): Promise<Record<string, { type: string; outputs: Fiel
       failure ??= error;
     }
   }
+  throw failure;
+}
+
+async function warnOfRenames(failure: unknown): Promise<State> {
   await pulumi.log.warn(
     `the stack's state could not be read, so a component that was renamed without aliases goes unnoticed (${failure}). Check that the preview deletes nothing`,
   );

@@ -10,6 +10,7 @@ import { installMembers, installPlan } from "./install";
 import { adoptionSteps, claimHosts } from "./owner";
 import type { HostsClaim, Standing } from "./standing";
 import {
+  type HandedLeaf,
   type HandedTls,
   installLeaves,
   leafStep,
@@ -24,6 +25,8 @@ import {
 export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest, "planned"> {
   /** Name of the process that carries out the update; see `UpdateRequest`. */
   holder?: string;
+  /** With `tls.pauseCAChange`: a server certificate of each former generation of `tls.ca`. */
+  formerLeaves?: HandedLeaf[] | undefined;
 }
 
 /** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */

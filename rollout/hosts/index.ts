@@ -11,6 +11,7 @@ export { destroyHosts } from "./destroy";
 export { equip } from "./equip";
 export { afterGathering, endAfterGathering } from "./gathered";
 export { blameLostData, demandAnswers, memberTroubles } from "./health";
+export { PAUSE_IS_SET, withOldServer } from "./pause";
 export { release, settleHosts } from "./release";
 export { schedule, toolProblems } from "./schedule";
 export { readStanding, type Standing } from "./standing";

@@ -17,6 +17,7 @@ import {
   install,
   isForming,
   memberTroubles,
+  PAUSE_IS_SET,
   readStanding,
   release,
   type Standing,
@@ -24,6 +25,7 @@ import {
   settleHosts,
   toolProblems,
   withCas,
+  withOldServer,
 } from "../hosts";
 import type { HostsPorts } from "../ports";
 import type { Trust } from "../x509";
@@ -92,17 +94,21 @@ export async function previewHosts(
   refuse(await toolProblems(cluster));
   const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
-  rehearsal.add({ notes, place: "first" });
-  const work = { cluster, request, standing, isEarly };
+  const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
+  rehearsal.add({ notes, warnings: held.warnings, place: "first" });
+  const work = { cluster, request: held.request, standing, isEarly };
   let drift: string[] = [];
   const play = async (): Promise<OperationKind> => {
     await gatherMembers(rehearsal, work);
     let kind = await endAfterGathering(rehearsal, work);
+    const goesOn = kind === undefined;
     if (kind === undefined) {
       drift = standing.start === "found" ? [] : await memberTroubles(cluster, standing);
       rehearsal.add({ warnings: drift, place: "first" });
       kind = await updateHosts(rehearsal, work);
     }
+    const hasComparedCas = goesOn && rehearsal.did(handOverLeaves);
+    if (spec.tls?.pauseCAChange && !hasComparedCas) rehearsal.add({ warnings: [PAUSE_IS_SET] });
     await rehearsal.do(schedule, work);
     return kind;
   };
@@ -136,8 +142,9 @@ export async function carryOutHosts(
       previous,
       journal,
     );
-    await gatherMembers(execution, { cluster, request, standing });
-    const work = { cluster, request, standing: await afterGathering(cluster, standing) };
+    const held = await withOldServer(cluster, request);
+    await gatherMembers(execution, { cluster, request: held.request, standing });
+    const work = { cluster, request: held.request, standing: await afterGathering(cluster, standing) };
     const kind = await updateHosts(execution, work).catch((error) => blameLostData(cluster, work.standing, error));
     await execution.do(schedule, work);
     return outcomeOf(execution, kind);

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { certificatesOf } from "../../rollout/x509";
 import { findEtcd } from "../rollout/adapters/etcd/etcd-process";
 import { describeWithMachines, Machine } from "../systemd/machine";
 import { ConfigMaps } from "./config-maps";
@@ -9,6 +10,8 @@ import { line, type Row, writeFigures } from "./figures";
 import { Program } from "./program";
 
 jest.setTimeout(900_000);
+
+const [FILES, OLD_FILES] = ["/etc/etcd/tls", "/tmp/old-tls"];
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -95,28 +98,49 @@ function describeRecipe(count: number): void {
     expect(once.failed).toEqual([]);
   });
 
-  const trusted = 'trustedCAs: [{ pem: require("node:fs").readFileSync("old-ca.pem", "utf8") }]';
+  const paused = '{ ca: { generation: 2 }, rotate: "1", pauseCAChange: true }';
 
-  test("a new CA replaces the old one, which stays trusted", async () => {
-    writeFileSync(join(program.folder, "old-ca.pem"), await program.pulumi("stack", "output", "caBundle"));
-    const add = await measure("1. new CA, the old one stays trusted", () =>
-      up(`{ ca: { generation: 2 }, rotate: "1", ${trusted} }`),
-    );
+  /** Whether the first member answers a client with the files in these folders. */
+  function admits(ca: string, client: string): boolean {
+    const files = `--cacert=${ca}/ca/ca.crt --cert=${client}/client/tls.crt --key=${client}/client/tls.key`;
+    const ask = `etcdctl member list --endpoints=https://${hosts[0]!.address}:2379 ${files}`;
+    return machines[0]!.inside(`${ask} 2>&1 || true`).includes(", started, ");
+  }
+
+  const cas = async (): Promise<string[]> =>
+    certificatesOf(await program.pulumi("stack", "output", "caBundle")).map(({ fingerprint256 }) => fingerprint256);
+
+  test("during the pause, clients connect with their old files and with the new ones", async () => {
+    machines[0]!.inside(`cp -r ${FILES} ${OLD_FILES}`);
+    const [old] = await cas();
+    const add = await measure("1. new CA, paused", () => up(paused));
     expect(add.restarts).toEqual({ etcd: count, apiserver: 0 });
+    expect([admits(OLD_FILES, OLD_FILES), admits(FILES, FILES)]).toEqual([true, true]);
+    const both = await cas();
+    expect(both).toHaveLength(2);
+    expect(both).toContain(old);
+    expect(await program.pulumi("preview", "--expect-no-changes")).toContain("pauses the change of the CA");
+    const state = await program.pulumi("stack", "export");
+    expect([/-ca-1"/.test(state), state.includes("PRIVATE KEY")]).toEqual([true, false]);
   });
 
-  test("a restarted kube-apiserver trusts both CAs, so that the old one can be dropped", async () => {
+  test("a restarted kube-apiserver trusts both CAs, so that the change can be completed", async () => {
     const restart = await measure("2. restart kube-apiserver", () => apiserver.restart());
     expect(restart.restarts).toEqual({ etcd: 0, apiserver: 1 });
-    const drop = await measure("3. drop the old CA", () => up('{ ca: { generation: 2 }, rotate: "1" }'));
+    const drop = await measure("3. end the pause", () => up('{ ca: { generation: 2 }, rotate: "1" }'));
     expect(drop.restarts).toEqual({ etcd: count, apiserver: 0 });
     await apiserver.ready();
+    expect(apiserver.refusedHandshakes()).toEqual([]);
+    expect([admits(FILES, OLD_FILES), admits(FILES, FILES)]).toEqual([false, true]);
+    expect(await cas()).toHaveLength(1);
+    expect(/-ca-1"/.test(await program.pulumi("stack", "export"))).toBe(false);
     writeFigures(rows.map(line));
   });
 
   test("if the CA is replaced in one step, the kube-apiserver has no etcd until it is restarted", async () => {
     await up('{ ca: { generation: 3 }, rotate: "1" }');
     await apiserver.unready();
+    expect(apiserver.refusedHandshakes()).not.toEqual([]);
     await apiserver.restart();
   });
 }

@@ -72,6 +72,12 @@ export class ControlPlane {
     }, 60_000);
   }
 
+  /** The lines of its log in which it refuses a certificate of etcd, or etcd refuses its own. */
+  refusedHandshakes(): string[] {
+    const log = "journalctl --unit=kube-apiserver --output=cat";
+    return this.machine.inside(`${log} | grep -E 'x509: |tls: ' | head -20`).split("\n").filter(Boolean);
+  }
+
   call(method: string, path: string, body?: object, timeoutMs = 5000): Promise<Answer> {
     const headers = { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
     const options = {

@@ -50,7 +50,9 @@ export class Kubelet {
       return name === undefined ? undefined : (secrets.get(name)?.certificate ?? pod.files[alias]);
     };
     const trust = mountedBundle(pod.template, configMaps) ?? pod.files.trust;
-    pod.files = { peer: leaf("peer"), server: leaf("server"), trust };
+    // Members on hosts may have one certificate for both ports.
+    const [first, second] = secretsOf(pod.template);
+    pod.files = { peer: leaf(first === second ? "server" : "peer"), server: leaf("server"), trust };
     pod.filesAt = this.world.now();
     this.world.raft.changed();
   }

@@ -28,6 +28,12 @@ export interface HostGoal {
   ca?: string;
   /** Another number: other certificates of that CA. */
   serial?: number;
+  /** `tls.pauseCAChange`. */
+  pause?: boolean;
+  /** Name of a former `tls.ca`, which still signs a server certificate. */
+  formerCa?: string;
+  /** Whether peers and clients use the server's certificate. */
+  shared?: boolean;
   /** Another number: another service file. */
   snapshotCount?: number;
   /** Token of a defragmentation. */
@@ -153,11 +159,13 @@ export class HostsScenario {
   async checkQuiet(goal: HostGoal): Promise<void> {
     this.faults.end();
     this.world.timeline.advance(60_000);
-    const request = this.request(goal);
-    const { plan } = await this.faults.run(request.spec, undefined, (ports) =>
-      previewHosts(ports, request, this.earlier),
-    );
+    const { plan } = await this.preview(goal);
     if (plan.length > 0) this.invariants.fail(`after success there is still a plan: ${plan.join("; ")}`);
+  }
+
+  preview(goal: HostGoal, isEarly = false): ReturnType<typeof previewHosts> {
+    const request = this.request(goal);
+    return this.faults.run(request.spec, undefined, (ports) => previewHosts(ports, request, this.earlier, isEarly));
   }
 
   /** Throws with everything that went on, if a promise was broken. */
@@ -192,7 +200,7 @@ export class HostsScenario {
         recover,
         replace: hosts.some(({ name }) => this.replace?.startsWith(name)) ? this.replace : undefined,
       },
-      ...(ca && { tls: {} }),
+      ...(ca && { tls: { pauseCAChange: goal.pause } }),
       ...(backup && {
         backup: {
           schedule: "@daily",
@@ -204,12 +212,13 @@ export class HostsScenario {
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),
     };
-    const { spec } = parseHosts(config, ["server", "peer", "client"]);
+    const { spec } = parseHosts(config, goal.shared ? ["server"] : ["server", "peer", "client"]);
     const leaves = spec.tls && Object.fromEntries(spec.tls.certificates.map((each) => leafOf(ca!, each, serial)));
     return {
       spec,
       owner: "organization/etcd/test",
       leaves: leaves ?? {},
+      ...(goal.formerCa && { formerLeaves: [leafOf(goal.formerCa, spec.tls!.certificates[0]!, serial)[1]] }),
       ...(ca && { ca: authority(ca, 0, BEGINNING).certificate }),
     };
   }

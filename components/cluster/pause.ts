@@ -1,0 +1,44 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { certificateOf, type LeafSpec, ownIssuerOf, type PemLeaf } from "../../config";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { casToKeep } from "../certificates/former-ca";
+import { OwnCa } from "../certificates/own-ca";
+import type { KeepIssuer } from "../issuer/issuer";
+import { keepSharedIssuers } from "../issuer/shared";
+import type { Place } from "../resources/dynamic";
+import { readLastUpdate } from "../resources/own-state";
+import type { WalkedSpec } from "../state/walked-spec";
+
+/** What a pause keeps: the objects of an issuer, or a server certificate of `tls.ca`. */
+export interface FormerSource {
+  resources: pulumi.Resource[];
+  leaf?: pulumi.Output<PemLeaf> | undefined;
+}
+
+/**
+ * Declares the CA from before a paused change, which the config no longer has. Pulumi would otherwise delete its key: a revert
+ * would lead to a third CA, and nothing could renew the server certificate. `opts`: those of the cluster's own CA.
+ */
+export async function declareFormerSource(
+  place: Place,
+  cluster: ClusterArgs,
+  owner: pulumi.Output<string>,
+  keepIssuer: KeepIssuer,
+  opts: pulumi.CustomResourceOptions,
+): Promise<FormerSource> {
+  const last = await readLastUpdate("Rollout", place, owner);
+  const walked = last?.outputs.spec as WalkedSpec | undefined;
+  const tls = walked?.pausedFrom ?? walked?.tls;
+  if (!last || !walked || !tls) return { resources: [] };
+  const issuer = ownIssuerOf({ ...walked, tls });
+  const resources = [...(issuer ? keepIssuer(issuer) : []), ...keepSharedIssuers(last.state, tls, walked.namespace)];
+  const { ca: present, rotate } = cluster.shape.tls!;
+  const [ca] = casToKeep(tls.ca ? [tls.ca] : [], present);
+  if (!ca) return { resources };
+  const server = cluster.from((spec): LeafSpec => {
+    const [old, now] = [certificateOf(tls, "server")!, certificateOf(spec.tls, "server")!];
+    const both = (names: "dnsNames" | "ipAddresses" | "uris"): string[] => [...new Set([...old[names], ...now[names]])];
+    return present ? now : { ...old, dnsNames: both("dnsNames"), ipAddresses: both("ipAddresses"), uris: both("uris") };
+  });
+  return { resources, leaf: OwnCa.former(place.name, ca, opts, server, rotate) };
+}

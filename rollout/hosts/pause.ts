@@ -1,0 +1,81 @@
+import { certificateOf, problem } from "../../config";
+import { checkMaterial, purposesIn } from "../certificates";
+import { type HostsCluster, Refusal, readBundle } from "../cluster";
+import { anchorsOf, beyond, certificatesOf, chainsTo, unadmitted, union, unservableKey } from "../x509";
+import type { HostsRequest } from "./actions";
+import type { HandedLeaf } from "./tls";
+
+const KEY = "etcd:tls.pauseCAChange";
+
+/** For a preview that ends before it compares the CAs. */
+export const PAUSE_IS_SET = `${KEY} is set: members keep trusting their present CAs, and serve no certificate of a new one. When every client has loaded the output caBundle and its new certificate, remove the key`;
+
+interface Held {
+  request: HostsRequest;
+  warnings: string[];
+}
+
+/**
+ * The request with a server certificate of the old CA, as long as a change of the CA is paused. So whatever writes certificates
+ * to a host writes that one. Throws `Refusal` if the old CA has none that members can serve.
+ */
+export async function withOldServer(cluster: HostsCluster, request: HostsRequest): Promise<Held> {
+  const unchanged = { request, warnings: [] };
+  const bundle = request.spec.tls?.pauseCAChange && (await readBundle(cluster));
+  if (!bundle) return unchanged;
+  const { leaves, formerLeaves = [], ca = "" } = request;
+  const live = await serverLeaves(cluster);
+  const cas = (live.length > 0 ? live : formerLeaves)
+    .map(({ certificate }) => anchorsOf(certificate, bundle).join(""))
+    .find((pem) => pem !== "" && !chainsTo(leaves.server!.certificate, pem));
+  if (cas === undefined) {
+    if (live.length === 0 && beyond({ pem: bundle }, { pem: ca }).length > 0) throw cannotKeep("no host has it");
+    return unchanged;
+  }
+  const old = [...formerLeaves, ...live].filter(({ certificate }) => chainsTo(certificate, cas));
+  const server = old.find((leaf) => faultOf(cluster, leaf, cas) === undefined);
+  if (!server) throw cannotKeep(faultOf(cluster, old[0]!, cas)!);
+  return {
+    request: { ...request, leaves: { ...leaves, server }, ca: union(`${ca}\n${bundle}`) },
+    warnings: [...(formerLeaves.includes(server) ? [] : expiry(cluster, server)), ...sharedFolder(cluster)],
+  };
+}
+
+/** Hosts differ after an interrupted update, or if one has run its install script. */
+async function serverLeaves({ ports, spec }: HostsCluster): Promise<HandedLeaf[]> {
+  const names = spec.hosts!.members.map(({ name }) => name);
+  const others = (host: string): string[] => names.filter((name) => name !== host);
+  const all = await Promise.all(names.map((host) => ports.certificates.leafOnAll("server", others(host))));
+  return all.filter((leaf) => leaf !== undefined);
+}
+
+function faultOf({ ports, spec }: HostsCluster, leaf: HandedLeaf, cas: string): string | undefined {
+  const asked = certificateOf(spec.tls, "server")!;
+  return (
+    checkMaterial(leaf, asked, cas, ports.clock.now(), purposesIn(spec, asked)) ??
+    unservableKey(spec, asked, leaf.certificate) ??
+    unadmitted(spec, asked, leaf.certificate)?.rule
+  );
+}
+
+function cannotKeep(why: string): Refusal {
+  const rule = `cannot keep the server certificate of the old CA: ${why}`;
+  const fix =
+    "Pass a new one of that CA as certificates.server, with both CAs in `ca`, or remove the key to complete the change";
+  return new Refusal([problem("tls.pauseCAChange", true, rule, fix)]);
+}
+
+/** A warning in the last third of the lifetime. */
+function expiry({ ports }: HostsCluster, { certificate }: HandedLeaf): string[] {
+  const { validFrom, validTo } = certificatesOf(certificate)[0]!;
+  const end = Date.parse(validTo);
+  if (end - ports.clock.now() > (end - Date.parse(validFrom)) / 3) return [];
+  return [`nothing renews the server certificate of the old CA. Remove ${KEY} before it expires on ${validTo}`];
+}
+
+function sharedFolder({ spec }: HostsCluster): string[] {
+  if (certificateOf(spec.tls, "client")!.secretName !== "server") return [];
+  return [
+    `the hosts have no client certificate apart from the server's, which ${KEY} keeps with the old CA. Add one for clients that read it only when they start`,
+  ];
+}

@@ -18,7 +18,7 @@ import { offeredVersion } from "../arguments/kept-defaults";
 import type { ReadArgs } from "../arguments/read-args";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
-import { casOfHosts, casToKeep } from "../certificates/former-ca";
+import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
 import { HostRollout, Identity } from "../resources/dynamic";
 import { onceThere } from "../resources/once-there";
@@ -26,6 +26,7 @@ import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
+import { casOfHosts } from "./stored-cas";
 
 export interface HostCertificate {
   /** PEM, with the intermediate certificates in any order. */

@@ -1,0 +1,40 @@
+import type { CaSpec, KeySpec } from "../../config";
+import type { subjectArgs } from "../certificates/own-ca";
+import type { LastUpdate } from "../resources/own-state";
+
+/** The spec of hosts does not have `tls.ca`, so the settings are read from the resources beside HostRollout. */
+export function casOfHosts({ urn, state }: LastUpdate): CaSpec[] {
+  const sibling = (type: string): string => `${urn.replace("pulumi-nodejs:dynamic/etcd:HostRollout", type)}-ca-`;
+  const prefix = sibling("tls:index/selfSignedCert:SelfSignedCert");
+  return Object.entries(state).flatMap(([each, { outputs }]) => {
+    const generation = each.startsWith(prefix) ? Number(each.slice(prefix.length)) : Number.NaN;
+    const key = state[sibling("tls:index/privateKey:PrivateKey") + generation];
+    if (!key) return [];
+    const lifetime = { duration: `${outputs.validityPeriodHours}h`, renewBefore: `${outputs.earlyRenewalHours}h` };
+    return [{ generation, ...lifetime, ...subjectOf(outputs.subject as Subject), privateKey: keyOf(key.outputs) }];
+  });
+}
+
+type Subject = ReturnType<typeof subjectArgs>;
+
+function subjectOf(stored: Subject): Pick<CaSpec, "commonName" | "subject"> {
+  const list = (value: string | undefined): string[] | undefined => (value ? [value] : undefined);
+  return {
+    commonName: stored.commonName ?? "",
+    subject: {
+      countries: list(stored.country),
+      organizations: list(stored.organization),
+      organizationalUnits: list(stored.organizationalUnit),
+      localities: list(stored.locality),
+      provinces: list(stored.province),
+      postalCodes: list(stored.postalCode),
+      streetAddresses: stored.streetAddresses ?? undefined,
+      serialNumber: stored.serialNumber || undefined,
+    },
+  };
+}
+
+function keyOf({ algorithm, rsaBits, ecdsaCurve }: Record<string, unknown>): KeySpec {
+  if (algorithm === "RSA") return { algorithm, size: Number(rsaBits) };
+  return algorithm === "ECDSA" ? { algorithm, size: Number(String(ecdsaCurve).slice(1)) } : { algorithm: "Ed25519" };
+}

@@ -19,8 +19,17 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
     let left: number | undefined = application.pods.length;
     while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left);
   } catch (error) {
-    throw new FatalError(`${overdue(error).message}. ${wayOn(restart)}`);
+    const { message } = overdue(error);
+    if (!(await canGoOn(cluster, restart, stakes))) throw new FatalError(`${message}. ${wayOn(restart)}`);
+    cluster.ports.report.warn?.(`${message}. It was not available before either, so the update goes on`);
   }
+}
+
+/** An application that was failing already stops only an update that would cut it off. */
+async function canGoOn(cluster: KubeCluster, restart: Restart, stakes: Stakes): Promise<boolean> {
+  if (stakes.changesCa || restart.stuck === undefined) return false;
+  const [application] = await readApplications(cluster, [restart.application]);
+  return endangered(outdatedPods(cluster.spec, application?.pods ?? [], restart.files, false), stakes).length === 0;
 }
 
 /** Under a field manager of its own, so that the tool that maintains the workload neither sees a difference nor removes it. */
@@ -45,7 +54,6 @@ function awaitProgress(
   stakes: Stakes,
   before: number,
 ): Promise<number | undefined> {
-  const mustBeAvailable = stakes.changesCa || restart.stuck === undefined;
   const look = async (): Promise<{ done: number | undefined } | string> => {
     const [application] = await readApplications(cluster, [restart.application]);
     if (!application) return { done: undefined };
@@ -53,9 +61,9 @@ function awaitProgress(
     const { metadata, status } = application.object;
     if (status?.observedGeneration !== metadata.generation) return "its controller has not seen the change yet";
     await evictBlocking(cluster, application, outdated);
-    const [awaited] = mustBeAvailable ? outdated : endangered(outdated, stakes);
+    const [awaited] = outdated;
     const reason = notRolledOut(application);
-    if (!awaited && !(mustBeAvailable && reason)) return { done: undefined };
+    if (!awaited && !reason) return { done: undefined };
     if (outdated.length < before) return { done: outdated.length };
     return reason ?? `pod ${awaited!.name} still runs with the old files`;
   };

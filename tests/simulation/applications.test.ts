@@ -63,6 +63,15 @@ describe.each(SHAPES)("an application that does not become ready (%s)", (shape) 
   });
 });
 
+test("a rotation waits for an application that is not ready for a moment", async () => {
+  const story = await begin("rotation");
+  const { clients } = story.world;
+  clients.breakOne(0, 60_000);
+  clients.hit("evict", 0);
+  await story.once(story.spec("to"));
+  expect(clients.pods.map(({ application, pod }) => pod.template === application.template)).toEqual([true, true]);
+});
+
 test("trustHoldsUntil counts the certificate that an application has loaded", async () => {
   const story = await begin();
   const { world, state } = story;

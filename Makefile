@@ -15,7 +15,7 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-host-faults test-pairs test-petsets test-zones test-large cluster-zones
+.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-applications test-host-faults test-pairs test-petsets test-zones test-large cluster-zones
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -62,6 +62,9 @@ test-host-faults: build ## All faults during updates of such machines; one file 
 
 test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/reports/apiserver.md.
 	@node tools/test.ts apiserver
+
+test-applications: build ## Applications that read their certificates once, while TLS changes; one file with FILE=tests/e2e/applications/NAME.test.ts.
+	@node tools/test.ts applications $(FILE)
 
 test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.
 	@node tools/test.ts monitoring

@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from "node:path";
 import { cacheRoot } from "./cache.ts";
 import { paths } from "./cluster/clone.ts";
 import { readSettings, type Settings } from "./cluster/settings.ts";
-import { applicationImage, etcdVersion, isBuilt, olderEtcds, rcloneImage, shellImage } from "./images.ts";
+import { applicationImage, etcd3Image, etcdVersion, isBuilt, olderEtcds, rcloneImage, shellImage } from "./images.ts";
 import { isRunning } from "./process-identity.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
 import { commandsFolder, pulumiTools } from "./tools.ts";
@@ -64,6 +64,7 @@ function cluster(): Record<string, string> {
       .map(({ version }) => version)
       .join(","),
     PULUMI_ETCD_LOCAL_APPLICATION_IMAGE: applicationImage,
+    PULUMI_ETCD_LOCAL_NODE_IMAGE: etcd3Image,
     PULUMI_ETCD_LOCAL_SHELL_IMAGE: shellImage,
     ...(isBuilt("rclone") && { PULUMI_ETCD_LOCAL_RCLONE_IMAGE: rcloneImage }),
     PULUMI_ETCD_LOCAL_STATE: paths.cluster,

@@ -31,6 +31,9 @@ export interface Image {
 /** The image of the application in examples/application. */
 export const applicationImage = "localhost/example-application:1";
 
+/** The image of tools/etcd3-image.ts. */
+export const etcd3Image = "localhost/etcd3:1";
+
 /** An image with a shell, for the pods that take snapshots. */
 export const shellImage = "localhost/busybox:1";
 

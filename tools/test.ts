@@ -11,6 +11,7 @@ import { down } from "./cluster/down.ts";
 import { type ClusterOptions, describeLacks, up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
 import { UserError } from "./errors.ts";
+import { buildEtcd3Image } from "./etcd3-image.ts";
 import { binary } from "./go-tools.ts";
 import { machineImageFolder } from "./machine-image.ts";
 import { selectRows } from "./pairs.ts";
@@ -242,6 +243,11 @@ function pairs(): Promise<Tally> {
   return endToEnd([...paths], [], { petSets: true });
 }
 
+function applications(): Promise<Tally> {
+  const all = ["restart", "plaintext"].map((name) => `tests/e2e/applications/${name}.test.ts`);
+  return endToEnd(files.length > 0 ? files : all, [], { images: [buildEtcd3Image()] });
+}
+
 /** Reports the cases as skipped. In CI that is a failure. */
 async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
   report(`end-to-end tests skipped: ${reason}`);
@@ -283,6 +289,7 @@ const onDemand: typeof parts = {
   large: () => endToEnd(["tests/e2e/large/data.test.ts"], [], { volumesOnDisk: true }),
   petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
   pairs,
+  applications,
   bench: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"]),
   states: () => endToEnd(["tests/e2e/states/"]),
 };

@@ -1,10 +1,9 @@
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeOnCluster, steps } from "./harness";
+import { expectNoPause, namespaceOf } from "./harness/applications/example";
 import { makeIssuer } from "./harness/certificates/issuers";
-import { environment, workFolder } from "./harness/cluster/environment";
+import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
-import { etcdctl } from "./harness/load/etcdctl";
 import { RETRIES } from "./harness/load/writers";
 import { Project } from "./harness/program/project";
 import { small } from "./harness/program/small";
@@ -15,12 +14,6 @@ const UPDATE_MS = 600_000;
 /** The examples are in folders of this project. */
 const project = () => Project.create({ main: "index.ts", program: "", packageManager: "npm" });
 const kube = () => new Kube(environment().kubeconfig);
-
-/** The namespace that an example has created for its cluster. */
-async function namespaceOf(example: Project): Promise<string> {
-  const { endpoints } = JSON.parse(await example.pulumi("stack", "output", "--json")) as { endpoints: string[] };
-  return /^https?:\/\/etcd\.([^.]+)\.svc\./.exec(endpoints[0]!)![1]!;
-}
 
 describeOnCluster("the programs in examples/", () => {
   const demo = `etcd-e2e-examples-${Date.now().toString(36)}`;
@@ -92,35 +85,15 @@ function describeApplication() {
   let shop: Project;
   let example: Project;
   let namespace: string;
-  const CLIENTS = 'clients: [{ name: "orders" }]';
-  /** The argument `tls` of the example. */
-  let tls = `tls: { issuer: {}, ${CLIENTS} },`;
 
   afterAll(async () => {
     if (namespace) await kube().delete("v1", "Namespace", namespace);
     shop?.remove();
   }, UPDATE_MS);
 
-  async function changeTls(next: string): Promise<void> {
-    example.edit({ [tls]: next });
-    tls = next;
+  async function change(key: string, value: string): Promise<void> {
+    await example.pulumi("config", "set", key, value);
     await example.pulumi("up", "--yes");
-  }
-
-  /** Expects that the application has always written, and still does. The names of its keys are times. */
-  async function expectNoPause(): Promise<void> {
-    const members = [0, 1, 2].map((ordinal) => {
-      const host = `etcd-${ordinal}.etcd-pods.${namespace}.svc.${environment().clusterDomain}`;
-      return { name: `etcd-${ordinal}`, address: `${host}:2379` };
-    });
-    const folder = join(workFolder, namespace);
-    const place = { kube: kube(), namespace, clientSecrets: ["etcd-client-cert"] };
-    const cluster = { ...place, environment: environment(), folder, members };
-    const printed = await etcdctl(cluster, "https", "get", "--prefix", "--keys-only", "orders/");
-    const times = [...printed.matchAll(/^orders\/(\S+)$/gm)].map(([, time]) => Date.parse(time!));
-    expect(times.length).toBeGreaterThan(100);
-    const pauses = [...times.slice(1), Date.now()].map((time, index) => time - times[index]!);
-    expect(Math.max(...pauses)).toBeLessThan(RETRIES.overallMs);
   }
 
   step(
@@ -131,7 +104,7 @@ function describeApplication() {
       example.edit({ "replicas: 3,": small(3) });
       await example.pulumi("stack", "init", "dev");
       await example.pulumi("config", "set", "image", environment().applicationImage!);
-      await changeTls("// No TLS.");
+      await change("tls", "off");
       namespace = await namespaceOf(example);
     },
     INSTALL_MS + UPDATE_MS,
@@ -140,9 +113,9 @@ function describeApplication() {
   step(
     "it goes on writing while TLS is added",
     async () => {
-      await changeTls(`tls: { issuer: {}, ${CLIENTS}, client: { alsoPlaintext: true } },`);
-      await changeTls(`tls: { issuer: {}, ${CLIENTS} },`);
-      await expectNoPause();
+      await change("tls", "adding");
+      await change("tls", "on");
+      await expectNoPause(namespace, "https");
     },
     UPDATE_MS,
   );
@@ -151,10 +124,10 @@ function describeApplication() {
     "it goes on writing while the CA is replaced, without a restart",
     async () => {
       const before = await applicationPods();
-      await changeTls(`tls: { issuer: { generation: 2 }, ${CLIENTS} },`);
+      await change("caGeneration", "2");
       // Longer than a pause may be, so that one which begins with the last restart shows.
       await sleep(RETRIES.overallMs);
-      await expectNoPause();
+      await expectNoPause(namespace, "https");
       expect(await applicationPods()).toEqual(before);
     },
     UPDATE_MS,

@@ -6,6 +6,8 @@ const skipped = [
   ...(isNamed || process.env.PULUMI_ETCD_E2E_FAULTS ? [] : ["tests/e2e/faults/[^/]*-full\\.test\\.ts$"]),
   // These need a cluster of their own: one that enforces NetworkPolicies, has three zones, or has its volumes on disk.
   ...(isNamed ? [] : ["tests/e2e/(network|zones|large)/"]),
+  // These need an image that only `make test-applications` builds.
+  ...(isNamed ? [] : ["tests/e2e/applications/"]),
 ];
 
 // Writes fixtures into the repository, so it runs only on demand.
@@ -14,7 +16,7 @@ const recording = process.env.PULUMI_ETCD_E2E_STATES ? ["<rootDir>/tests/e2e/sta
 /** @type {import("jest").Config} */
 module.exports = {
   rootDir: "../..",
-  testMatch: ["", "faults/", "network/", "zones/", "large/", "pairs/"]
+  testMatch: ["", "faults/", "network/", "zones/", "large/", "pairs/", "applications/"]
     .map((folder) => `<rootDir>/tests/e2e/${folder}*.test.ts`)
     .concat(recording),
   testPathIgnorePatterns: ["/node_modules/", ...skipped],

@@ -1,4 +1,7 @@
-import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import { type Change, describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import { deployProxy, removeProxy, writeThrough } from "./harness/applications/grpc-proxy";
+import { copySecret, expectUnrefused, refusedHandshakes } from "./harness/applications/handshakes";
+import { logsDuring, type PodLog, repeatDuring } from "./harness/applications/pod-logs";
 import { issueStranger, ownIssuerObjects, portsOpenTo } from "./harness/certificates/admission";
 import { caOf } from "./harness/certificates/issuers";
 
@@ -7,6 +10,10 @@ const APPLICATION = "etcd-client-orders-cert";
 describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
   const { step, current } = onScenario({ name: "own-issuer", replicas: 3, issuerKind: "Issuer", petSet: true });
   const trusts = (generation) => (scenario) => caOf(scenario.kube, `etcd-issuer-ca-${generation}`, scenario.namespace);
+  let logs: PodLog[] = [];
+  const throughProxy: Change["around"] = async (scenario, update) => {
+    logs = await logsDuring(scenario, () => repeatDuring(update, () => writeThrough(scenario, "storefront")));
+  };
 
   describeCreation("created without TLS", step, current, "http");
 
@@ -24,7 +31,12 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     const { stack } = current();
     const processes = async () => (await current().pods()).map((pod) => [pod.uid, pod.containerRestarts]);
     const before = await processes();
-    await stack.set({ "etcd:tls.clients[0].name": "orders" });
+    await stack.set({
+      "etcd:tls.clients[0].name": "orders",
+      // The gRPC proxy does not start with a common name.
+      "etcd:tls.clients[0].commonName": "",
+      "etcd:tls.clients[0].restart[0]": "deployment/storefront",
+    });
     await stack.up({ skipPreview: true });
     expect(await processes()).toEqual(before);
   });
@@ -35,10 +47,19 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     expect(await portsOpenTo(current(), APPLICATION)).toEqual([2379]);
   });
 
+  step("two Deployments of etcd's gRPC proxy start, of which `restart` lists one", async () => {
+    await Promise.all([
+      deployProxy(current(), "storefront", APPLICATION, 2),
+      deployProxy(current(), "unlisted", APPLICATION, 1),
+    ]);
+    await copySecret(current(), APPLICATION, "former-orders");
+  });
+
   describeChange("a new generation of the CA", step, current, {
     ...OVER_TLS,
     name: "generation",
     edit: ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "2" }),
+    around: throughProxy,
     passes: 2,
     renewed: ["server", "peer", "client"],
     trusts: trusts(2),
@@ -47,18 +68,35 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     document: "previews/ca-generation.txt",
   });
 
+  test("the listed proxy is restarted once for the new CA, and none of its handshakes is refused", () => {
+    expectUnrefused(logs, "storefront", 2);
+  });
+
+  test("the other proxy is cut off, which the logs of both sides show", async () => {
+    await removeProxy(current(), "unlisted");
+    const { own, members } = refusedHandshakes(logs, "unlisted");
+    expect(own).toContainEqual(expect.stringContaining("certificate signed by unknown authority"));
+    expect(members).not.toEqual([]);
+  });
+
   step("the application has a certificate of the new CA, and that of the former CA opens nothing", async () => {
     expect(await portsOpenTo(current(), APPLICATION)).toEqual([2379]);
-    expect(await portsOpenTo(current(), "some-web-app")).toEqual([]);
+    expect(await portsOpenTo(current(), "former-orders")).toEqual([]);
   });
 
   describeChange("rotation", step, current, {
     ...OVER_TLS,
     name: "rotate",
     edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
+    around: throughProxy,
     passes: 0,
     renewed: ["server", "peer", "client"],
     furtherObjects: ownIssuerObjects(2, "orders"),
+  });
+
+  test("the proxy is restarted once for the rotation, and none of its handshakes is refused", async () => {
+    await removeProxy(current(), "storefront");
+    expectUnrefused(logs, "storefront", 2);
   });
 
   describeChange("removing TLS", step, current, {

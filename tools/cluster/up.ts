@@ -6,6 +6,7 @@ import { output } from "../command.ts";
 import { debianFolder } from "../debian.ts";
 import { UserError } from "../errors.ts";
 import { binary, goTool, goToolFolder } from "../go-tools.ts";
+import type { Image } from "../images.ts";
 import { isRunning, type ProcessIdentity } from "../process-identity.ts";
 import { elapsed, report, step } from "../progress.ts";
 import { clusterTools, ensureTools, networkPolicyTools, petSetTools } from "../tools.ts";
@@ -37,6 +38,8 @@ export interface ClusterOptions {
   zones?: boolean;
   /** For more data than fits into memory. Only for a new cluster. */
   volumesOnDisk?: boolean;
+  /** Further images for the first node, which are too large to import for every test. */
+  images?: Image[];
 }
 
 /** Starts the cluster of this clone, whatever state it is in. */
@@ -64,6 +67,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
     if (workers.length > 0)
       await step("starting the other nodes", () => Promise.all(workers.map((worker) => startWorker(settings, worker))));
     const keeper = settings.keeper as ProcessIdentity;
+    await importImages(settings, keeper, firstNode(settings), options.images ?? []);
     if (networkPolicies) await start(settings, keeper, [components.networkPolicies()]);
     if (petSets) await start(settings, keeper, [components.petSets()]);
   } finally {

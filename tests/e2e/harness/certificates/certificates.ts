@@ -53,7 +53,7 @@ export function decoded(data: Record<string, string>): Record<string, string> {
 }
 
 /** Fingerprints of the CAs under each key of the trust bundle; empty without TLS. */
-export async function readTrust({ kube, namespace }: Scenario): Promise<string[][]> {
+export async function readTrust({ kube, namespace }: Pick<Scenario, "kube" | "namespace">): Promise<string[][]> {
   const bundle = await kube.get("v1", "ConfigMap", `${CLUSTER}-trust-bundle`, namespace);
   return Object.values((bundle?.data ?? {}) as Record<string, string>).map(fingerprints);
 }

@@ -18,6 +18,8 @@ export interface Change {
   from: Scheme;
   to: Scheme;
   edit: (scenario: Scenario) => Promise<void>;
+  /** Runs the update, for a case that observes more. */
+  around?: (scenario: Scenario, update: () => Promise<void>) => Promise<void>;
   retry?: Partial<RetryPolicy>;
   /** File below docs/ for the preview with its differences, written if UPDATE_DOCS is set. */
   document?: string;
@@ -77,8 +79,9 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
   const observed = await underLoad(scenario, change.name, change, async (folder) => {
     writeFileSync(join(folder, "preview.txt"), preview);
     const startedAt = Date.now();
-    const update = await stack.up({ skipPreview: true });
-    writeFileSync(join(folder, "up.txt"), update.stdout);
+    const update = async (): Promise<void> =>
+      writeFileSync(join(folder, "up.txt"), (await stack.up({ skipPreview: true })).stdout);
+    await (change.around ? change.around(scenario, update) : update());
     // The clients keep writing: the next preview and idle updates must not disturb them.
     const aftermath = await lookAfterwards(scenario, IDLE_UPDATES);
     const recorded = recordedBetween(before.records, recordsIn(aftermath.state));

@@ -6,6 +6,9 @@ const STEP = new RegExp(
     "trust bundle: (?:add|drop) .*",
     "volumes: grow to .*",
     String.raw`(?:restore|reissue) Certificate \S+(?:: .*)?`,
+    String.raw`restart the application \S+`,
+    "copy the (?:old|new) server certificate to Secret .*",
+    String.raw`delete Secret \S+`,
     "wait until every member serves its new certificates",
     String.raw`cancel the downgrade to etcd \S+`,
     String.raw`enable the downgrade to etcd \S+, and wait .*`,
@@ -27,7 +30,7 @@ function stepsOf(line: string): string[] {
 }
 
 /** Steps of the resource TrustBundle, which comes before Rollout. */
-const WIDENING = /^(?:ask |trust bundle: add |widen: )/;
+const WIDENING = /^(?:ask |trust bundle: add |copy the old server |widen: )/;
 
 /**
  * The steps that a preview printed, without duplicates, in the order in which an update carries them out. Pulumi groups

@@ -1,6 +1,6 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
@@ -16,6 +16,8 @@ export interface ProjectOptions {
   /** Whether the program is an ES module. Default: no. */
   module?: boolean;
   packageManager: "npm" | "pnpm";
+  /** Links to this repository and its packages instead of installing them, which saves a minute. Default: no. */
+  linked?: boolean;
   /** Versions of packages. Default: those of this repository. */
   versions?: Record<string, string>;
   env?: NodeJS.ProcessEnv;
@@ -34,7 +36,7 @@ export class Project {
     mkdirSync(join(folder, "state"));
     const state = { PULUMI_BACKEND_URL: `file://${folder}/state`, PULUMI_CONFIG_PASSPHRASE: "library" };
     const project = new Project(folder, { ...environment().variables, ...state, ...env });
-    const wanted = packageOf(options, await project.#pack());
+    const wanted = packageOf(options, options.linked ? repository : await project.#pack());
     writeFileSync(join(folder, "package.json"), JSON.stringify(wanted));
     writeFileSync(
       join(folder, "Pulumi.yaml"),
@@ -42,7 +44,8 @@ export class Project {
     );
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(TYPESCRIPT));
     writeFileSync(join(folder, main), program);
-    await project.#install(packageManager);
+    if (options.linked) project.#link(Object.keys(wanted.dependencies));
+    else await project.#install(packageManager);
     return project;
   }
 
@@ -120,6 +123,14 @@ export class Project {
     });
     if (code !== 0) throw new Error(`npm pack failed:\n${tail(stderr)}`);
     return readdirSync(this.folder).find((file) => file.endsWith(".tgz"))!;
+  }
+
+  #link(names: string[]): void {
+    for (const name of names) {
+      const link = join(this.folder, "node_modules", name);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(name === "pulumi-etcd" ? repository : join(repository, "node_modules", name), link);
+    }
   }
 
   async #install(packageManager: "npm" | "pnpm"): Promise<void> {

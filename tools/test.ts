@@ -244,7 +244,7 @@ function pairs(): Promise<Tally> {
 }
 
 function applications(): Promise<Tally> {
-  const all = ["restart", "plaintext"].map((name) => `tests/e2e/applications/${name}.test.ts`);
+  const all = ["restart", "plaintext", "pause"].map((name) => `tests/e2e/applications/${name}.test.ts`);
   return endToEnd(files.length > 0 ? files : all, [], { images: [buildEtcd3Image()] });
 }
 

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
-import { describeOnCluster, onScenario } from "./harness";
-import { decoded, fingerprints } from "./harness/certificates/certificates";
-import { eventually } from "./harness/eventually";
-import { runCommand } from "./harness/program/command";
+import { describeOnCluster, onScenario } from "../harness";
+import { decoded, fingerprints } from "../harness/certificates/certificates";
+import { eventually } from "../harness/eventually";
+import { runCommand } from "../harness/program/command";
 
 const PAUSE = "etcd:tls.pauseCAChange";
 

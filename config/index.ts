@@ -41,6 +41,7 @@ export {
   leafPath,
   ownCertificates,
   roleOf,
+  secretMetadata,
 } from "./source";
 export {
   CLUSTER_RESOURCE_NAMESPACE,

@@ -1,4 +1,4 @@
-import type { Alias, CertificateSource, LeafAlias, LeafSpec, TlsSpec } from "./types";
+import type { AddedMetadata, Alias, CertificateSource, LeafAlias, LeafSpec, TlsSpec } from "./types";
 
 /** In the order of `tls.certificates` in the spec. */
 export const ALIASES: readonly Alias[] = ["server", "peer", "client", "metrics-exporter"];
@@ -50,4 +50,10 @@ export function roleOf(alias: LeafAlias): Alias {
 export function leafPath(alias: LeafAlias): string {
   const application = applicationOf(alias);
   return application === undefined ? `tls.certificates[${alias}]` : `tls.clients[${application}]`;
+}
+
+/** What the config adds to the Secret of a certificate. */
+export function secretMetadata(tls: TlsSpec | undefined, alias: LeafAlias): AddedMetadata | undefined {
+  const { labels, annotations } = tls?.applications?.find((each) => each.alias === alias) ?? {};
+  return (labels ?? annotations) && { ...(labels && { labels }), ...(annotations && { annotations }) };
 }

@@ -25,8 +25,9 @@ export interface TlsSpec {
   certificates: CertificateSpec[];
   /** The certificates of applications; absent if there are none. */
   clients?: LeafSpec[];
-  /** The entries of `tls.clients` that say how they get new files; absent if there are none. */
+  /** The entries of `tls.clients` that say how they get new files, or add metadata to their Secret; absent if there are none. */
   applications?: ApplicationSpec[];
+  trustBundle?: AddedMetadata;
   /** Whether a change of the CA stops while members trust both CAs and serve the old server certificate. */
   pauseCAChange?: true;
   /** A token of the user's choice: each new value reissues every certificate once. */
@@ -45,11 +46,17 @@ export interface TlsSpec {
 }
 
 /** Apart from the application's certificate, because a change of it reissues nothing. */
-export interface ApplicationSpec {
+export interface ApplicationSpec extends AddedMetadata {
   alias: LeafAlias;
   /** Such as `deployment/storefront`. */
   restart?: string[];
   reloads?: true;
+}
+
+/** What the config adds to an object. Neither map is empty. */
+export interface AddedMetadata {
+  labels?: Record<string, string>;
+  annotations?: Record<string, string>;
 }
 
 export type TlsVersion = "TLS1.2" | "TLS1.3";

@@ -1,7 +1,14 @@
 import type { ICertificate } from "@kubernetes-models/cert-manager/cert-manager.io/v1";
 import { ApiObject } from "cdk8s";
 import type { Construct } from "constructs";
-import { certificateName, type EtcdSpec, type IssuerRef, type LeafSpec, type SubjectSpec } from "../config";
+import {
+  certificateName,
+  type EtcdSpec,
+  type IssuerRef,
+  type LeafSpec,
+  type SubjectSpec,
+  secretMetadata,
+} from "../config";
 import { FOR_PULUMI } from "./annotations";
 import { labels } from "./labels";
 
@@ -32,9 +39,10 @@ export class MemberCertificate extends ApiObject {
 function certificateSpec(spec: EtcdSpec, certificate: LeafSpec): Fields {
   const { issuerRef } = certificate;
   if (!issuerRef) throw new Error(`${spec.name}: the ${certificate.alias} certificate has no issuerRef`);
+  const added = secretMetadata(spec.tls, certificate.alias);
   return {
     secretName: certificate.secretName,
-    secretTemplate: { labels: labels(spec, "certificate") },
+    secretTemplate: { ...added, labels: { ...added?.labels, ...labels(spec, "certificate") } },
     issuerRef: reference(issuerRef),
     commonName: certificate.commonName || undefined,
     subject: subjectField(certificate.subject),

@@ -151,7 +151,11 @@ export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
 }
 
 /** The ConfigMap with the CA certificates in `pem`. Throws if there is none. */
-export function renderTrustBundle(spec: Pick<EtcdSpec, "name" | "namespace">, pem: string, earlier = {}): KubeObject {
+export function renderTrustBundle(
+  spec: Pick<EtcdSpec, "name" | "namespace" | "tls">,
+  pem: string,
+  earlier = {},
+): KubeObject {
   return synthesizeOne((scope) => new TrustBundle(scope, "trust", spec, pem, earlier));
 }
 

@@ -20,12 +20,24 @@ export function memberBundleKey(revision: string): string {
  * revisions that members may still need.
  */
 export class TrustBundle extends ApiObject {
-  constructor(scope: Construct, id: string, spec: Pick<EtcdSpec, "name" | "namespace">, pem: string, earlier = {}) {
+  constructor(
+    scope: Construct,
+    id: string,
+    spec: Pick<EtcdSpec, "name" | "namespace" | "tls">,
+    pem: string,
+    earlier = {},
+  ) {
     const certificates = normalizeTrust(pem);
+    const added = spec.tls?.trustBundle;
     super(scope, id, {
       apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: { name: trustBundleName(spec), namespace: spec.namespace, labels: labels(spec, "trust-bundle") },
+      metadata: {
+        name: trustBundleName(spec),
+        namespace: spec.namespace,
+        labels: { ...added?.labels, ...labels(spec, "trust-bundle") },
+        annotations: added?.annotations,
+      },
       data: {
         ...earlier,
         [TRUST_BUNDLE_KEY]: certificates,

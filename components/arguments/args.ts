@@ -163,10 +163,19 @@ export interface TlsArgs {
   peer?: PeerArgs | undefined;
   /** Additional CAs that members accept, each from one source: PEM, a ConfigMap or a Secret. The trust bundle contains them in addition to the issuers' CAs. */
   trustedCAs?: TrustedCAArgs[] | undefined;
+  /** The ConfigMap `<name>-trust-bundle`, from which clients read the CAs. */
+  trustBundle?: TrustBundleArgs | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
   minVersion?: pulumi.Input<"TLS1.2" | "TLS1.3"> | undefined;
   /** Cipher suites for TLS 1.2, in Go's names. Default: Go's own selection. The suites of TLS 1.3 cannot be chosen. */
   cipherSuites?: pulumi.Input<pulumi.Input<"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" | "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384" | "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256" | "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA" | "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA" | "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256" | "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384" | "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256" | "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA" | "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA">[]> | undefined;
+}
+
+export interface TrustBundleArgs {
+  /** Additional labels of the trust bundle. Changing them reissues nothing and restarts no member. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Additional annotations of the trust bundle, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
 }
 
 export interface TrustedCAArgs {
@@ -211,6 +220,10 @@ export interface ClientCertificateArgs {
   restart?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off. */
   reloads?: pulumi.Input<boolean> | undefined;
+  /** Additional labels of the Secret. Changing them reissues nothing and restarts no member. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  /** Additional annotations of the Secret, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
 }
 
 export interface CertificateArgs {

@@ -68,7 +68,10 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       earlierOf(olds),
       unknown,
     );
-    const cost = { ...costOf(found.steps), ...(unknown && !discards && { mayBeMore: mayRun(olds, news) }) };
+    const cost = {
+      ...costOf(found.steps, found.lockouts),
+      ...(unknown && !discards && { mayBeMore: mayRun(olds, news) }),
+    };
     const page = withAccess({ ...found, cost }, olds.spec, news.spec);
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));

@@ -54,7 +54,13 @@ export function pageOf(inputs: Placed, rollout: Findings): Page {
   const notes = [...new Set([...first.notes, ...later])];
   const warnings = [...(first.warnings ?? []), ...(rollout.warnings ?? [])];
   const leaderNote = first.leaderNote ?? rollout.leaderNote;
-  return { steps, notes, warnings, cost: costOf(steps), ...(leaderNote && { leaderNote }) };
+  const lockouts = [...(first.lockouts ?? []), ...laterLockouts(inputs, rollout)];
+  return { steps, notes, warnings, lockouts, cost: costOf(steps, lockouts), ...(leaderNote && { leaderNote }) };
+}
+
+/** Those that TrustBundle has not found. It looks before an update changes anything, so its findings count. */
+export function laterLockouts(inputs: Placed, { lockouts = [] }: Findings): NonNullable<Findings["lockouts"]> {
+  return lockouts.filter(({ kind }) => !trustOf(inputs)?.lockouts?.some((each) => each.kind === kind));
 }
 
 /** With what the update means for who can connect. */
@@ -63,24 +69,23 @@ export function withAccess(page: Page, previous: EtcdSpec | undefined, spec: Etc
   return { ...page, notes: [...notes, ...page.notes], warnings: [...(page.warnings ?? []), ...warnings] };
 }
 
-/** Prints the warnings, loss of data first. */
+/** Prints the warnings, loss of data and of access first. */
 export function warnOf(
   report: Pick<EngineReport, "warn">,
-  { steps, warnings = [] }: Pick<Findings, "steps" | "warnings">,
+  { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
 ): void {
-  for (const line of new Set([...lossWarnings(steps), ...warnings])) report.warn(line);
+  for (const line of new Set([...lossWarnings(steps), ...lockouts.map(({ warning }) => warning), ...warnings]))
+    report.warn(line);
 }
 
 /** The lines of the preview: changes of the config, plan, cost and notes. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   // Both are about the restarts, and the longest previews have no line to spare.
-  const cost = [costLine(page.steps), page.leaderNote].filter(Boolean).join(". ");
-  return [
-    ...(previous ? changeLines(previous, spec) : []),
-    ...planLines(page.steps),
-    ...(cost ? [cost] : []),
-    ...notesWithoutLeader(page),
-  ];
+  const cost = [costLine(page.steps, page.lockouts), page.leaderNote].filter(Boolean).join(". ");
+  const closing = [...(cost ? [cost] : []), ...notesWithoutLeader(page)];
+  // The warning takes a line, so the note on who is admitted shares that of the cost.
+  if (page.lockouts?.length && closing.length > 1) closing.splice(0, 2, `${closing[0]}; ${closing[1]}`);
+  return [...(previous ? changeLines(previous, spec) : []), ...planLines(page.steps), ...closing];
 }
 
 /** The steps of a walk share lines. Those that touch data have a line each. */
@@ -98,7 +103,7 @@ function passOf({ kind, pass }: PlanStep): string | undefined {
 
 /**
  * The plan as lines: one for each pass, such as `settle: restart etcd-1; move leadership from etcd-0 to etcd-1; restart
- * etcd-0`, or one for each member if the peer URLs change. A change of the trust bundle is on the line of the step before.
+ * etcd-0`, or one for every two members if the peer URLs change. A change of the trust bundle is on the line of the step before.
  */
 export function planLines(plan: PlanStep[]): string[] {
   const registering = new Set(
@@ -121,7 +126,7 @@ function withoutLabel({ text, pass }: PlanStep): string {
 function goesOn(line: PlanStep[], step: PlanStep, registering: Set<string | undefined>): boolean {
   const [pass, lastPass] = [step, line.at(-1)!].map(passOf);
   if (pass === undefined || pass !== lastPass) return step.kind === "trust-bundle" && lastPass === undefined;
-  const restarted = line.find(({ kind }) => kind === "restart")?.member;
+  const restarted = line.filter(({ kind }) => kind === "restart")[1]?.member;
   return !registering.has(pass) || !restarted || (step.kind === "register-final" && step.member === restarted);
 }
 

@@ -20,7 +20,7 @@ import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, pageLines, pageOf, placeOf, trustOf, warnOf, withAccess } from "./page";
+import { type LastRun, lastRun, laterLockouts, pageLines, pageOf, placeOf, trustOf, warnOf, withAccess } from "./page";
 import type { ProviderPorts } from "./ports";
 import { isReconnected } from "./reconnection";
 import { EngineReport } from "./report";
@@ -81,7 +81,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const { operation, plan, holdsServer, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
     const page = withAccess(pageOf(news, found), last, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
-    warnOf(ports.report, { ...page, steps: news.dryRun ? page.steps : found.steps });
+    warnOf(ports.report, news.dryRun ? page : { ...page, steps: found.steps, lockouts: laterLockouts(news, found) });
     // An update reports its steps one by one, so only a preview prints the plan.
     if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
     if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);

@@ -58,7 +58,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
       isDue ? { ...part, previous: olds.spec } : { steps: [], notes: [], warnings: part.warnings, isIdle: true },
     );
     // An update does these steps before it checks Rollout, whose warning would come too late.
-    if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps });
+    if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps, lockouts: part.lockouts });
     return { plan: isDue ? plan : [], ...found };
   },
 

@@ -1,4 +1,4 @@
-import { applicationOf, certificateOf, ownCertificates } from "../source";
+import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { diffSpecs } from "./diff";
 import { isAdmissionChange, isIssuerChange } from "./kinds";
@@ -28,11 +28,17 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
 }
 
 /** Another source has other default names, so nobody needs to have asked for this. */
-function renamedSecrets({ clients = [] }: TlsSpec, next: TlsSpec): string[] {
-  return clients.flatMap(({ alias, secretName }) => {
+function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
+  const pause =
+    "To keep them connected, set `etcd:tls.pauseCAChange: true` in this update, move them, and remove the key in a second update";
+  const keepsSource = certificateSource(old) === certificateSource(next);
+  const advice = keepsSource ? "" : `. ${pause}`;
+  return (old.clients ?? []).flatMap(({ alias, secretName }) => {
     const later = certificateOf(next, alias)?.secretName ?? secretName;
     if (later === secretName) return [];
-    return `etcd:tls.clients[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart, and they connect only while their CA is trusted. See docs/security.md (Another source of certificates)`;
+    if (next.pauseCAChange && !keepsSource)
+      return `etcd:tls.clients[${applicationOf(alias)}]: move the pods from Secret ${secretName} to ${later} before you remove etcd:tls.pauseCAChange`;
+    return `etcd:tls.clients[${applicationOf(alias)}]: this update deletes Secret ${secretName}, and pods must mount ${later} instead. Until they do, they cannot restart${advice}`;
   });
 }
 

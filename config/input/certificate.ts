@@ -10,6 +10,7 @@ import {
   isUri,
 } from "../formats";
 import { CERT_MANAGER_GROUP } from "./constants";
+import { metadataKeys } from "./metadata";
 import { restartKeys } from "./restart";
 
 /** All values of cert-manager's KeyUsage. */
@@ -213,6 +214,7 @@ export const application = section({
   renewBefore: leafKeys.renewBefore,
   privateKey: leafKeys.privateKey,
   ...restartKeys,
+  ...metadataKeys("the Secret"),
 });
 
 /** The key of a CA. */

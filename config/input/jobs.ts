@@ -1,6 +1,7 @@
 import { list, section, text } from "../fields";
 import { OBJECT_NAME } from "./certificate";
-import { annotations, kubernetesObject, labels, nodeLabels, quantities } from "./pod";
+import { annotations, labels, nodeLabels } from "./metadata";
+import { kubernetesObject, quantities } from "./pod";
 
 /** The pods that take snapshots, and that try and write restored data. */
 export const jobs = section({

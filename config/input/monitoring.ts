@@ -1,5 +1,5 @@
 import { type Check, flag, section, text } from "../fields";
-import { labels } from "./pod";
+import { labels } from "./metadata";
 
 const INTERVAL: Check<string> = {
   test: (v) => v !== "" && /^(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/.test(v),

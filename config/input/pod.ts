@@ -2,45 +2,12 @@ import * as z from "zod";
 import { type Check, check, flag, fromJson, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
 import { OBJECT_NAME } from "./certificate";
 import { KUBERNETES_TYPE } from "./constants";
+import { annotations, labels, nodeLabels } from "./metadata";
 import { QUANTITY } from "./quantity";
 
 /** An object of the Kubernetes API. It is passed on as it is, and the API server validates it. */
 export const kubernetesObject = (type: string) =>
   z.preprocess(fromJson, z.record(z.string(), z.unknown())).meta({ [KUBERNETES_TYPE]: type });
-
-/** A qualified name, as in Kubernetes: an optional DNS domain and `/`, then a name. */
-const LABEL_KEY: Check<string> = {
-  test: (v) => /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/.test(v),
-  rule: "must be the name of a label or annotation",
-  fix: "Write a name such as `team` or `example.org/team`",
-};
-
-const LABEL_VALUE: Check<string> = {
-  test: (v) => /^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/.test(v),
-  rule: "must be the value of a label: at most 63 letters, digits and `- _ .`",
-  fix: "Use an annotation for longer text",
-};
-
-const NOT_SELECTING: Check<string> = {
-  test: (v) => !/^(app\.kubernetes\.io\/(name|instance|component|managed-by)|controller-revision-hash)$/.test(v),
-  rule: "is set by pulumi-etcd or by Kubernetes, and selects the members' pods",
-  fix: "Choose another name",
-};
-
-const NOT_OWN: Check<string> = {
-  test: (v) => !v.startsWith("pulumi-etcd/"),
-  rule: "is reserved: pulumi-etcd reads the state of an update from such annotations",
-  fix: "Choose another prefix",
-};
-
-/** Additional labels of an object. */
-export const labels = () => mapOf(check(z.string(), LABEL_KEY, NOT_SELECTING), scalar(LABEL_VALUE));
-
-/** Additional annotations of an object. */
-export const annotations = () => mapOf(check(z.string(), LABEL_KEY, NOT_OWN), scalar());
-
-/** Labels that a node must have. */
-export const nodeLabels = () => mapOf(check(z.string(), LABEL_KEY), scalar(LABEL_VALUE));
 
 /** Additions to the members' pods, by the names that they have in the Kubernetes API. */
 export const pod = section({

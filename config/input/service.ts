@@ -3,7 +3,7 @@ import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { isCidr } from "../formats";
 import { NOT_EMPTY } from "./certificate";
 import { DEFAULT_SERVICE_TYPE } from "./constants";
-import { annotations, labels } from "./pod";
+import { annotations, labels } from "./metadata";
 
 const PORT: Check<number> = {
   test: (v) => v >= 1 && v <= 65535,

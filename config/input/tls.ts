@@ -18,6 +18,7 @@ import {
 import { CIPHER_SUITE, CIPHER_SUITES } from "./cipher-suites";
 import { DEFAULT_CLIENT, DEFAULT_RESTART } from "./constants";
 import { ownIssuer } from "./issuer";
+import { metadataKeys } from "./metadata";
 
 const ca = section({
   commonName: text(COMMON_NAME)
@@ -162,6 +163,9 @@ export const tls = section({
     .describe(
       "Additional CAs that members accept, each from one source: PEM, a ConfigMap or a Secret. The trust bundle contains them in addition to the issuers' CAs.",
     ),
+  trustBundle: section(metadataKeys("the trust bundle"))
+    .optional()
+    .describe("The ConfigMap `<name>-trust-bundle`, from which clients read the CAs."),
   minVersion: z
     .enum(["TLS1.2", "TLS1.3"])
     .optional()

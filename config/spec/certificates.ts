@@ -3,7 +3,16 @@ import { type CaInput, canonicalWorkload, type ListedLeaf, listedLeaves, type Tl
 import { clientServiceName, headlessServiceName, type Identity, leafSecretName, ownClientName } from "../names";
 import { readCas } from "../pem";
 import { ALIASES, applicationAlias, applicationOf, certificateSource, roleOf } from "../source";
-import type { Alias, ApplicationSpec, CaSpec, CertificateSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
+import type {
+  AddedMetadata,
+  Alias,
+  ApplicationSpec,
+  CaSpec,
+  CertificateSpec,
+  LeafAlias,
+  LeafSpec,
+  TlsSpec,
+} from "../types";
 import { keySpec, subjectSpec } from "./fields";
 import { issuerRefOf, issuerSettings, ownIssuerName } from "./issuer";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -40,6 +49,7 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     certificates: input.secrets ? copies(input.secrets, cluster) : certificates(input, cluster, sans),
     clients: clients.length > 0 ? clients : undefined,
     applications: applicationSpecs(input),
+    trustBundle: addedMetadata(input.trustBundle),
     pauseCAChange: input.pauseCAChange || undefined,
     rotate: input.rotate,
     ...admissionSpec(input),
@@ -51,13 +61,21 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
 }
 
 function applicationSpecs({ clients = [] }: TlsInput): ApplicationSpec[] | undefined {
-  const all = clients.map(({ name, restart = [], reloads }) => ({
+  const all = clients.map(({ name, restart = [], reloads, ...entry }) => ({
     alias: applicationAlias(name),
     ...(restart.length > 0 && { restart: unique(restart.map((ref) => canonicalWorkload(ref)!)) }),
     ...(reloads && { reloads }),
+    ...addedMetadata(entry),
   }));
-  const declared = all.filter(({ restart, reloads }) => restart || reloads);
+  const declared = all.filter(
+    ({ restart, reloads, labels, annotations }) => restart || reloads || labels || annotations,
+  );
   return declared.length > 0 ? declared : undefined;
+}
+
+function addedMetadata({ labels = {}, annotations = {} }: AddedMetadata = {}): AddedMetadata | undefined {
+  const given = Object.entries({ labels, annotations }).filter(([, map]) => Object.keys(map).length > 0);
+  return given.length > 0 ? Object.fromEntries(given) : undefined;
 }
 
 /** Whom the two ports admit. */

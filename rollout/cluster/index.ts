@@ -1,3 +1,4 @@
+export { writeAddedMetadata } from "./added-metadata";
 export { bytes, FULL } from "./capacity";
 export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster, type HostsCluster, isOnHosts, isOnKubernetes, type KubeCluster } from "./cluster";

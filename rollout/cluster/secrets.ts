@@ -1,6 +1,7 @@
 import { type Alias, bundleCopyName, trustBundleName } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
 import type { CertificateStore, KubePort, LeafSecret, Named } from "../ports";
+import { writeAddedMetadata } from "./added-metadata";
 
 /**
  * Annotation of a Secret that this program writes: the certificate that the Secret is for. cert-manager's own Secrets
@@ -29,8 +30,16 @@ export function certificatesOn(kube: KubePort): CertificateStore {
     },
 
     async writeBundle(cluster, bundle) {
-      await kube.apply({ ...bundle, metadata: { ...bundle.metadata, name: bundleCopyName(cluster) } });
-      await kube.apply(bundle);
+      const metadata = {
+        name: trustBundleName(cluster),
+        namespace: cluster.namespace,
+        labels: labels(cluster, "trust-bundle"),
+      };
+      await kube.apply({ ...bundle, metadata: { ...metadata, name: bundleCopyName(cluster) } });
+      await kube.apply({ ...bundle, metadata });
+      // The ConfigMap may be new.
+      const added = cluster.tls?.trustBundle;
+      if (added) await writeAddedMetadata(kube, { kind: "ConfigMap", ...metadata }, added);
     },
 
     async mounted({ namespace }, members) {

@@ -105,7 +105,7 @@ export interface CertificateStore {
   /** The trust bundle, and the earlier revisions that members may still run with. */
   bundle(cluster: Named): Promise<Record<string, string> | undefined>;
   /** Takes what `renderTrustBundle` makes. */
-  writeBundle(cluster: Named, bundle: KubeObject): Promise<void>;
+  writeBundle(cluster: Named & Pick<EtcdSpec, "tls">, bundle: KubeObject): Promise<void>;
   /** The second copy of the bundle. Absent if each member has one. */
   bundleCopy?(cluster: Named): Promise<Record<string, string> | undefined>;
   /** The names of the leaves that these members read. Absent if all read those of the template. */

@@ -3,6 +3,7 @@ export { learnCas, restoreBundle, setBundle } from "./bundle";
 export { restoreHeld } from "./deleted-held";
 export { dropHeldStep, holdServer, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
+export { syncMetadata } from "./metadata";
 export { keptTrust, renewHeld } from "./pause";
 export {
   findDistrust,

@@ -1,4 +1,5 @@
 import { type Effect, needsEveryVoter, type PlanStep, volumeWords } from "../cluster";
+import type { Lockout } from "./lockout";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
@@ -14,6 +15,8 @@ export interface Cost {
   deletedVolumes: number;
   /** Whether the cluster continues with other data: that of a snapshot, or of a single member. */
   replacesData: boolean;
+  /** The workloads of the namespace that lose access or may, and whether clients that a preview cannot see could. */
+  cutsOff: { workloads: string[]; unseenClients: boolean };
 }
 
 /** Effects on data count as restarts, too: a check that knows only `restarts` must stop them. */
@@ -28,10 +31,10 @@ const CONSEQUENCES: Record<Effect, { restarts: boolean; pauses: "never" | "witho
 
 /** The cost of an update that a preview cannot plan. `running`: whether there are members that it could restart. */
 export function unforeseenCost(running: boolean): Cost {
-  return { ...costOf([]), mayBeMore: running };
+  return { ...costOf([]), mayBeMore: running, cutsOff: { workloads: [], unseenClients: running } };
 }
 
-export function costOf(steps: PlanStep[]): Cost {
+export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
   const restarting = steps.filter((step) => CONSEQUENCES[step.effect].restarts && membersOf(step).length > 0);
   return {
     restarts: countMembers(restarting),
@@ -40,11 +43,15 @@ export function costOf(steps: PlanStep[]): Cost {
     mayBeMore: steps.some(({ mayRestart }) => mayRestart),
     deletedVolumes: countMembers(having(steps, "delete-volume")),
     replacesData: having(steps, "replace-data").length > 0,
+    cutsOff: {
+      workloads: [...new Set(lockouts.flatMap(({ workloads }) => workloads))].sort(),
+      unseenClients: lockouts.length > 0,
+    },
   };
 }
 
 /** A line for people; undefined if the plan costs nothing. */
-export function costLine(steps: PlanStep[]): string | undefined {
+export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | undefined {
   const { restarts, passes, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const order = steps.some(stopsCluster) ? "" : ", one at a time";
@@ -54,7 +61,7 @@ export function costLine(steps: PlanStep[]): string | undefined {
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
     ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
-  return parts.length > 0 ? `costs: ${[...parts, writesText(steps)].join("; ")}` : undefined;
+  return parts.length > 0 ? `costs: ${[...parts, writesText(steps, lockouts.length > 0)].join("; ")}` : undefined;
 }
 
 /** What the steps destroy, the worst first. */
@@ -75,10 +82,10 @@ function areOnHosts(steps: PlanStep[]): boolean {
   return steps.some(({ onHosts }) => onHosts);
 }
 
-function writesText(steps: PlanStep[]): string {
+function writesText(steps: PlanStep[], locksOut: boolean): string {
   if (steps.some(stopsCluster)) return "reads and writes pause until a member serves again";
   const reasons = steps.filter(pauses).map(({ effect }) => (effect === "unresponsive" ? "holds requests" : "restarts"));
-  if (reasons.length === 0) return "reads and writes go on";
+  if (reasons.length === 0) return `reads and writes go on${locksOut ? " for clients that keep their access" : ""}`;
   return `writes pause while a member ${[...new Set(reasons)].join(" or ")}`;
 }
 

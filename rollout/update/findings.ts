@@ -1,5 +1,6 @@
 import type { Part } from "../action";
 import { type PlanStep, textsOf } from "../cluster";
+import type { Lockout } from "./lockout";
 
 /** What a preview has found. */
 export interface Findings {
@@ -10,6 +11,8 @@ export interface Findings {
   leaderNote?: string;
   /** What the user must see even if there are no steps, and in an update without a preview. */
   warnings?: string[];
+  /** Who loses access; absent if nobody does. */
+  lockouts?: Lockout[] | undefined;
 }
 
 /** The findings of the parts that a preview shows. It has the warnings of all. */

@@ -28,8 +28,9 @@ import {
   withOldServer,
 } from "../hosts";
 import type { HostsPorts } from "../ports";
-import type { Trust } from "../x509";
+import { anchorsOf, certificatesOf, type Trust } from "../x509";
 import { Execution } from "./execution";
+import { findLockouts } from "./lockout";
 import { gather, widen } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
@@ -112,7 +113,15 @@ export async function previewHosts(
     await rehearsal.do(schedule, work);
     return kind;
   };
-  return { ...(await previewOf(rehearsal, play)), drift, discards: standing.discards };
+  const preview = await previewOf(rehearsal, play);
+  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request)));
+  return { ...preview, ...lockouts, drift, discards: standing.discards };
+}
+
+/** Undefined as long as the CA does not exist. */
+function handedTrust({ ca = "", leaves }: HostsRequest): Trust | undefined {
+  if (certificatesOf(ca).length === 0) return undefined;
+  return { pem: ca, server: anchorsOf(leaves.server?.certificate ?? "", ca).join("") || undefined };
 }
 
 /**

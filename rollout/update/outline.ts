@@ -1,5 +1,5 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
-import { renderTrustBundle } from "../../manifests";
+import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import type { Action, Planned, Script, State } from "../action";
 import { dropHeldStep, holdServer, ISSUED_STEP } from "../tls";
 import { notesWithoutLeader } from "../walk";
@@ -35,6 +35,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   const stages = new Stages(from, to, { workload, trustBundle, certificates: certManagerObjects(from) });
   const outline = new Outline(assumedState(from, to, workload, bundle), stages, cas.to);
   const settled = to.tls && (await widen(outline));
+  applyBundleMetadata(stages);
   applyCertificates(stages);
   await settle(outline, settled);
   if (outline.did(holdServer)) stages.tell(dropHeldStep(to));
@@ -62,6 +63,16 @@ class Outline extends Rehearsal {
     else for (const step of part.steps ?? []) this.stages.tell(step);
     return part;
   }
+}
+
+/** Other labels or annotations need a stage even if the CAs stay. */
+function applyBundleMetadata(script: Script): void {
+  const { trustBundle } = script.objects;
+  if (!trustBundle || !script.to.tls) return;
+  const { metadata } = renderTrustBundle(script.to, (trustBundle.data as Record<string, string>)[TRUST_BUNDLE_KEY]!);
+  if (JSON.stringify(metadata) === JSON.stringify(trustBundle.metadata)) return;
+  script.begin("trust");
+  script.apply({ trustBundle: { ...trustBundle, metadata } });
 }
 
 /** What Pulumi does between the two halves of an update. Old Certificates go when no member uses them any more. */

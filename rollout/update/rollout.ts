@@ -2,12 +2,13 @@ import type { EtcdSpec, OperationKind } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { clockSkew, lateClockProblem, withClockSkew, withMissingPods } from "../checks";
-import { Cluster, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
+import { Cluster, early, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
 import type { KubePorts } from "../ports";
 import { SERVE_STEP, staysHeld } from "../tls";
 import type { Trust } from "../x509";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
+import { findLockouts } from "./lockout";
 import { widen } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { wholeUpdate } from "./whole";
@@ -34,16 +35,22 @@ export interface Outcome extends Record {
 }
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
-export function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
+export async function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
   const rehearsal = new Rehearsal(new Cluster(ports, request.spec), request, previous);
-  const firstHalf = async (): Promise<Trust | undefined> => {
-    if (request.settled !== undefined) return { pem: request.settled };
+  let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
+  const rehearseWidening = async (): Promise<Trust | undefined> => {
     const settled = request.spec.tls && (await widen(rehearsal));
     // The preview of TrustBundle shows these steps. Here only the resulting state counts.
     rehearsal.leaveOut();
     return settled;
   };
-  return previewOf(rehearsal, () => wholeUpdate(rehearsal, firstHalf, request.renewed));
+  const firstHalf = async (): Promise<Trust | undefined> => {
+    const settled = request.settled === undefined ? await rehearseWidening() : { pem: request.settled };
+    lockouts = early(findLockouts(rehearsal, settled));
+    return settled;
+  };
+  const preview = await previewOf(rehearsal, () => wholeUpdate(rehearsal, firstHalf, request.renewed));
+  return { ...preview, ...(await lockouts) };
 }
 
 /** What a rehearsal has found when `play` has ended. */

@@ -14,7 +14,7 @@ import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthenticat
 import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf, wordsFor } from "../cluster";
 import { planFirst } from "../operations/create";
 import { planSize, sizePlanStep } from "../operations/resize";
-import { dropSecrets, planFinal } from "../tls";
+import { dropSecrets, planFinal, syncMetadata } from "../tls";
 import { memberStates, refuseUnhealthy } from "../walk";
 import { mergeTrust, type Trust } from "../x509";
 import { Execution } from "./execution";
@@ -33,6 +33,7 @@ export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed 
   const start = await update.do(admit, firstHalf);
   if (start === "planned") return update.do(checkPods).then(() => kind);
   await update.do(checkMembers);
+  await update.do(syncMetadata);
   await settle(update, await firstHalf(), renewed);
   if (start !== "new") {
     await update.do(confirm);

@@ -16,6 +16,7 @@ import { demandGivenSecrets, issuersOf, type LeafRequest, sourceOf } from "../so
 import { restoreBundle } from "../tls";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
+import { findLockouts } from "./lockout";
 import { widen } from "./order";
 import { checkPods } from "./pods";
 import { warnWithoutQuorum } from "./quorum";
@@ -56,12 +57,13 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   await demandAuthentication(observation.cluster, observation.pods);
   await demandQuota(observation, spec, previous);
   const settled = await widen(rehearsal);
-  await rehearsal.do(checkPods);
+  const [lockouts] = await Promise.all([findLockouts(rehearsal, settled), rehearsal.do(checkPods)]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = findings.steps.length > issuersOf(spec).length;
   return {
     ...withPlan(findings),
+    ...lockouts,
     ...(isKnown && { settled: settled.pem! }),
     unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
   };

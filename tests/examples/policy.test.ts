@@ -3,7 +3,7 @@ import { UNKNOWN } from "../../components/providers/base";
 import { kubernetesProviders } from "../../components/providers/kubernetes";
 import { toWire } from "../../components/state/wire";
 import type { EtcdSpec } from "../../config";
-import { plainSpec, Scenario } from "../world";
+import { plainSpec, Scenario, tlsSpec } from "../world";
 
 const packs: PolicyPackArgs[] = [];
 
@@ -31,8 +31,8 @@ async function previewed(to: EtcdSpec): Promise<Record<string, unknown>> {
   });
 }
 
-async function violations(type: string, props: Record<string, unknown>): Promise<string[]> {
-  const [policy] = packs[0]!.policies as ResourceValidationPolicy[];
+async function violations(type: string, props: Record<string, unknown>, index = 0): Promise<string[]> {
+  const policy = packs[0]!.policies[index] as ResourceValidationPolicy;
   const found: string[] = [];
   const validate = policy!.validateResource as (args: object, report: (message: string) => void) => void;
   validate({ type, props }, (message) => found.push(message));
@@ -66,4 +66,12 @@ test("an update whose restarts the preview does not know is refused", async () =
 
 test("other resources are allowed, whatever properties they have", async () => {
   expect(await violations("kubernetes:core/v1:Service", {})).toEqual([]);
+});
+
+test("known workloads and unseen clients have a policy each", async () => {
+  const unseen = await previewed(tlsSpec(3));
+  expect(await violations(ROLLOUT, unseen, 1)).toEqual([]);
+  expect(await violations(ROLLOUT, unseen, 2)).toEqual([expect.stringContaining("cannot see")]);
+  const known = { cost: { cutsOff: { workloads: ["deployment/web"], unseenClients: true } } };
+  expect(await violations(ROLLOUT, known, 1)).toEqual(["this update cuts off deployment/web"]);
 });

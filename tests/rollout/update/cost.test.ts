@@ -13,7 +13,9 @@ const FREE: Cost = {
   mayBeMore: false,
   deletedVolumes: 0,
   replacesData: false,
+  cutsOff: { workloads: [], unseenClients: false },
 };
+const cutsOff = { workloads: [], unseenClients: true };
 const RESTORE: Cost = { ...FREE, restarts: 3, passes: 1, pausesWrites: true, deletedVolumes: 3, replacesData: true };
 const LOSS = [
   expect.stringMatching(/^this update replaces the data of the cluster/),
@@ -34,9 +36,9 @@ afterEach(() => jest.restoreAllMocks());
 
 test.each<[string, EtcdSpec, EtcdSpec, Partial<Cost>]>([
   ["a restart", plainSpec(), plainSpec(3, restart), { restarts: 3, passes: 1 }],
-  ["adding TLS", plainSpec(), tlsSpec(), { restarts: 6, passes: 2 }],
-  ["removing TLS", tlsSpec(), plainSpec(), { restarts: 6, passes: 2 }],
-  ["another CA", tlsSpec(), tlsSpec(3, issuer("ca-b")), { restarts: 6, passes: 2 }],
+  ["adding TLS", plainSpec(), tlsSpec(), { restarts: 6, passes: 2, cutsOff }],
+  ["removing TLS", tlsSpec(), plainSpec(), { restarts: 6, passes: 2, cutsOff }],
+  ["another CA", tlsSpec(), tlsSpec(3, issuer("ca-b")), { restarts: 6, passes: 2, cutsOff }],
   ["a rotation", tlsSpec(), tlsSpec(3, issuer("ca-a", { rotate: "1" })), {}],
   ["an upgrade", plainSpec(3, { version: "3.5.21" }), plainSpec(3, { version: "3.5.26" }), { restarts: 3, passes: 1 }],
   ["more members", plainSpec(), plainSpec(5), {}],
@@ -162,11 +164,17 @@ test("a repair of members that refuse each other pauses writes", async () => {
   certManager.rekey(certManager.issuers.get("Issuer/ca-a")!);
   for (const name of certManager.certificates.keys()) certManager.renew(name);
   timeline.advance(100_000);
-  expect((await shown(scenario, tlsSpec())).cost).toEqual({ ...FREE, restarts: 6, passes: 2, pausesWrites: true });
+  expect((await shown(scenario, tlsSpec())).cost).toEqual({
+    ...FREE,
+    restarts: 6,
+    passes: 2,
+    pausesWrites: true,
+    cutsOff,
+  });
 });
 
 test("an issuer whose CA is not known may need restarts that are not in the plan", async () => {
   const scenario = await Scenario.settled(tlsSpec());
   scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault", authority: authority("ca-b") });
-  expect((await shown(scenario, tlsSpec(3, issuer("vault")))).cost).toEqual({ ...FREE, mayBeMore: true });
+  expect((await shown(scenario, tlsSpec(3, issuer("vault")))).cost).toEqual({ ...FREE, mayBeMore: true, cutsOff });
 });

@@ -1,0 +1,103 @@
+import {
+  clientServiceName,
+  type EtcdSpec,
+  headlessServiceName,
+  heldSecretName,
+  type LeafSpec,
+  ownCertificates,
+  trustBundleName,
+} from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { readFiles } from "./loaded";
+import { type PodSpec, referencesOf, workloadOf } from "./references";
+import { createdAt, declaredWorkloads, readPods } from "./workloads";
+
+/** A pod of the namespace, and what its spec shows of how it connects. */
+export interface VisibleClient {
+  /** Such as `deployment/storefront`. */
+  ref: string;
+  createdAt: number;
+  /** The certificates of the last and the present spec whose Secrets it reads. */
+  leaves: LeafSpec[];
+  /** Those of them whose Secrets the present spec lacks. */
+  orphans: LeafSpec[];
+  readsBundle: boolean;
+  /** Whether an argument or variable has an http:// URL of the cluster. */
+  usesPlaintext: boolean;
+  /** Whether it gets new files in time: the update restarts it, or it reloads them. */
+  keepsUp: boolean;
+}
+
+/** Without the cluster's own pods. */
+export async function readVisibleClients(
+  cluster: KubeCluster,
+  previous: EtcdSpec | undefined,
+): Promise<VisibleClient[]> {
+  const { spec } = cluster;
+  const present = ownCertificates(spec.tls);
+  const gone = ownCertificates(previous?.tls).filter(
+    (old) => !present.some((each) => each.secretName === old.secretName),
+  );
+  const restarted = declaredWorkloads(spec).map(({ ref }) => ref);
+  return (await readPods(cluster))
+    .filter((pod) => !isOwn(spec, pod))
+    .map((pod) => {
+      const [ref, podSpec] = [workloadOf(pod), pod.spec as PodSpec];
+      const { secrets, configMaps } = referencesOf(podSpec);
+      const isRead = ({ secretName }: LeafSpec): boolean => secrets.includes(secretName);
+      const [leaves, orphans] = [[...present, ...gone].filter(isRead), gone.filter(isRead)];
+      const readsBundle = configMaps.includes(trustBundleName(spec));
+      const keepsUp =
+        orphans.length === 0 && (restarted.includes(ref) || (readsBundle && reloads(spec, podSpec, leaves)));
+      return {
+        ref,
+        createdAt: createdAt(pod),
+        leaves,
+        orphans,
+        readsBundle,
+        usesPlaintext: hasPlainUrl(spec, podSpec),
+        keepsUp,
+      };
+    });
+}
+
+/** While members keep their old server certificate: whether the pod has started with both CAs and its new certificates. */
+export async function startedWithNewFiles(cluster: KubeCluster, client: VisibleClient): Promise<boolean> {
+  // The copy is made after the trust bundle has got the new CA.
+  const held = await cluster.get("v1", "Secret", heldSecretName(cluster.spec));
+  if (!held || client.orphans.length > 0) return false;
+  const { leaves } = await readFiles(cluster, client, "");
+  return client.createdAt > Math.max(createdAt(held), ...leaves.map(({ writtenAt }) => writtenAt));
+}
+
+function isOwn({ name, workload }: EtcdSpec, pod: KubeObject): boolean {
+  const { "app.kubernetes.io/managed-by": manager, "app.kubernetes.io/instance": instance } = pod.metadata.labels ?? {};
+  return (
+    (manager === "pulumi-etcd" && instance === name) || workloadOf(pod) === `${workload.kind.toLowerCase()}/${name}`
+  );
+}
+
+/** The kubelet updates neither variables nor files that are mounted with `subPath`. */
+function reloads(spec: EtcdSpec, pod: PodSpec, leaves: LeafSpec[]): boolean {
+  const { containers = [], volumes = [] } = pod;
+  const pinned = containers
+    .flatMap(({ volumeMounts }) => volumeMounts ?? [])
+    .filter((each) => each.subPath || each.subPathExpr);
+  const fixed = referencesOf({
+    containers,
+    volumes: volumes.filter(({ name }) => pinned.some((each) => each.name === name)),
+  });
+  const isReloaded = ({ alias, secretName }: LeafSpec): boolean =>
+    !fixed.secrets.includes(secretName) &&
+    (spec.tls?.applications ?? []).some((each) => each.alias === alias && each.reloads);
+  return leaves.length > 0 && leaves.every(isReloaded) && !fixed.configMaps.includes(trustBundleName(spec));
+}
+
+function hasPlainUrl(spec: EtcdSpec, { containers = [] }: PodSpec): boolean {
+  const service = `(${clientServiceName(spec)}|(${spec.name}-\\d+\\.)?${headlessServiceName(spec)})`;
+  const url = new RegExp(`http://${service}(\\.${spec.namespace}(\\.svc[\\w.-]*)?)?:2379\\b`);
+  return containers.some(({ command = [], args = [], env = [] }) =>
+    [...command, ...args, ...env.map(({ value }) => value ?? "")].some((text) => url.test(text)),
+  );
+}

@@ -1,0 +1,67 @@
+import { type AddedMetadata, type EtcdSpec, secretMetadata, trustBundleName } from "../../config";
+import type { KubeAction, Update } from "../action";
+import { type PlanStep, writeAddedMetadata } from "../cluster";
+import type { KubePorts } from "../ports";
+
+/** An object that this package writes, with the labels and annotations that the config adds to it. */
+interface Target {
+  kind: "Secret" | "ConfigMap";
+  name: string;
+  added: AddedMetadata | undefined;
+}
+
+/** Writes the labels and annotations of the config. A change of the config needs no step: the preview lists it anyway. */
+export const syncMetadata: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+
+  plan: async (planning) => ({
+    steps: (await readTargets(planning)).filter(({ hasDrifted }) => hasDrifted).map(restoreStep),
+    kind: "none",
+  }),
+
+  async run(running) {
+    const { cluster, journal } = running;
+    for (const target of await cluster.retry("labels and annotations to be read", () => readTargets(running))) {
+      // Applying metadata alone would create an empty object.
+      if (!target.exists) continue;
+      await writeAddedMetadata(cluster.ports.kube, { ...target, namespace: cluster.spec.namespace }, target.added);
+      if (target.hasDrifted) journal.note(restoreStep(target), "", "CertificateSynced");
+    }
+  },
+};
+
+/** cert-manager writes the Secrets of an issuer, from `secretTemplate`. */
+function targetsOf(spec: EtcdSpec | undefined): Target[] {
+  if (!spec?.tls) return [];
+  const { ca, clients = [], trustBundle } = spec.tls;
+  const secrets = clients.map(
+    ({ alias, secretName }): Target => ({ kind: "Secret", name: secretName, added: secretMetadata(spec.tls, alias) }),
+  );
+  return [{ kind: "ConfigMap", name: trustBundleName(spec), added: trustBundle }, ...(ca ? secrets : [])];
+}
+
+/** Reads only the objects to which this config or the last one adds something. */
+async function readTargets({
+  cluster,
+  previous,
+}: Update<KubePorts>): Promise<(Target & { exists: boolean; hasDrifted: boolean })[]> {
+  const found = targetsOf(cluster.spec).map(async (target) => {
+    const { kind, name, added } = target;
+    const before = targetsOf(previous).find((each) => each.kind === kind && each.name === name)?.added;
+    if (!added && !before) return [];
+    const live = await cluster.get("v1", kind, name);
+    const lacks = (field: keyof AddedMetadata): boolean =>
+      Object.entries(added?.[field] ?? {}).some(
+        ([key, value]) => before?.[field]?.[key] === value && live?.metadata[field]?.[key] !== value,
+      );
+    // A deleted trust bundle comes back with its metadata.
+    const hasDrifted = (live !== undefined || kind === "Secret") && (lacks("labels") || lacks("annotations"));
+    return [{ ...target, exists: live !== undefined, hasDrifted }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+function restoreStep({ kind, name }: Target): PlanStep {
+  return { kind: "restore-metadata", effect: "none", text: `restore the labels and annotations of ${kind} ${name}` };
+}

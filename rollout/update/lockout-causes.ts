@@ -1,0 +1,216 @@
+import type { X509Certificate } from "node:crypto";
+import { certificateOf, certificateSource, classify, type EtcdSpec, leafPath, ownCertificates } from "../../config";
+import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
+import type { Planning } from "../action";
+import { startedWithNewFiles, type VisibleClient } from "../applications";
+import { isOnKubernetes, type Observation } from "../cluster";
+import { isHeld, replacesServerCa } from "../tls";
+import { beyond, certificatesBeyond, certificatesOf, inOneLine, type Trust } from "../x509";
+
+/** A change that some clients do not survive. The texts are clauses of its warning. */
+export interface Cause {
+  kind: "scheme" | "ca" | "auth" | "names" | `secret/${string}`;
+  change: string;
+  victims: string;
+  fix: string;
+  /** If pods of the namespace have a better way. */
+  fixForPods?: string | undefined;
+  hits(client: VisibleClient): boolean | Promise<boolean>;
+  /** Whether a pod that it hits may keep its access. */
+  isUncertain?: boolean;
+  /** Whether it concerns no client that the preview cannot see. */
+  isOnlyForPods?: true;
+}
+
+/** What the trust bundle will hold in the end; undefined if a preview cannot know it. */
+export type ComingTrust = Trust | undefined;
+
+const PLAINTEXT = "`etcd:tls.client.alsoPlaintext: true`";
+const PAUSE = "`etcd:tls.pauseCAChange: true`";
+
+/** Compares with the running members, so an update that resumes warns again. */
+export async function findCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]> {
+  const {
+    request: { spec },
+  } = planning;
+  const { observation } = await planning.live();
+  if (!observation.workload || planning.review.ends) return [];
+  const scheme = schemeCauses(observation, spec);
+  if (!spec.tls || !observation.liveTls) return scheme;
+  return [
+    ...scheme,
+    ...(spec.tls.pauseCAChange ? [] : await caCauses(planning, trust)),
+    ...authCauses(observation, spec),
+    ...nameCauses(observation, spec),
+    ...secretCauses(formerSpec(planning), spec),
+  ];
+}
+
+/** The spec whose Secrets pods may still use: a pause keeps those from before it. */
+export function formerSpec({ previous, request: { spec, formerTls } }: Planning): EtcdSpec | undefined {
+  return previous && formerTls && !spec.tls?.pauseCAChange ? { ...previous, tls: formerTls } : previous;
+}
+
+function usesOurFiles({ leaves, readsBundle }: VisibleClient): boolean {
+  return leaves.length > 0 || readsBundle;
+}
+
+function keepsOldFiles(client: VisibleClient): boolean {
+  return usesOurFiles(client) && !client.keepsUp;
+}
+
+/** It may have a certificate from elsewhere, which the preview does not read. */
+function lacksOurCertificate({ leaves, readsBundle }: VisibleClient): boolean {
+  return readsBundle && leaves.length === 0;
+}
+
+function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
+  const wanted = finalStage(spec).client;
+  if (wanted === "bridge" || pods.every(({ annotations }) => (stageOf(annotations)?.client ?? wanted) === wanted))
+    return [];
+  if (wanted === "plain")
+    return [
+      {
+        kind: "scheme",
+        change: "members stop serving TLS",
+        victims: "clients that use https:// or mount the certificates",
+        fix: `keep etcd:tls, with ${PLAINTEXT}, until they have moved to http://`,
+        hits: usesOurFiles,
+      },
+    ];
+  return [
+    {
+      kind: "scheme",
+      change: "members stop serving plaintext",
+      victims: "clients that use http://",
+      fix: `set ${PLAINTEXT} until they have moved to https://`,
+      hits: ({ usesPlaintext }) => usesPlaintext,
+    },
+  ];
+}
+
+async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]> {
+  const { cluster, previous } = planning;
+  const { observation, bundle } = await planning.live();
+  if (!trust) return [{ ...newCa(planning), change: "the CA may change", isUncertain: true }];
+  const [added, dropped] = [beyond(trust, bundle), beyond(bundle, trust)];
+  const isIdle = added.length + dropped.length === 0 && !planning.parts.some(({ steps }) => steps?.length);
+  if (isIdle && !isHeld(observation)) return [];
+  if (!(await replacesServerCa(planning, trust))) return droppedCas(planning, bundle, trust);
+  if (added.length > 0 || !(isHeld(observation) || previous?.tls?.pauseCAChange)) return [newCa(planning)];
+  return [
+    {
+      ...newCa(planning),
+      change: "the change of the CA is completed",
+      victims: "clients that have not loaded both CAs and their new certificate",
+      hits: async (client) =>
+        keepsOldFiles(client) && !(isOnKubernetes(cluster) && (await startedWithNewFiles(cluster, client))),
+    },
+  ];
+}
+
+function newCa({ previous, request: { spec } }: Planning): Cause {
+  const fix = `set ${PAUSE} until they have loaded the new files`;
+  // With another source, the pods must mount other Secrets.
+  const canRestart = !spec.tls!.secrets && !changesSource(previous, spec);
+  return {
+    kind: "ca",
+    change: "the CA changes",
+    victims: "clients that neither restart nor reload their certificates",
+    fix,
+    fixForPods: canRestart ? `list the workloads in \`etcd:tls.clients[].restart\`, or ${fix}` : undefined,
+    hits: keepsOldFiles,
+  };
+}
+
+/** The server keeps its CA, but members refuse the client certificates of another. */
+function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, { pem = "", coming }: Trust): Cause[] {
+  const isRenewed = (ca: X509Certificate): boolean =>
+    (coming?.keepsKey === true && coming.subject === inOneLine(ca.subject)) ||
+    certificatesOf(pem).some(({ subject, publicKey }) => subject === ca.subject && publicKey.equals(ca.publicKey));
+  const gone = certificatesBeyond(bundle?.pem ?? "", pem).filter(
+    (ca) => !isRenewed(ca) && Date.parse(ca.validTo) > cluster.ports.clock.now(),
+  );
+  if (gone.length === 0) return [];
+  const wasListed = Boolean(previous?.tls?.trustedCAs?.length) && !classify(previous, cluster.spec).issuerChanged;
+  const keep = wasListed && isOnKubernetes(cluster) ? "keep the CA in `etcd:tls.trustedCAs`" : `set ${PAUSE}`;
+  return [
+    {
+      kind: "ca",
+      change: `members stop trusting ${[...new Set(gone.map(({ subject }) => inOneLine(subject)))].join(" and ")}`,
+      victims: "clients with certificates from there",
+      fix: `${keep} until they have other certificates`,
+      hits: wasListed ? lacksOurCertificate : keepsOldFiles,
+      isUncertain: true,
+    },
+  ];
+}
+
+function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause[] {
+  if (tls!.client.auth === "none" || ![liveTls, lastTls].some((each) => each?.client?.auth === "none")) return [];
+  return [
+    {
+      kind: "auth",
+      change: "members begin to require a client certificate",
+      victims: "clients without one",
+      fix: "keep `etcd:tls.client.auth: none` until they have one",
+      hits: lacksOurCertificate,
+      isUncertain: true,
+    },
+  ];
+}
+
+function nameCauses({ pods }: Observation, { tls }: EtcdSpec): Cause[] {
+  const wanted = tls!.client.allowedNames;
+  if (!wanted) return [];
+  const lists = pods
+    .filter(({ annotations }) => (stageOf(annotations)?.client ?? "plain") !== "plain")
+    .map(({ annotations }) => allowedNamesOf(annotations));
+  const isNew = lists.includes(undefined);
+  const gone = [...new Set(lists.flatMap((names) => names ?? []))].filter((name) => !wanted.includes(name));
+  if (!isNew && gone.length === 0) return [];
+  // Only the certificates of `tls.clients` have an admitted name from the start. The others get it in this update.
+  const lacksName = ({ leaves, keepsUp }: VisibleClient): boolean =>
+    isNew &&
+    !tls!.secrets &&
+    !keepsUp &&
+    leaves.some(({ alias }) => alias === "client" || alias === "metrics-exporter");
+  const fix = "add the names of their certificates to `etcd:tls.client.allowedNames`";
+  return [
+    {
+      kind: "names",
+      change: isNew ? "members begin to check the names of clients" : `members stop admitting ${gone.join(", ")}`,
+      victims: "clients whose certificate has no allowed name",
+      fix,
+      fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`etcd:tls.clients\``,
+      hits: (client) => lacksOurCertificate(client) || lacksName(client),
+      isUncertain: true,
+    },
+  ];
+}
+
+function secretCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
+  const kept = ownCertificates(spec.tls).map(({ secretName }) => secretName);
+  return ownCertificates(previous?.tls).flatMap(({ alias, secretName }): Cause[] => {
+    const later = certificateOf(spec.tls, alias)?.secretName;
+    // The pause is the time for pods to move to the Secrets of another source.
+    const moves = later !== undefined && changesSource(previous, spec);
+    if (kept.includes(secretName) || (moves && spec.tls?.pauseCAChange)) return [];
+    const entry = `etcd:${leafPath(alias)}`;
+    const keep = later ? `set \`${entry}.secretName: ${secretName}\`` : `keep \`${entry}\``;
+    return [
+      {
+        kind: `secret/${secretName}`,
+        change: `Secret ${secretName} is deleted`,
+        victims: "pods that need it at their next start",
+        fix: moves ? `set ${PAUSE} and move them to Secret ${later}` : `${keep} as long as they use it`,
+        hits: ({ orphans }) => orphans.some((each) => each.secretName === secretName),
+        isOnlyForPods: true,
+      },
+    ];
+  });
+}
+
+function changesSource(previous: EtcdSpec | undefined, { tls }: EtcdSpec): boolean {
+  return previous?.tls !== undefined && certificateSource(previous.tls) !== certificateSource(tls!);
+}

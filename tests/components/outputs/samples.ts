@@ -20,6 +20,7 @@ export const CLUSTERS = [
       trustedCAs: [{ configMap: { name: "a", key: "b" } }, { secret: { name: "a", key: "b" } }],
     },
   },
+  { tls: { ca: {}, trustBundle: { labels: { a: "b" }, annotations: { a: "b" } } } },
   { auth: { secretName: "root", enabled: true } },
   { auth: { secretName: "root", users: [{ name: "app", secretName: "app", permissions }] } },
   restoring({ claim: "old", image: "localhost/shell:1" }),

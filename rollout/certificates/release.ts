@@ -1,7 +1,7 @@
-import { bundleCopyName, certificateName, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
+import { bundleCopyName, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { isFinished, type PodSpec, type References, referencesOf } from "../applications";
-import { belongsToOtherInstance, MADE_FOR, waitFor } from "../cluster";
+import { belongsToOtherInstance, instanceOf, MADE_FOR, waitFor } from "../cluster";
 import type { KubePorts } from "../ports";
 import { ISSUED_FOR } from "./status";
 
@@ -68,13 +68,17 @@ export async function releaseIssuedSecret(ports: KubePorts, secret: CertificateS
   await releaseSecret(ports, secret);
 }
 
-function releaseHeldSecret(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
-  const { namespace } = spec;
-  return releaseSecret(ports, {
-    namespace,
-    secretName: heldSecretName(spec),
-    certificateName: certificateName(spec, "server"),
-  });
+/** What an unfinished change of the CA has kept: the former Secrets of clients, and the copy of the server certificate. */
+async function releaseHeldSecrets(ports: KubePorts, spec: Pick<EtcdSpec, "name" | "namespace">): Promise<void> {
+  const { name, namespace } = spec;
+  const held = await ports.kube.get("v1", "Secret", namespace, heldSecretName(spec));
+  if (!held) return;
+  const own = await ports.kube.list("v1", "Secret", namespace, `app.kubernetes.io/instance=${name}`);
+  for (const secret of [...own.filter((each) => isForClient(spec, madeFor(each))), held]) {
+    const { name: secretName, annotations = {} } = secret.metadata;
+    const certificateName = madeFor(secret) ?? "";
+    await releaseIssuedSecret(ports, { namespace, secretName, certificateName, ...instanceOf(annotations) });
+  }
 }
 
 /**
@@ -91,7 +95,7 @@ export async function releaseTrustBundle(
   if (await belongsToOtherInstance(ports, { kind: "ConfigMap", namespace, name }, instance)) return;
   await untilUnmounted(ports, namespace, `ConfigMap ${name}`, ({ configMaps }) => configMaps.includes(name));
   // The cluster may be destroyed in the middle of a change of its CA.
-  await releaseHeldSecret(ports, spec);
+  await releaseHeldSecrets(ports, spec);
   await ports.kube.delete("v1", "ConfigMap", namespace, name);
   await ports.kube.delete("v1", "ConfigMap", namespace, bundleCopyName(spec));
 }

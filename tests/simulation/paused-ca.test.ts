@@ -1,5 +1,6 @@
 import "../world/quick";
 import { heldSecretName } from "../../config";
+import { releaseTrustBundle } from "../../rollout";
 import { plainSpec } from "../world";
 import { CLIENT_CHANGES, ClientStory } from "../world/client-story";
 
@@ -109,4 +110,18 @@ test("an application that cannot be restarted does not stop the pause", async ()
   story.world.clients.applications[0]!.settings = { updateStrategy: { type: "OnDelete" } };
   await story.step(story.spec("to", PAUSE));
   expect(story.restarts).toEqual({ members: 3, applications: [0] });
+});
+
+test("a destroy during a pause deletes the Secrets that the pause has kept", async () => {
+  const story = await paused("tls.ca to tls.issuer");
+  const spec = story.spec("to", PAUSE);
+  const kept = [heldSecretName(spec), story.spec("from").tls.clients[0].secretName];
+  const left = () => kept.filter((name) => story.world.certManager.secrets.has(name));
+  expect(left()).toEqual(kept);
+  await story.faults.run((ports) => {
+    const list = async (...args) => (args[1] === "Pod" ? [] : ports.kube.list(...args));
+    const kube = new Proxy(ports.kube, { get: (all, name) => (name === "list" ? list : all[name]) });
+    return releaseTrustBundle({ ...ports, kube }, spec, story.state.trust.instance);
+  });
+  expect(left()).toEqual([]);
 });

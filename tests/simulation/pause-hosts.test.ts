@@ -108,3 +108,9 @@ test("peers and clients that share the server's certificate stay with the old CA
   await scenario.until({ ca: "b", shared: true });
   expectFiles(scenario, "b", undefined, 1);
 });
+
+test("only a change of the CA without a pause warns that clients lose access", async () => {
+  const scenario = await after([{ ca: "a" }]);
+  expect((await scenario.preview({ ca: "b" })).lockouts[0].warning).toMatch(/lose access.*pauseCAChange/);
+  for (const goal of [PAUSED, { ca: "a", serial: 2 }]) expect((await scenario.preview(goal)).lockouts).toBeUndefined();
+});

@@ -20,6 +20,7 @@ export const CLUSTERS = [
       trustedCAs: [{ configMap: { name: "a", key: "b" } }, { secret: { name: "a", key: "b" } }],
     },
   },
+  { tls: { ca: {}, pauseCAChange: false, clients: [{ name: "a", restart: ["deployment/a"], reloads: true }] } },
   { tls: { ca: {}, trustBundle: { labels: { a: "b" }, annotations: { a: "b" } } } },
   { auth: { secretName: "root", enabled: true } },
   { auth: { secretName: "root", users: [{ name: "app", secretName: "app", permissions }] } },
@@ -66,7 +67,7 @@ export const HOSTS = [
   {
     tls: { ca: {}, certificates: [{ alias: "server", emailAddresses: [] }] },
   },
-  { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", trustedCAs: [{ pem: CA_B }] } },
+  { rollout: timeouts, maintenance, tls: { ca: {}, rotate: "1", pauseCAChange: false, trustedCAs: [{ pem: CA_B }] } },
   { rollout: { replace: host.name, recover: host.name } },
   { backup: { schedule: "@daily", directory: "/mnt", before: true, restore: { snapshot: "a.db", discard: true } } },
 ].map((args) => JSON.parse(JSON.stringify({ hosts: [host], ...args })));

@@ -2,6 +2,7 @@ import "../../world/quick";
 import type { EtcdSpec } from "../../../config";
 import type { KubeObject } from "../../../manifests";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
+import { ClientStory } from "../../world/client-story";
 import { authority } from "../../world/leaves";
 import { type PreviewResult, preview } from "../../world/program";
 
@@ -93,4 +94,12 @@ test("the end of a pause names pods that have not moved to the Secret of the new
   await scenario.once(ownCa({ pauseCAChange: true }));
   const { cost } = await shown(scenario, ownCa(), [pod("fresh", files("orders"), {}, "2099-01-01T00:00:00Z")]);
   expect(cost?.cutsOff.workloads).toEqual(["pod/fresh"]);
+});
+
+test("a new CA behind the same issuer names a workload unless the update restarts it", async () => {
+  const story = await ClientStory.begin({ change: "another CA behind the issuer", shapes: ["Deployment"] });
+  const listed = story.spec("to");
+  const unlisted = { ...listed, tls: { ...listed.tls, applications: undefined } };
+  expect((await shown(story, listed, [])).cost?.cutsOff.workloads).toEqual([]);
+  expect((await shown(story, unlisted, [])).cost?.cutsOff.workloads).toEqual(["deployment/app0"]);
 });

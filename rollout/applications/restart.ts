@@ -21,7 +21,7 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
   } catch (error) {
     const { message } = overdue(error);
     if (!(await canGoOn(cluster, restart, stakes))) throw new FatalError(`${message}. ${wayOn(restart)}`);
-    cluster.ports.report.warn?.(`${message}. It was not available before either, so the update goes on`);
+    cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update goes on`);
   }
 }
 

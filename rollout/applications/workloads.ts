@@ -113,6 +113,7 @@ function applicationPod(pod: KubeObject): ApplicationPod {
   const states = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].map(
     ({ state }) => state,
   );
+  const { reason, message } = states.find((state) => state?.waiting)?.waiting ?? {};
   const condition = (wanted: string) => status.conditions?.find(({ type }) => type === wanted);
   return {
     name,
@@ -122,7 +123,7 @@ function applicationPod(pod: KubeObject): ApplicationPod {
     createdAt: createdAt(pod),
     starts: states.flatMap((state) => (state?.running ? [Date.parse(state.running.startedAt)] : [])),
     ready: condition("Ready")?.status === "True",
-    trouble: states.find((state) => state?.waiting)?.waiting.reason ?? condition("PodScheduled")?.message,
+    trouble: [reason, message].filter(Boolean).join(": ") || condition("PodScheduled")?.message,
   };
 }
 

@@ -132,7 +132,7 @@ export function trustLines(leaves: LeafTerm[]): string[] {
 }
 
 function leafLine({ alias, ends, renewal, loaded, isHeld }: LeafTerm): string {
-  if (loaded) return `${alias} certificate as ${loaded.by} has loaded it: expires on ${moment(ends)}`;
+  if (loaded) return `${alias} certificate for the pods of ${loaded.by}: expires on ${moment(ends)}`;
   const next = renewal ? `cert-manager renews it on ${moment(renewal.at)}` : "only an update renews it";
   return `${alias} certificate${isHeld ? " of the old CA" : ""}: expires on ${moment(ends)}, ${next}`;
 }

@@ -101,7 +101,8 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   return [
     {
       ...newCa(planning),
-      change: "the change of the CA is completed",
+      change: "this update completes the change of the CA",
+      ...(previous?.tls?.pauseCAChange && { fix: `restart them before you remove ${PAUSE}` }),
       victims: "clients that have not loaded both CAs and their new certificate",
       hits: async (client) =>
         keepsOldFiles(client) && !(isOnKubernetes(cluster) && (await startedWithNewFiles(cluster, client))),

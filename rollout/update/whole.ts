@@ -108,9 +108,10 @@ const conclude: Action<{ kind: OperationKind; isNew: boolean }, OperationKind> =
     return { result: kind === "none" ? kindOf(planning.parts) : kind };
   },
 
-  async run({ journal, request: { planned = "none" } }, { kind: changed, isNew }) {
+  async run({ journal, request: { spec, planned = "none" } }, { kind: changed, isNew }) {
     const kind = changed === "none" ? planned : changed;
-    if (!isNew) journal.condition("UpdateDatabase", "every member matches the spec");
+    const pause = spec.tls?.pauseCAChange ? ", which pauses changes of the CA" : "";
+    if (!isNew) journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
     journal.succeeded(kind);
     return kind;
   },

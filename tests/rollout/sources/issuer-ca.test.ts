@@ -2,7 +2,8 @@ import type { IssuerRef, TrustedCa } from "../../../config";
 import { Cluster } from "../../../rollout/cluster/cluster";
 import { readTrustedCas } from "../../../rollout/cluster/trusted-cas";
 import { Failure, type Ports } from "../../../rollout/ports";
-import { deleteProbes, learnCa, peekCa } from "../../../rollout/sources/issuer-ca";
+import { learnCa, peekCa } from "../../../rollout/sources/issuer-ca";
+import { deleteProbes } from "../../../rollout/sources/probes";
 import { Scenario, tlsSpec } from "../../world";
 import { Authority } from "../../world/pki";
 

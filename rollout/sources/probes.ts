@@ -1,0 +1,90 @@
+import { createHash } from "node:crypto";
+import type { EtcdSpec, IssuerRef, LeafSpec } from "../../config";
+import { CERT_MANAGER, type KubeObject, renderCertificate } from "../../manifests";
+import { awaitCertificate, NO_FAILURE } from "../certificates";
+import type { KubeCluster, NamedCluster } from "../cluster";
+import type { KubePorts, Right, SecretMaterial } from "../ports";
+
+/** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
+const PROBE_OF = "pulumi-etcd/probe-of";
+
+type Request = LeafSpec & { issuerRef: IssuerRef };
+
+/** Has a certificate issued by way of a probe, and leaves nothing behind. */
+export async function issueOnce(cluster: KubeCluster, request: Request): Promise<SecretMaterial> {
+  const { ports, spec } = cluster;
+  const probe = probeCertificate(spec, request);
+  const { name } = probe.metadata;
+  await ports.kube.apply(probe);
+  try {
+    const awaited = { name, secretName: name, issuerRef: request.issuerRef, failedBefore: NO_FAILURE };
+    return await awaitCertificate(cluster, awaited, () => undefined);
+  } finally {
+    await ports.kube.delete(CERT_MANAGER, "Certificate", spec.namespace, name);
+    await ports.kube.delete("v1", "Secret", spec.namespace, name);
+  }
+}
+
+/** Certificates come first: as long as a Certificate exists, cert-manager recreates its Secret. */
+const PROBE_KINDS = [
+  [CERT_MANAGER, "Certificate"],
+  ["v1", "Secret"],
+] as const;
+
+/** Whether a killed update of this cluster left probes behind. */
+export async function hasProbes(cluster: NamedCluster<KubePorts>): Promise<boolean> {
+  if (!(await maySweep(cluster))) return false;
+  const left = await Promise.all(PROBE_KINDS.map(([apiVersion, kind]) => listProbes(cluster, apiVersion, kind)));
+  return left.flat().length > 0;
+}
+
+/**
+ * Deletes the probes that a killed update of this cluster left behind. Every update does this first, even if its config
+ * needs no issuer any more. Returns whether there were any.
+ */
+export async function deleteProbes(cluster: NamedCluster<KubePorts>): Promise<boolean> {
+  if (!(await hasProbes(cluster))) return false;
+  for (const [apiVersion, kind] of PROBE_KINDS) {
+    for (const { metadata } of await listProbes(cluster, apiVersion, kind)) {
+      await cluster.ports.kube.delete(apiVersion, kind, cluster.spec.namespace, metadata.name);
+    }
+  }
+  return true;
+}
+
+/** A user without these rights has never created a probe: a cluster without TLS does not need them. */
+async function maySweep({ ports: { kube }, spec }: NamedCluster<KubePorts>): Promise<boolean> {
+  if (!(await kube.serves(CERT_MANAGER, "Certificate"))) return false;
+  return (await kube.missingRights(sweepRights(spec.namespace))).length === 0;
+}
+
+function listProbes({ ports: { kube }, spec }: NamedCluster<KubePorts>, apiVersion: string, kind: string) {
+  return kube.list(apiVersion, kind, spec.namespace, `${PROBE_OF}=${spec.name}`);
+}
+
+function sweepRights(namespace: string): Right[] {
+  const kinds = { "cert-manager.io": "certificates", "": "secrets" };
+  return Object.entries(kinds).flatMap(([group, resource]) =>
+    ["list", "delete"].map((verb) => ({ group, resource, verb, namespace })),
+  );
+}
+
+/**
+ * A Certificate with the same spec as the cluster's, under another name. Some issuers have rules for names, lifetimes,
+ * keys or usages (roles of Vault, approver-policy). They answer this request as they will answer the real one.
+ */
+function probeCertificate(spec: EtcdSpec, request: Request): KubeObject {
+  const { issuerRef: ref } = request;
+  const { name: cluster, namespace } = spec;
+  const name = `${cluster}-probe-${createHash("sha256").update(JSON.stringify(ref)).digest("hex").slice(0, 8)}`;
+  return {
+    apiVersion: CERT_MANAGER,
+    kind: "Certificate",
+    metadata: { name, namespace, labels: { "app.kubernetes.io/instance": cluster, [PROBE_OF]: cluster } },
+    spec: {
+      ...(renderCertificate(spec, request).spec as object),
+      secretName: name,
+      secretTemplate: { labels: { [PROBE_OF]: cluster } },
+    },
+  };
+}

@@ -1,10 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { ClientOptions } from "@grpc/grpc-js";
 import type { Etcd3, IOptions } from "etcd3";
-import type { MemberAddress } from "../../ports";
+import type { ClientCredentials, MemberAddress } from "../../ports";
 import type { Transport } from "../transport";
 import { Tunnel } from "../tunnel";
 import { within } from "../within";
 import { EtcdError } from "./error";
+import { clientContext } from "./secure-context";
 import { INVALID_TOKEN } from "./tokens";
 
 type FaultHandling = NonNullable<IOptions["faultHandling"]>;
@@ -113,15 +115,8 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
   const { scheme, credentials } = member;
   return {
     hosts: `${scheme}://unix:${path}`,
-    ...(scheme === "https" &&
-      credentials && {
-        credentials: {
-          rootCertificate: Buffer.from(credentials.caBundle),
-          ...(credentials.key && { privateKey: Buffer.from(credentials.key) }),
-          ...(credentials.certificate && { certChain: Buffer.from(credentials.certificate) }),
-        },
-      }),
     grpcOptions: {
+      ...(scheme === "https" && credentials && securedBy(credentials)),
       // The client dials a socket, but the certificate has the member's name.
       "grpc.ssl_target_name_override": member.host,
       "grpc.default_authority": member.host,
@@ -132,6 +127,14 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
     },
     faultHandling: { host: runOnce, global: runOnce() },
   };
+}
+
+/** etcd3 takes no TLS settings but the three files, so its credentials are replaced where gRPC makes the channel. */
+function securedBy(credentials: ClientCredentials): Pick<ClientOptions, "channelFactoryOverride"> {
+  const grpc = require("@grpc/grpc-js") as typeof import("@grpc/grpc-js");
+  // Services share a connection only if they have the same context.
+  const secure = grpc.credentials.createFromSecureContext(clientContext(credentials));
+  return { channelFactoryOverride: (address, _, options) => new grpc.Channel(address, secure, options) };
 }
 
 /** gRPC's status. etcd3 keeps it only in the message: `14 UNAVAILABLE: ...`. */

@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import type { ClientCredentials } from "../../ports";
 import { TransportError } from "../transport";
+import { clientContext } from "./secure-context";
 
 /** Why an attempt to talk to a port failed. */
 export type Failure =
@@ -34,9 +35,7 @@ export function handshake(
   const socket = connect({
     socket: connection,
     servername: host,
-    ca: credentials?.caBundle,
-    cert: credentials?.certificate,
-    key: credentials?.key,
+    secureContext: clientContext(credentials),
     rejectUnauthorized: false,
     ALPNProtocols: ["http/1.1"],
   });

@@ -30,6 +30,7 @@ export {
   unusableKey,
 } from "./pem";
 export { ConfigError, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
+export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export { isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";

@@ -158,6 +158,20 @@ export function ownClientName(spec: Pick<EtcdSpec, "name" | "namespace">): strin
   return `client.${headlessServiceName(spec)}.${spec.namespace}.svc`;
 }
 
+/** The same with `tls.qualifiedNamesOnly`. */
+export function qualifiedClientName(spec: Identity): string {
+  return `${ownClientName(spec)}.${spec.clusterDomain}`;
+}
+
+/** The domain of the Services in the cluster's namespace. */
+export function namespaceDomain({ namespace, clusterDomain }: Identity): string {
+  return `${namespace}.svc.${clusterDomain}`;
+}
+
+export function qualifiedName(spec: Identity, name: string): string {
+  return `${name}.${namespaceDomain(spec)}`;
+}
+
 /** A name that every source of certificates must put into those of the members, whatever their number. */
 export function ownMemberName(spec: Identity): string {
   return memberHost(spec, 0);

@@ -28,6 +28,8 @@ export interface TlsSpec {
   /** The entries of `tls.clients` that say how they get new files, or add metadata to their Secret; absent if there are none. */
   applications?: ApplicationSpec[];
   trustBundle?: AddedMetadata;
+  /** Whether certificates go without localhost, short names, the wildcard and loopback addresses. */
+  qualifiedNamesOnly?: true;
   /** Whether a change of the CA stops while members trust both CAs and serve the old server certificate. */
   pauseCAChange?: true;
   /** A token of the user's choice: each new value reissues every certificate once. */

@@ -151,6 +151,8 @@ export interface TlsArgs {
   certificates?: CertificateArgs[] | undefined;
   /** A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`. */
   clients?: ClientCertificateArgs[] | undefined;
+  /** For issuers that restrict names: certificates ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. Not with `tls.secrets`. */
+  qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
   /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
@@ -245,7 +247,7 @@ export interface CertificateArgs {
   renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Additional IP addresses. The loopback addresses are always included. */
+  /** Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`. */
   ipAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** URI names. */
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;

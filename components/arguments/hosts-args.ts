@@ -50,6 +50,8 @@ export interface HostTlsArgs {
   ca?: HostCaArgs | undefined;
   /** Settings of single certificates, each alias once. Certificates that are not listed use the defaults. */
   certificates?: HostCertificateArgs[] | undefined;
+  /** For CAs that restrict names: certificates need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`. */
+  qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
   /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
@@ -104,7 +106,7 @@ export interface HostCertificateArgs {
   renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Additional IP addresses. The loopback addresses are always included. */
+  /** Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`. */
   ipAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** URI names. */
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;

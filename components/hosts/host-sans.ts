@@ -3,18 +3,26 @@ import { hostSans as sansOf } from "../../config";
 import type { HostHostArgs } from "../arguments/hosts-args";
 import { deferredValues, mapInput } from "../arguments/inputs";
 
+type Limits = { qualifiedNamesOnly?: boolean };
+
 /**
  * Names and addresses that provided certificates of servers and peers must contain, because every host connects to every
  * other. They are Outputs if an address is one.
  */
-export function hostSans(hosts: { name: string; address: string }[]): { dnsNames: string[]; ipAddresses: string[] };
-export function hostSans(hosts: Pick<HostHostArgs, "name" | "address">[]): {
+export function hostSans(
+  hosts: { name: string; address: string }[],
+  tls?: Limits,
+): { dnsNames: string[]; ipAddresses: string[] };
+export function hostSans(
+  hosts: Pick<HostHostArgs, "name" | "address">[],
+  tls?: Limits,
+): {
   dnsNames: pulumi.Input<string[]>;
   ipAddresses: pulumi.Input<string[]>;
 };
-export function hostSans(hosts: Pick<HostHostArgs, "name" | "address">[]) {
+export function hostSans(hosts: Pick<HostHostArgs, "name" | "address">[], tls?: Limits) {
   const known = deferredValues(hosts).length > 0 ? pulumi.output(hosts) : hosts;
-  const sans = mapInput(known, (members) => sansOf({ members: members as { name: string; address: string }[] }));
+  const sans = mapInput(known, (members) => sansOf({ members: members as { name: string; address: string }[] }, tls));
   return {
     dnsNames: mapInput(sans, ({ dnsNames }) => dnsNames),
     ipAddresses: mapInput(sans, ({ ipAddresses }) => ipAddresses),

@@ -1,9 +1,11 @@
-import { certificateSource, type EtcdSpec } from "../../config";
+import { certificateSource, type EtcdSpec, ownCertificates } from "../../config";
 
 /** The part of a spec that determines the issued certificates, and so the CAs that members must trust before. */
 export function issuedFor({ tls }: EtcdSpec): unknown {
   if (!tls) return undefined;
   const { certificates, clients, trustedCAs, rotate } = tls;
   if (certificateSource(tls) === "issuer") return [trustedCAs, certificates, clients ?? null, rotate ?? null];
-  return [trustedCAs, certificates.map(({ issuerRef }) => issuerRef ?? null)];
+  // Members must admit full names, and know their users, before certificates have them.
+  const qualified = tls.qualifiedNamesOnly ? [ownCertificates(tls).map(({ commonName }) => commonName)] : [];
+  return [trustedCAs, certificates.map(({ issuerRef }) => issuerRef ?? null), ...qualified];
 }

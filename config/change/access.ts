@@ -1,3 +1,4 @@
+import { qualifiedUsers } from "../qualified-users";
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
 import type { EtcdSpec, TlsSpec } from "../types";
 import { diffSpecs } from "./diff";
@@ -101,9 +102,11 @@ function sharedIssuerWarnings({ auth, extraArgs }: EtcdSpec, tls: TlsSpec): stri
 }
 
 /** Applications whose certificates name a user that the config does not have. */
-function withoutUser({ auth, tls }: EtcdSpec): string[] {
+function withoutUser(spec: EtcdSpec): string[] {
+  const { auth, tls } = spec;
   if (!auth?.enabled || !auth.users) return [];
   const users = ["", "root", ...auth.users.map(({ name }) => name)];
+  users.push(...qualifiedUsers(spec).flatMap(({ name, short }) => (users.includes(short) ? [name] : [])));
   return (tls?.clients ?? [])
     .filter(({ commonName }) => !users.includes(commonName))
     .map(

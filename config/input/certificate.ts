@@ -175,7 +175,7 @@ export const certificate = section({
     }),
   )
     .optional()
-    .describe("Additional IP addresses. The loopback addresses are always included."),
+    .describe("Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`."),
   uris: list(
     text({ test: isUri, rule: "must be an absolute URI", fix: "Write a URI such as `spiffe://example.org/etcd`" }),
   )

@@ -5,7 +5,7 @@ import { isSupported, OLDEST_VERSION } from "../versions";
 import { auth } from "./auth";
 import { backup } from "./backup";
 import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
-import { DEFAULT_VERSION } from "./constants";
+import { DEFAULT_VERSION, MAX_REPLICAS } from "./constants";
 import { IMAGE } from "./image";
 import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
@@ -48,7 +48,7 @@ const VERSION: Check<string>[] = [
 const REPLICAS: Check<number>[] = [
   { test: (v) => v >= 1, rule: "must be 1 or more", fix: "Choose 1, 3, 5 or 7" },
   {
-    test: (v) => v <= 7,
+    test: (v) => v <= MAX_REPLICAS,
     rule: "must be at most 7, because every write waits for more than half of the members",
     fix: "Choose 3, 5 or 7",
   },
@@ -151,7 +151,7 @@ export const clusterConfig = z.strictObject({
         "Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time, and restarts none.",
       type: ["integer", "string"],
       minimum: 1,
-      maximum: 7,
+      maximum: MAX_REPLICAS,
     }),
   version: text(...VERSION)
     .optional()

@@ -19,3 +19,8 @@ export const CERT_MANAGER_GROUP = "cert-manager.io";
 
 /** Keyword of the JSON schema: the value's type in the Kubernetes API, with its group unless that is `core.v1`. */
 export const KUBERNETES_TYPE = "x-kubernetes-type";
+
+export const MAX_REPLICAS = 7;
+
+/** RFC 5280, appendix A: ub-common-name. */
+export const MAX_COMMON_NAME = 64;

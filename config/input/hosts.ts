@@ -137,6 +137,12 @@ const HOSTS: Check<unknown[]> = {
 };
 
 const { ca, certificates, rotate, pauseCAChange, client, peer, minVersion, cipherSuites } = clusterTls.out.shape;
+
+const qualifiedNamesOnly = flag()
+  .optional()
+  .describe(
+    "For CAs that restrict names: certificates need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`.",
+  );
 const { name, version, settings, extraArgs, extraEnv, maintenance } = clusterConfig.shape;
 
 const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certificates in PEM, without keys.") }))
@@ -234,7 +240,18 @@ export const hostsConfig = z.strictObject({
     .prefault("etcd")
     .describe("System user that etcd runs as; created if missing. Changing it restarts the members one at a time."),
   // Without `ca`, the program provides the certificates.
-  tls: section({ ca, certificates, rotate, pauseCAChange, client, peer, trustedCAs, minVersion, cipherSuites })
+  tls: section({
+    ca,
+    certificates,
+    qualifiedNamesOnly,
+    rotate,
+    pauseCAChange,
+    client,
+    peer,
+    trustedCAs,
+    minVersion,
+    cipherSuites,
+  })
     .optional()
     .meta({
       description:

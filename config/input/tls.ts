@@ -140,6 +140,11 @@ export const tls = section({
     .describe(
       "A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`.",
     ),
+  qualifiedNamesOnly: flag()
+    .optional()
+    .describe(
+      "For issuers that restrict names: certificates ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. Not with `tls.secrets`.",
+    ),
   rotate: scalar(NOT_EMPTY)
     .optional()
     .describe(

@@ -1,8 +1,15 @@
-import { canonicalWorkload, HTTP2_SUITES, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
+import {
+  canonicalWorkload,
+  HTTP2_SUITES,
+  type ListedLeaf,
+  listedLeaves,
+  MAX_COMMON_NAME,
+  type TlsInput,
+} from "../input";
 import { heldSecretName, leafSecretName } from "../names";
 import { problem } from "../problems";
-import { ALIASES, certificateSource } from "../source";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { ALIASES, certificateOf, certificateSource } from "../source";
+import type { ConfigProblem, EtcdSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 import { issuerRefProblems, LEAF_DURATION, ownIssuerProblems } from "./issuer";
 import { ownCaProblems } from "./own-ca";
@@ -52,6 +59,7 @@ export function* tlsProblems(
   if (tls.secrets) yield* givenSecretProblems(tls, spec.name);
   yield* repeated("tls.certificates", "alias", tls.certificates, "Merge the two entries");
   yield* repeated("tls.clients", "name", tls.clients ?? [], "Give each application its own name");
+  if (spec.tls?.qualifiedNamesOnly) yield* qualifiedNameProblems(spec.tls);
   yield* sharedSecrets(tls, spec);
   yield* restartProblems(tls, spec.name);
   for (const { path, ...certificate } of listedLeaves(tls)) {
@@ -63,6 +71,18 @@ export function* tlsProblems(
   }
   yield* cipherProblems(tls);
   yield* suiteKeyProblems(spec);
+}
+
+function* qualifiedNameProblems(tls: TlsSpec): Iterable<ConfigProblem> {
+  const fix = 'Give the application another name, or set its commonName; with "", it logs in with a password';
+  for (const [index, { commonName }] of (tls.clients ?? []).entries()) {
+    const refused = (rule: string): ConfigProblem =>
+      problem(`tls.clients[${index}].commonName`, commonName, `${rule} (see etcd:tls.qualifiedNamesOnly)`, fix);
+    if (commonName.length > MAX_COMMON_NAME)
+      yield refused(`must have at most ${MAX_COMMON_NAME} bytes, including the domain`);
+    if (certificateOf(tls, "server")?.dnsNames.includes(commonName))
+      yield refused("must not be a name of the server, because issuers such as Vault copy it into the DNS names");
+  }
 }
 
 function* restartProblems({ clients = [] }: TlsInput, name: string): Iterable<ConfigProblem> {
@@ -78,6 +98,7 @@ function* givenSecretProblems(tls: TlsInput, name: string): Iterable<ConfigProbl
   const fix = "Leave it out, and change the certificates where they are issued";
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
+  if (tls.qualifiedNamesOnly) yield problem("tls.qualifiedNamesOnly", true, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
   // Copying such a Secret onto itself would end with its deletion.
   const copies = ALIASES.map((alias) => leafSecretName({ name }, alias, "secrets"));

@@ -1,6 +1,21 @@
 import { canonicalIp, hoursOf } from "../formats";
-import { type CaInput, canonicalWorkload, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
-import { clientServiceName, headlessServiceName, type Identity, leafSecretName, ownClientName } from "../names";
+import {
+  type CaInput,
+  canonicalWorkload,
+  type ListedLeaf,
+  listedLeaves,
+  MAX_COMMON_NAME,
+  type TlsInput,
+} from "../input";
+import {
+  clientServiceName,
+  headlessServiceName,
+  type Identity,
+  leafSecretName,
+  ownClientName,
+  qualifiedClientName,
+  qualifiedName,
+} from "../names";
 import { readCas } from "../pem";
 import { ALIASES, applicationAlias, applicationOf, certificateSource, roleOf } from "../source";
 import type {
@@ -50,14 +65,22 @@ export function tlsSpec(given: TlsInput, cluster: Identity, sans: (alias: Alias)
     clients: clients.length > 0 ? clients : undefined,
     applications: applicationSpecs(input),
     trustBundle: addedMetadata(input.trustBundle),
+    qualifiedNamesOnly: input.qualifiedNamesOnly || undefined,
     pauseCAChange: input.pauseCAChange || undefined,
     rotate: input.rotate,
-    ...admissionSpec(input),
+    ...admissionSpec(admittingOwnClients(input, cluster)),
     trustedCAs: input.trustedCAs.map((ca) => (ca.pem ? { pem: readCas(ca.pem) } : ca)) as TlsSpec["trustedCAs"],
     minVersion: input.minVersion,
     cipherSuites: unique(input.cipherSuites),
     restartPolicy: input.restartPolicy,
   };
+}
+
+/** As a listed name, it is admitted before certificates get it, and until they have lost it. */
+function admittingOwnClients(tls: TlsInput, cluster: Identity): TlsInput {
+  const { allowedNames } = tls.client;
+  if (!tls.qualifiedNamesOnly || !allowedNames) return tls;
+  return { ...tls, client: { ...tls.client, allowedNames: [...allowedNames, qualifiedClientName(cluster)] } };
 }
 
 function applicationSpecs({ clients = [] }: TlsInput): ApplicationSpec[] | undefined {
@@ -148,9 +171,13 @@ function certificateSpec<A extends LeafAlias>(
 ): LeafSpec & { alias: A } {
   const { alias, privateKey = { algorithm: "RSA" } } = input;
   const role = roleOf(alias);
+  const short = applicationOf(alias) ?? defaultCommonName(role, cluster);
+  const commonName = input.commonName ?? (tls.qualifiedNamesOnly ? qualifiedCommonName(alias, short, cluster) : short);
+  const isClient = role !== "server" && role !== "peer";
   // Applications always have the name, so that they need no new certificate when names begin to matter.
-  const isNamed = role !== alias || (tls.client.allowedNames !== undefined && role !== "server" && role !== "peer");
-  const required = [...sans.dnsNames, ...(isNamed ? [ownClientName(cluster)] : [])];
+  const isNamed = role !== alias || (isClient && (tls.client.allowedNames !== undefined || tls.qualifiedNamesOnly));
+  const clientName = tls.qualifiedNamesOnly ? qualifiedClientName(cluster) : ownClientName(cluster);
+  const required = [...sans.dnsNames, ...(isNamed ? [clientName] : [])];
   const source = certificateSource(tls);
   // cert-manager has its own defaults for the lifetime.
   const duration = input.duration ?? (tls.ca ? OWN_LEAF_DURATION : undefined);
@@ -158,7 +185,7 @@ function certificateSpec<A extends LeafAlias>(
     alias,
     issuerRef: tls.issuerRef && (input.issuerRef ?? tls.issuerRef),
     secretName: input.secretName ?? leafSecretName(cluster, alias, source),
-    commonName: input.commonName ?? applicationOf(alias) ?? defaultCommonName(role, cluster),
+    commonName,
     subject: subjectSpec(input.subject),
     duration,
     renewBefore: input.renewBefore ?? (tls.ca ? fraction(duration!, 3) : undefined),
@@ -173,6 +200,12 @@ function certificateSpec<A extends LeafAlias>(
     },
     usages: unique([...USAGES[role], ...(input.usages ?? [])]),
   };
+}
+
+/** The cluster's own certificates go without one that is too long. An application would lose its user, which a rule refuses. */
+function qualifiedCommonName(alias: LeafAlias, short: string, cluster: Identity): string {
+  const name = qualifiedName(cluster, short);
+  return name.length > MAX_COMMON_NAME && applicationOf(alias) === undefined ? "" : name;
 }
 
 function defaultCommonName(alias: Alias, cluster: Identity): string {

@@ -23,7 +23,7 @@ import type {
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
 import { finishSpec } from "./finish";
-import { kubernetesSans } from "./sans";
+import { kubernetesSans, qualifiedSans } from "./sans";
 import { settingsSpec } from "./settings";
 
 export interface ParsedConfig {
@@ -87,7 +87,11 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
     settings: settingsSpec(config.settings),
     extraArgs: config.extraArgs,
     extraEnv: config.extraEnv,
-    tls: tls && tlsSpec(tls, identity, (alias) => kubernetesSans(alias, identity, replicas)),
+    tls:
+      tls &&
+      tlsSpec(tls, identity, (alias) =>
+        tls.qualifiedNamesOnly ? qualifiedSans(alias, identity) : kubernetesSans(alias, identity, replicas),
+      ),
     auth: config.auth,
     maintenance: maintenanceSpec(config.maintenance),
     migrate: config.migrate && {

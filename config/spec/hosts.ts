@@ -65,15 +65,20 @@ export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCerti
 /** With the cluster's own CA: the certificates to create, with the names of every host. */
 function ownTls({ name, hosts, tls }: HostsConfig): TlsSpec | undefined {
   if (!tls?.ca) return undefined;
-  const sans = hostSans({ members: hosts.map(hostSpec) });
-  const input = { restartPolicy: DEFAULT_RESTART, ...tls };
+  const sans = hostSans({ members: hosts.map(hostSpec) }, tls);
+  // Hosts have no domain that common names could end with.
+  const input = { restartPolicy: DEFAULT_RESTART, ...tls, qualifiedNamesOnly: false };
   const identity = { name, namespace: NAMESPACE, clusterDomain: "" };
   return plainJson(tlsSpec(input, identity, (alias) => (alias === "client" ? NO_SANS : sans)));
 }
 
 /** Names and addresses of all hosts. Server and peer certificates need them, because every host connects to every other. */
-export function hostSans({ members }: { members: Pick<HostSpec, "name" | "address">[] }): RequiredSans {
-  const all = [...members.flatMap(({ name, address }) => [name, address]), "localhost", "127.0.0.1", "::1"];
+export function hostSans(
+  { members }: { members: Pick<HostSpec, "name" | "address">[] },
+  { qualifiedNamesOnly }: { qualifiedNamesOnly?: boolean | undefined } = {},
+): RequiredSans {
+  const local = qualifiedNamesOnly ? [] : ["localhost", "127.0.0.1", "::1"];
+  const all = [...members.flatMap(({ name, address }) => [name, address]), ...local];
   const ips = all.flatMap((each) => canonicalIp(each) ?? []);
   const names = all.filter((each) => canonicalIp(each) === undefined);
   return { dnsNames: [...new Set(names)], ipAddresses: [...new Set(ips)] };
@@ -127,12 +132,13 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
     const folder = separate.includes(alias) ? alias : "server";
     return {
       ...givenCertificate(alias, folder),
-      ...(folder === "client" ? NO_SANS : hostSans(hosts)),
+      ...(folder === "client" ? NO_SANS : hostSans(hosts, tls)),
       privateKey: { algorithm: "RSA", encoding: "PKCS1", rotationPolicy: "Always" } as const,
     };
   });
   return {
     certificates,
+    qualifiedNamesOnly: tls.qualifiedNamesOnly || undefined,
     pauseCAChange: tls.pauseCAChange || undefined,
     ...admissionSpec(tls),
     trustedCAs: [],

@@ -1,4 +1,5 @@
-import { clientServiceName, headlessServiceName, type Identity, memberDnsNames } from "../names";
+import { MAX_REPLICAS } from "../input";
+import { clientServiceName, headlessServiceName, type Identity, memberDnsNames, namespaceDomain } from "../names";
 import type { Alias } from "../types";
 
 /** Names and addresses that a certificate must have for the cluster to work. */
@@ -21,6 +22,16 @@ export function kubernetesSans(alias: Alias, spec: Identity, replicas: number): 
     ],
     ipAddresses: ["127.0.0.1", "::1"],
   };
+}
+
+/**
+ * The same with `tls.qualifiedNamesOnly`. Every possible member stands in for the wildcard: certificates are reissued before
+ * a cluster shrinks, and members need their names until they have left.
+ */
+export function qualifiedSans(alias: Alias, spec: Identity): RequiredSans {
+  const { dnsNames } = kubernetesSans(alias, spec, MAX_REPLICAS);
+  const isFull = (name: string): boolean => name.endsWith(`.${namespaceDomain(spec)}`) && !name.startsWith("*");
+  return { dnsNames: dnsNames.filter(isFull), ipAddresses: [] };
 }
 
 function serviceNames(service: string, spec: Identity): string[] {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type BackupSpec, CLIENT_PORT, calendarOf, type EtcdSpec, type HostsSpec } from "../../config";
+import { type BackupSpec, CLIENT_PORT, calendarOf, type EtcdSpec, type HostsSpec, memberAddress } from "../../config";
 import { CHECKSUM, IN_VOLUME } from "../backup-scripts";
 import { namesWithSuffix, retentionLines } from "../snapshot-retention";
 import { type HostFile, layoutOf, metricsAddress, toolPath } from "./layout";
@@ -66,7 +66,7 @@ export function snapshotScript(spec: EtcdSpec, backup: BackupSpec, ordinal: numb
     `cd ${quote(backup.directory!)}`,
     `exec 9>${quote(`${layoutOf(hosts).state}/backup.lock`)}`,
     "flock 9",
-    ...connection(hosts, ordinal),
+    ...connection(spec, hosts, ordinal),
     `suffix=${suffix}`,
     `file="${spec.name}$suffix.unverified"`,
     `trap 'rm -f "$file" "$file.part"' EXIT; trap 'exit 1' TERM`,
@@ -84,9 +84,10 @@ export function snapshotScript(spec: EtcdSpec, backup: BackupSpec, ordinal: numb
 }
 
 /** Read from the member's service file, so that it holds at each stage of a change of TLS. */
-function connection(hosts: HostsSpec, ordinal: number): string[] {
+function connection(spec: EtcdSpec, hosts: HostsSpec, ordinal: number): string[] {
   const { unit, tls, trust } = layoutOf(hosts);
-  const endpoint = `${metricsAddress(hosts.members[ordinal]!)}:${CLIENT_PORT}`;
+  const host = spec.tls?.qualifiedNamesOnly ? memberAddress(spec, ordinal) : metricsAddress(hosts.members[ordinal]!);
+  const endpoint = `${host}:${CLIENT_PORT}`;
   return [
     `export ETCDCTL_ENDPOINTS=http://${endpoint}`,
     `if grep -q -e '--listen-client-urls=https:' ${quote(unit)}; then`,

@@ -25,6 +25,8 @@ export interface VisibleClient {
   readsBundle: boolean;
   /** Whether an argument or variable has an http:// URL of the cluster. */
   usesPlaintext: boolean;
+  /** Whether one has an address of the cluster without the cluster's domain. */
+  usesShortName: boolean;
   /** Whether it gets new files in time: the update restarts it, or it reloads them. */
   keepsUp: boolean;
 }
@@ -57,6 +59,7 @@ export async function readVisibleClients(
         orphans,
         readsBundle,
         usesPlaintext: hasPlainUrl(spec, podSpec),
+        usesShortName: hasShortName(spec, podSpec),
         keepsUp,
       };
     });
@@ -94,9 +97,19 @@ function reloads(spec: EtcdSpec, pod: PodSpec, leaves: LeafSpec[]): boolean {
   return leaves.length > 0 && leaves.every(isReloaded) && !fixed.configMaps.includes(trustBundleName(spec));
 }
 
-function hasPlainUrl(spec: EtcdSpec, { containers = [] }: PodSpec): boolean {
-  const service = `(${clientServiceName(spec)}|(${spec.name}-\\d+\\.)?${headlessServiceName(spec)})`;
-  const url = new RegExp(`http://${service}(\\.${spec.namespace}(\\.svc[\\w.-]*)?)?:2379\\b`);
+function hasPlainUrl(spec: EtcdSpec, pod: PodSpec): boolean {
+  return mentions(pod, new RegExp(`http://${servicePattern(spec)}(\\.${spec.namespace}(\\.svc[\\w.-]*)?)?:2379\\b`));
+}
+
+function hasShortName(spec: EtcdSpec, pod: PodSpec): boolean {
+  return mentions(pod, new RegExp(`(?<![\\w.-])${servicePattern(spec)}(\\.${spec.namespace}(\\.svc)?)?:2379\\b`));
+}
+
+function servicePattern(spec: EtcdSpec): string {
+  return `(${clientServiceName(spec)}|(${spec.name}-\\d+\\.)?${headlessServiceName(spec)})`;
+}
+
+function mentions({ containers = [] }: PodSpec, url: RegExp): boolean {
   return containers.some(({ command = [], args = [], env = [] }) =>
     [...command, ...args, ...env.map(({ value }) => value ?? "")].some((text) => url.test(text)),
   );

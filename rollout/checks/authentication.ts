@@ -1,4 +1,4 @@
-import type { AuthSpec, ConfigProblem, EtcdSpec } from "../../config";
+import { type AuthSpec, type ConfigProblem, certificateOf, type EtcdSpec } from "../../config";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
@@ -39,8 +39,13 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
 function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): ConfigProblem | undefined {
   const { auth, namespace } = spec;
   if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, denied, lacksRole);
-  if (denied === undefined && showsCertificates(spec)) return undefined;
-  const why = denied ?? "the client certificate names a user, but connections without TLS have no certificate";
+  const isNameless = !spec.hosts && spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
+  if (denied === undefined && showsCertificates(spec) && !isNameless) return undefined;
+  const why =
+    denied ??
+    (isNameless
+      ? "the client certificate names no user, because its full name is too long for a common name"
+      : "the client certificate names a user, but connections without TLS have no certificate");
   return {
     path: AUTH_PATH,
     rule: `is required, because etcd's authentication is on (${why})`,

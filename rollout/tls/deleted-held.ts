@@ -1,11 +1,11 @@
-import { certificateOf, type EtcdSpec, heldSecretName } from "../../config";
+import { type EtcdSpec, heldSecretName } from "../../config";
 import type { KubeAction, Update } from "../action";
 import { FatalError, failedStep, type PlanStep } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { issueOnce } from "../sources";
 import { isAccepted } from "../x509";
 import { isHeld, serverLeaf, writeHeld } from "./held-server";
-import { formerIssuer, formerLeaves } from "./pause";
+import { formerIssuer, formerLeaves, heldRequest } from "./pause";
 
 /** No member starts without the copy of the old server certificate. If it was deleted, the old CA is asked for another. */
 export const restoreHeld: KubeAction = {
@@ -51,9 +51,7 @@ async function ofOldCa(update: Update<KubePorts>): Promise<SecretMaterial[]> {
   const { cluster } = update;
   const issuerRef = await formerIssuer(update);
   if (!issuerRef) return formerLeaves(update);
-  const issued = await issueOnce(cluster, { ...certificateOf(cluster.spec.tls, "server")!, issuerRef }).catch(
-    failedStep,
-  );
+  const issued = await issueOnce(cluster, { ...heldRequest(update), issuerRef }).catch(failedStep);
   return issued instanceof Error ? [] : [issued];
 }
 

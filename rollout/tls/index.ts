@@ -5,6 +5,7 @@ export { dropHeldStep, holdServer, isHeld, releaseServer, replacesServerCa, stay
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
 export { syncMetadata } from "./metadata";
 export { keptTrust, renewHeld } from "./pause";
+export { addQualifiedUsers } from "./qualified-users";
 export {
   findDistrust,
   makeLeavesUsable,

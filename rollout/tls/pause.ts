@@ -1,4 +1,12 @@
-import { certificateOf, classify, heldSecretName, type IssuerRef, memberHost, problem } from "../../config";
+import {
+  certificateOf,
+  classify,
+  heldSecretName,
+  type IssuerRef,
+  type LeafSpec,
+  memberHost,
+  problem,
+} from "../../config";
 import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
 import { checkMaterial, checkNames } from "../certificates";
 import { failedStep, type PlanStep, Refusal } from "../cluster";
@@ -57,7 +65,7 @@ export const renewHeld: KubeAction<void, boolean | undefined> = {
     const { cluster, journal } = running;
     const renewal = await findRenewal(running);
     if (!renewal?.ready && !renewal?.issuer) return false;
-    const server = { ...certificateOf(cluster.spec.tls, "server")!, issuerRef: renewal.issuer! };
+    const server = { ...heldRequest(running), issuerRef: renewal.issuer! };
     // An issuer that is being retired must not keep updates from everything else.
     const material = renewal.ready ?? (await issueOnce(cluster, server).catch(failedStep));
     if (material instanceof Error || !renewal.fits(material)) {
@@ -70,6 +78,14 @@ export const renewHeld: KubeAction<void, boolean | undefined> = {
     return true;
   },
 };
+
+/** The server certificate to ask the old CA for. If that CA was limited to full names, it still is. */
+export function heldRequest({ cluster: { spec }, request: { formerTls } }: Update): LeafSpec {
+  const server = certificateOf(spec.tls, "server")!;
+  if (!formerTls?.issuerRef || !formerTls.qualifiedNamesOnly || spec.tls!.qualifiedNamesOnly) return server;
+  const { commonName, dnsNames, ipAddresses } = certificateOf(formerTls, "server")!;
+  return { ...server, commonName, dnsNames, ipAddresses };
+}
 
 interface Renewal {
   held: SecretMaterial;
@@ -88,7 +104,7 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
   const held = await serverLeaf(cluster, observation.liveTls!);
   const [leaf] = certificatesOf(held?.certificate ?? "");
   if (!held || !leaf) return undefined;
-  const asked = certificateOf(spec.tls, "server")!;
+  const asked = heldRequest(update);
   const [from, to, now] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo), cluster.ports.clock.now()];
   const lacksNames = checkNames(held, asked) !== undefined || unnamedMember(update, held) !== undefined;
   if (to - now > (to - from) / 3 && !lacksNames && classify(previous, spec).kind !== "rotate") return undefined;

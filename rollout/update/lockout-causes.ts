@@ -1,5 +1,14 @@
 import type { X509Certificate } from "node:crypto";
-import { certificateOf, certificateSource, classify, type EtcdSpec, leafPath, ownCertificates } from "../../config";
+import {
+  certificateOf,
+  certificateSource,
+  classify,
+  type EtcdSpec,
+  endpointsOf,
+  leafPath,
+  ownCertificates,
+  qualifiedClientName,
+} from "../../config";
 import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
 import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
@@ -9,7 +18,7 @@ import { beyond, certificatesBeyond, certificatesOf, inOneLine, type Trust } fro
 
 /** A change that some clients do not survive. The texts are clauses of its warning. */
 export interface Cause {
-  kind: "scheme" | "ca" | "auth" | "names" | `secret/${string}`;
+  kind: "scheme" | "ca" | "auth" | "names" | "short-names" | `secret/${string}`;
   change: string;
   victims: string;
   fix: string;
@@ -42,6 +51,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust): Promis
     ...(spec.tls.pauseCAChange ? [] : await caCauses(planning, trust)),
     ...authCauses(observation, spec),
     ...nameCauses(observation, spec),
+    ...shortNameCauses(formerSpec(planning), spec),
     ...secretCauses(formerSpec(planning), spec),
   ];
 }
@@ -161,7 +171,22 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
   ];
 }
 
-function nameCauses({ pods }: Observation, { tls }: EtcdSpec): Cause[] {
+function shortNameCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
+  if (!spec.tls?.qualifiedNamesOnly || !previous?.tls || previous.tls.qualifiedNamesOnly) return [];
+  return [
+    {
+      kind: "short-names",
+      change: "`etcd:tls.qualifiedNamesOnly` takes names out of the server certificate",
+      victims: `clients that connect to ${spec.hosts ? "" : "a short name, "}localhost or a loopback address`,
+      fix: `first move them to ${endpointsOf(spec)[0]}`,
+      hits: ({ usesShortName }) => usesShortName,
+      isUncertain: true,
+    },
+  ];
+}
+
+function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
+  const { tls } = spec;
   const wanted = tls!.client.allowedNames;
   if (!wanted) return [];
   const lists = pods
@@ -184,7 +209,10 @@ function nameCauses({ pods }: Observation, { tls }: EtcdSpec): Cause[] {
       victims: "clients whose certificate has no allowed name",
       fix,
       fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`etcd:tls.clients\``,
-      hits: (client) => lacksOurCertificate(client) || lacksName(client),
+      hits: (client) =>
+        lacksOurCertificate(client) ||
+        lacksName(client) ||
+        (gone.includes(qualifiedClientName(spec)) && keepsOldFiles(client)),
       isUncertain: true,
     },
   ];

@@ -13,6 +13,7 @@ import { restore } from "../operations/restore";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import {
+  addQualifiedUsers,
   checkApplications,
   findDistrust,
   isHeld,
@@ -94,6 +95,7 @@ export async function widen(update: Update): Promise<Trust | undefined> {
     await update.do(restoreHeld);
     await update.do(repairTrust, found.repair);
   }
+  await update.do(addQualifiedUsers);
   if (settled && bundle) await walkOntoBundle(update, bundle, settled);
   return settled;
 }

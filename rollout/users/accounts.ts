@@ -1,4 +1,11 @@
-import type { AuthSpec, EtcdSpec, PermissionSpec, UserSpec } from "../../config";
+import {
+  type AuthSpec,
+  type EtcdSpec,
+  type PermissionSpec,
+  qualifiedName,
+  qualifiedUsers,
+  type UserSpec,
+} from "../../config";
 import {
   CALL_DEADLINE_MS,
   Cluster,
@@ -76,10 +83,11 @@ async function rememberDeleted(cluster: KubeCluster, steps: AccountChange[]): Pr
 
 export async function wantedAccounts(
   ports: KubePorts,
-  { namespace, auth }: EtcdSpec,
+  spec: EtcdSpec,
   root: EtcdUser,
   last: LastAccounts,
 ): Promise<{ wanted: Wanted; secrets: SecretVersions }> {
+  const { namespace, auth } = spec;
   const { enabled, users = [] } = auth!;
   if (enabled && root.name !== ROOT) refuse([otherRoot(auth!, root.name)]);
   const secrets: SecretVersions = {};
@@ -90,8 +98,11 @@ export async function wantedAccounts(
     if (version !== undefined) secrets[name] = version;
     accounts.push({ name, password, isNew: version !== last.secrets?.[name], permissions: permissions.map(rangeOf) });
   }
-  const dropped = last.dropped ?? droppedUsers(last.spec?.auth, auth);
-  return { wanted: { enabled, root: { password: root.password }, accounts, dropped }, secrets };
+  const gone = last.dropped ?? droppedUsers(last.spec?.auth, auth);
+  // A full name outlives `tls.qualifiedNamesOnly`, as its certificates do, but not its user.
+  const full = gone.map((name) => qualifiedName(spec, name)).filter((each) => !users.some(({ name }) => name === each));
+  const [dropped, qualified] = [[...new Set([...full, ...gone])], qualifiedUsers(spec)];
+  return { wanted: { enabled, root: { password: root.password }, accounts, dropped, qualified }, secrets };
 }
 
 /** Users that were taken out of the list. Without a list, the config says nothing about any user. */

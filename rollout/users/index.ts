@@ -1,3 +1,3 @@
 export { droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
 export { restoreAccounts } from "./restored";
-export { accountStepText } from "./steps";
+export { accountStepText, qualifiedSteps } from "./steps";

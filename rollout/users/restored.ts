@@ -1,4 +1,4 @@
-import { describeProblem } from "../../config";
+import { describeProblem, qualifiedUsers } from "../../config";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
@@ -13,7 +13,7 @@ import {
 } from "../cluster";
 import type { AccountChange, Accounts, MemberAddress } from "../ports";
 import { wantedAccounts } from "./accounts";
-import { accountSteps, accountStepText, administratorSteps } from "./steps";
+import { accountSteps, accountStepText, administratorSteps, qualifiedSteps } from "./steps";
 
 /** What the cluster knows and a snapshot does not. */
 export interface PresentAccounts {
@@ -42,7 +42,8 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
 
 async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccounts): Promise<AccountChange[]> {
   const { auth, namespace } = cluster.spec;
-  if (!auth && (!found.on || showsCertificates(cluster.spec))) return [];
+  const qualified = qualifiedUsers(cluster.spec);
+  if (!auth && (!found.on || showsCertificates(cluster.spec))) return qualifiedSteps(found, qualified);
   const rule = "is required, because etcd's authentication is on in this data";
   if (!isOnKubernetes(cluster))
     throw new FatalError(describeProblem({ path: "etcd:tls", rule, fix: "Set it, with client certificates" }));
@@ -57,9 +58,14 @@ async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccou
   const enabled = auth.enabled ?? (found.on || present.wasOn);
   const kept = [ROOT, own.name, ...wanted.accounts.map(({ name }) => name)];
   const dropped = present.deleted.filter((name) => !kept.includes(name));
-  return [
+  const steps = [
     ...(enabled ? administratorSteps(found, own) : []),
-    ...accountSteps(found, { ...wanted, enabled: undefined, dropped }),
+    ...accountSteps(found, { ...wanted, enabled: undefined, dropped, qualified: [] }),
+  ];
+  const staying = qualified.filter(({ name, short }) => !dropped.includes(name) && !dropped.includes(short));
+  return [
+    ...steps,
+    ...qualifiedSteps(found, staying, steps),
     ...(enabled === found.on ? [] : [{ kind: enabled ? "enable" : "disable" } as const]),
   ];
 }

@@ -1,3 +1,4 @@
+import type { QualifiedUser } from "../../config";
 import { ROOT } from "../cluster";
 import type { AccountChange, Accounts, EtcdUser, Permission } from "../ports";
 
@@ -19,22 +20,41 @@ export interface Wanted {
   accounts: Account[];
   /** Users that the last config had. */
   dropped: string[];
+  qualified?: QualifiedUser[];
 }
 
 /**
  * The changes that lead from the live accounts to the wanted ones. Users and roles come before authentication is turned on, so
  * that no client is refused whose user is in the config.
  */
-export function accountSteps(live: Accounts, { enabled, root, accounts, dropped }: Wanted): AccountChange[] {
+export function accountSteps(
+  live: Accounts,
+  { enabled, root, accounts, dropped, qualified = [] }: Wanted,
+): AccountChange[] {
   const turnsOff = enabled === false && live.on;
   const turnsOn = enabled === true && !live.on;
-  return [
-    ...(turnsOff ? [{ kind: "disable" } as const] : []),
+  const own = [
     ...(turnsOn || (live.on && root.isNew) ? rootSteps(live, root) : []),
     ...accounts.flatMap((account) => stepsFor(live, account)),
+  ];
+  const kept = qualified.filter(({ short }) => !dropped.includes(short));
+  return [
+    ...(turnsOff ? [{ kind: "disable" } as const] : []),
+    ...own,
+    ...qualifiedSteps(live, kept, own),
     ...dropped.flatMap((name) => dropSteps(live, name)),
     ...(turnsOn ? [{ kind: "enable" } as const] : []),
   ];
+}
+
+/** Gives each full name the roles that its short name has after the steps `before`. */
+export function qualifiedSteps(live: Accounts, users: QualifiedUser[], before: AccountChange[] = []): AccountChange[] {
+  return users.flatMap(({ name: user, short }): AccountChange[] => {
+    const coming = before.flatMap((step) => (step.kind === "give-role" && step.user === short ? [step.role] : []));
+    const roles = [...(live.users[short] ?? []), ...coming].filter((role) => !live.users[user]?.includes(role));
+    const grants = roles.map((role) => ({ kind: "give-role", user, role }) as const);
+    return grants.length === 0 || live.users[user] ? grants : [{ kind: "add-user", user }, ...grants];
+  });
 }
 
 /** As long as authentication is off, nobody can tell whether etcd has the same password. */

@@ -221,6 +221,7 @@ export const SAMPLES: Record<string, Sample> = {
   "tls.client.auth": { value: "none" },
   "tls.client.alsoPlaintext": { value: true },
   "tls.trustedCAs[].pem": { value: CA_B },
+  "tls.qualifiedNamesOnly": { value: true },
   "tls.minVersion": { value: "TLS1.3" },
   "tls.cipherSuites": { value: ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"] },
   "rollout.restart": { value: "2026-01-01" },

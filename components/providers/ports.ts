@@ -6,6 +6,7 @@ import {
   KubeError,
   loadKubeConfig,
   Memory,
+  nodeTls,
   PodForward,
   SystemClock,
   WorkloadEvents,
@@ -91,12 +92,13 @@ async function open(connection: Connection | undefined, report: EngineReport): P
   const kube = new KubeAdapter(server);
   const etcd = new EtcdAdapter(new PodForward(server));
   const clock = new SystemClock(() => server.time);
-  const live = { kube, etcd, clock, events: new WorkloadEvents(kube, clock) };
+  const live = { kube, etcd, tls: nodeTls, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
   const viewing = (memory: Memory): OwnPorts => ({
     server: server.address,
     kube: kube.remembering(memory),
     etcd: etcd.remembering(memory),
+    tls: nodeTls,
     // Who waits wants to see what has changed.
     clock: new SystemClock(
       () => server.time,

@@ -1,6 +1,6 @@
 import type * as hosts from "./hosts";
 
-export { EtcdAdapter, type EtcdAdapterOptions, EtcdError } from "./etcd";
+export { EtcdAdapter, type EtcdAdapterOptions, EtcdError, nodeTls } from "./etcd";
 export type { ApiClientOptions } from "./kubernetes";
 export {
   activeCluster,

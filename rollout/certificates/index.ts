@@ -1,3 +1,4 @@
+export { type ComingLeaves, connectionProblems, rootWarnings, type TrustChange } from "./connectable";
 export {
   awaitCertificate,
   awaitCertificates,

@@ -1,7 +1,7 @@
 import { certificateOf, trustBundleName } from "../../config";
 import { type MemberTls, TLS_SETTINGS } from "../../manifests";
 import { type ClientCredentials, Failure, type LiveWorkload, type SecretMaterial } from "../ports";
-import { certificatesOf, chainsTo } from "../x509";
+import { certificatesOf, chainsTo, orderedFor } from "../x509";
 import { platformOf } from "./platform";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
 
@@ -36,7 +36,9 @@ export async function readCredentials(
       `ConfigMap ${namespace}/${trustBundleName(cluster.spec)} with the trusted CAs is missing`,
     );
   }
-  return { caBundle: bundle, certificate: material.certificate, key: material.key };
+  const server = found.at(-1);
+  const caBundle = orderedFor(server?.certificate ?? "", bundle);
+  return { caBundle, certificate: material.certificate, key: material.key };
 }
 
 /** The Secrets whose certificates a call may show, the best first. */

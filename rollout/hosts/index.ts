@@ -16,4 +16,4 @@ export { release, settleHosts } from "./release";
 export { schedule, toolProblems } from "./schedule";
 export { readStanding, type Standing } from "./standing";
 export { checkHosts } from "./takeover";
-export { type HandedLeaf, handedProblems, withCas } from "./tls";
+export { type HandedLeaf, handedProblems, proveHanded, withCas } from "./tls";

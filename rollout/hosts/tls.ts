@@ -1,7 +1,14 @@
-import type { ConfigProblem, EtcdSpec } from "../../config";
+import { type ConfigProblem, certificateOf, type EtcdSpec } from "../../config";
 import { type MemberTls, trustRevision } from "../../manifests";
-import { awaitServing, checkMaterial, purposesIn } from "../certificates";
-import { type Cluster, type Journal, observe, type PlanStep, writeBundle } from "../cluster";
+import {
+  awaitServing,
+  checkMaterial,
+  connectionProblems,
+  purposesIn,
+  rootWarnings,
+  type TrustChange,
+} from "../certificates";
+import { type Cluster, type Journal, observe, type PlanStep, readBundle, refuse, writeBundle } from "../cluster";
 import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
 import { unadmitted, union, unservableKey } from "../x509";
 
@@ -119,6 +126,27 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
       const found = rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
       return found ? [{ path, ...found }] : [];
     });
+}
+
+/**
+ * Throws `Refusal` if the engine could not connect to the members on the way to these certificates. Returns warnings about
+ * other clients.
+ */
+export async function proveHanded(
+  cluster: Cluster<HostsPorts>,
+  { spec, ca, leaves }: HandedTls,
+  runs: boolean,
+): Promise<string[]> {
+  if (!spec.tls || ca === undefined) return [];
+  const bundle = runs ? await readBundle(cluster) : undefined;
+  const live = bundle ? { bundle, server: () => cluster.secret("server") } : undefined;
+  const change: TrustChange = { casPath: "ca", settled: ca, leaves: {}, live };
+  for (const side of ["server", "client"] as const) {
+    const folder = certificateOf(spec.tls, side)!.secretName;
+    change.leaves[side] = { path: `certificates.${folder}`, material: leaves[folder]! };
+  }
+  refuse(await connectionProblems(cluster.ports.tls, change));
+  return rootWarnings({ ...change, casPath: "`ca`" });
 }
 
 type JudgedBy = Parameters<typeof checkMaterial> extends [unknown, ...infer Rest] ? Rest : never;

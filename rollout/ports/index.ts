@@ -5,11 +5,13 @@ import type { Objection } from "./failure";
 
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
+import type { TlsPort } from "./tls";
 
 export type * from "./etcd";
 export * from "./failure";
 export type * from "./hosts";
 export type * from "./platform";
+export type * from "./tls";
 
 /** State of a cert-manager Issuer or ClusterIssuer, as far as decisions need it. */
 export interface LiveIssuer {
@@ -177,6 +179,8 @@ export interface EventPort {
 
 interface CommonPorts {
   etcd: EtcdPort;
+  /** Absent if `etcd` makes no real connections. */
+  tls?: TlsPort;
   clock: Clock;
   report: ReportPort;
   /** Absent on hosts, which have no Events. */
@@ -224,6 +228,8 @@ export const PLAIN_READS = {
   certificates: ["leaf", "bundle"],
   lock: [],
   ledger: [],
-} as const satisfies { [Port in Exclude<keyof AllPorts, "clock" | "report" | "events">]: (keyof AllPorts[Port])[] };
+} as const satisfies {
+  [Port in Exclude<keyof AllPorts, "clock" | "report" | "events" | "tls">]: (keyof AllPorts[Port])[];
+};
 
 type AllPorts = KubePorts & HostsPorts;

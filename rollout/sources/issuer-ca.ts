@@ -23,13 +23,19 @@ import { issueOnce } from "./probes";
  * `further`: CAs that are trusted anyway. An issuer that returns no CA is accepted if one of these has signed the
  * certificate.
  */
-export async function learnCa(cluster: KubeCluster, ref: IssuerRef, further: string): Promise<string> {
+export async function learnCa(
+  cluster: KubeCluster,
+  ref: IssuerRef,
+  further: string,
+  onIssued?: (request: LeafSpec, material: SecretMaterial) => void,
+): Promise<string> {
   const { ports, spec } = cluster;
   const peeked = early(peekIssuer(ports, spec.namespace, ref));
   const certificates = certificatesFrom(spec, ref);
   if (!certificates[0]) throw new FatalError(`${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
   // That is usually the server's, which has the usages of all others.
   const material = await issueOnce(cluster, { ...certificates[0], issuerRef: ref });
+  onIssued?.(certificates[0], material);
   const terms = { now: ports.clock.now(), purposes: purposesOf(...certificates.map(aliasOf)) };
   return withRoot(checkedCa(material.certificate, material.ca ?? "", ref, further, terms), await peeked);
 }

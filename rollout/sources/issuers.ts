@@ -5,6 +5,11 @@ export function issuersOf(spec: EtcdSpec): IssuerRef[] {
   return distinctIssuers(spec).map(({ ref }) => ref);
 }
 
+/** The config path that names one of these. */
+export function issuerPath(spec: EtcdSpec, issuer: IssuerRef): string {
+  return distinctIssuers(spec).find(({ ref }) => JSON.stringify(ref) === JSON.stringify(issuer))!.path;
+}
+
 export interface NamedIssuer {
   path: string;
   ref: IssuerRef;

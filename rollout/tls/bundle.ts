@@ -1,11 +1,12 @@
 import type { EtcdSpec } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { type Action, hasTlsMembers, type Update } from "../action";
-import { refreshApplications } from "../certificates";
+import { type ComingLeaves, refreshApplications } from "../certificates";
 import { FatalError, readTrustedCas, writeBundle } from "../cluster";
-import { issuersOf, learnCa, settledBundle } from "../sources";
+import { issuerPath, issuersOf, learnCa, settledBundle } from "../sources";
 import type { Trust } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
+import { proveTrust } from "./proof";
 import { askStep, bundleSteps, UNKNOWN_CA } from "./steps";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
@@ -15,6 +16,7 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
   async plan(planning, spec) {
     const { cluster, request, previous } = planning;
     const { trust, warnings } = await foreseeCas(cluster.withSpec(spec), request, previous);
+    warnings.push(...(await proveTrust(planning, spec, trust)));
     const mayRestart = trust === undefined && hasTlsMembers((await planning.live()).observation);
     const steps = issuersOf(spec).map((ref) => ({ ...askStep(ref), mayRestart }));
     return { steps, warnings, notes: mayRestart ? [UNKNOWN_CA] : [], result: trust };
@@ -25,12 +27,19 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
   async run(running, spec) {
     const cluster = running.cluster.withSpec(spec);
     const further = (await readTrustedCas(cluster)).join("\n");
+    const probes: ComingLeaves = {};
     const trust = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
-      const ca = await learnCa(issuing, ref, further);
+      const ca = await learnCa(issuing, ref, further, ({ alias }, material) => {
+        if (alias === "server" || alias === "client") probes[alias] = { path: issuerPath(spec, ref), material };
+      });
       running.journal.note(askStep(ref), "", "CertificateSynced");
       return ca;
     });
     if (!trust) throw new FatalError(`${spec.namespace}/${spec.name}: the cluster's own CA was not created`);
+    const warnings = await proveTrust(running, spec, trust, probes);
+    // A preview that knows the CAs has warned already.
+    if (warnings.length > 0 && !(await foreseeCas(cluster, running.request, running.previous)).trust)
+      for (const warning of warnings) cluster.ports.report.warn?.(warning);
     return trust;
   },
 };

@@ -18,6 +18,7 @@ import {
   isForming,
   memberTroubles,
   PAUSE_IS_SET,
+  proveHanded,
   readStanding,
   release,
   type Standing,
@@ -95,6 +96,7 @@ export async function previewHosts(
   refuse(await toolProblems(cluster));
   const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
+  if (!isEarly) rehearsal.add({ warnings: await proveHanded(cluster, request, standing.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
   rehearsal.add({ notes, warnings: held.warnings, place: "first" });
   const work = { cluster, request: held.request, standing, isEarly };
@@ -151,6 +153,7 @@ export async function carryOutHosts(
       previous,
       journal,
     );
+    await proveHanded(cluster, request, standing.start === "continue");
     const held = await withOldServer(cluster, request);
     await gatherMembers(execution, { cluster, request: held.request, standing });
     const work = { cluster, request: held.request, standing: await afterGathering(cluster, standing) };

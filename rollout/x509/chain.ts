@@ -33,6 +33,16 @@ const WEAK = [
   "1.2.840.10045.4.1",
 ];
 
+/** Those that it accepts, besides RSA-PSS: SHA-256, SHA-384 and SHA-512 with RSA or ECDSA, and Ed25519. */
+const SUPPORTED = /^(1\.2\.840\.113549\.1\.1\.1[123]|1\.2\.840\.10045\.4\.3\.[234]|1\.3\.101\.112)$/;
+const RSA_PSS = "1.2.840.113549.1.1.10";
+/** Go wants one of these three hashes for both message and mask, and a salt of its length (RFC 4055, 3.1). */
+const PSS_PARAMETERS = [
+  ["01", "20"],
+  ["02", "30"],
+  ["03", "40"],
+].map(([hash, salt]) => new RegExp(`(6086480165030402${hash}.*){2}a2030201${salt}`));
+
 /** A peer shows the same certificate as server and as client. */
 const SHOWN_FOR: Record<Alias, Purpose[]> = {
   server: ["server auth"],
@@ -72,7 +82,7 @@ export function isAccepted(chainPem: string, bundles: string[], now: number): bo
  * may have the same subject.
  */
 export function nameOf({ subject, serialNumber, fingerprint256 }: X509Certificate): string {
-  return `${inOneLine(subject)} (serial ${serialNumber}, SHA-256 ${fingerprint256.slice(0, 11)}...)`;
+  return `${inOneLine(subject || "a certificate without a subject")} (serial ${serialNumber}, SHA-256 ${fingerprint256.slice(0, 11)}...)`;
 }
 
 interface Candidates {
@@ -113,6 +123,8 @@ function isNamedAsIssuer(parent: X509Certificate, child: X509Certificate): boole
 /** Faults of a certificate that do not depend on its position in the chain. */
 function notItself(certificate: X509Certificate, now: number): string | undefined {
   const { notBefore, notAfter, unknownCritical } = readProfile(certificate);
+  if (unknownCritical.includes("2.5.29.30"))
+    return "has critical name constraints of a kind that Go does not know, such as directory names";
   if (unknownCritical.length > 0) return `has a critical extension that Go does not know (${unknownCritical[0]})`;
   // Certificates have no fractions of seconds.
   if (now < notBefore) return `is not valid before ${certificate.validFrom}`;
@@ -134,6 +146,11 @@ function notAsParent(
     return invalid(parent, "signs certificates, which its KeyUsage does not allow (keyCertSign is missing)");
   if (WEAK.includes(readProfile(child).signedWith))
     return invalid(child, "is signed with an algorithm that Go does not accept (MD5, SHA-1 or DSA)");
+  if (!hasSupportedSignature(child))
+    return invalid(
+      child,
+      "has a signature that Go cannot verify (it needs SHA-256, SHA-384 or SHA-512, and for RSA-PSS a salt as long as the hash)",
+    );
   const key = unusableKey(parent.publicKey, "ca");
   if (key) return invalid(parent, `has ${key}, whose signatures Go does not accept`);
   const wrong = notItself(parent, now);
@@ -142,6 +159,13 @@ function notAsParent(
   if (pathLength !== undefined && chain.length - 1 > pathLength)
     return invalid(parent, `allows ${pathLength} CAs below it (pathLen), but there are ${chain.length - 1}`);
   return undefined;
+}
+
+function hasSupportedSignature(certificate: X509Certificate): boolean {
+  const { signedWith, signatureParameters } = readProfile(certificate);
+  return signedWith === RSA_PSS
+    ? PSS_PARAMETERS.some((form) => form.test(signatureParameters))
+    : SUPPORTED.test(signedWith);
 }
 
 /** Faults that can be found only in a complete chain. */

@@ -26,6 +26,8 @@ export interface CertificateProfile {
   version: number;
   /** Object identifier of the signature's algorithm. */
   signedWith: string;
+  /** Its parameters, DER in hexadecimal. */
+  signatureParameters: string;
   /** Absent: there is no such extension. */
   basicConstraints?: { ca: boolean; pathLength?: number };
   /** Names of RFC 5280, 4.2.1.3. Absent: there is no such extension. */
@@ -69,6 +71,7 @@ export function profileOf(certificate: X509Certificate): CertificateProfile {
     notAfter: validity.notAfter.getTime().getTime(),
     version: version + 1,
     signedWith: signatureAlgorithm.algorithm,
+    signatureParameters: Buffer.from(signatureAlgorithm.parameters ?? new ArrayBuffer(0)).toString("hex"),
     ...extensionsOf([...extensions]),
   };
 }
@@ -85,6 +88,10 @@ function extensionsOf(extensions: Extension[]) {
   const purposes = find(ID.extendedKeyUsage, ExtendedKeyUsage);
   const names = find(ID.names, SubjectAlternativeName);
   const constraints = find(ID.nameConstraints, NameConstraints);
+  const bases = [...basesOf(constraints?.permittedSubtrees), ...basesOf(constraints?.excludedSubtrees)];
+  // Such as the directory names of Active Directory's CAs.
+  const hasOtherKinds = Object.values(listsOf(bases)).flat().length < bases.length;
+  const handled = HANDLED.filter((id) => id !== ID.nameConstraints || !hasOtherKinds);
   return {
     ...(basic && {
       basicConstraints: {
@@ -102,7 +109,7 @@ function extensionsOf(extensions: Extension[]) {
       },
     }),
     unknownCritical: extensions
-      .filter(({ critical, extnID }) => critical && !HANDLED.includes(extnID))
+      .filter(({ critical, extnID }) => critical && !handled.includes(extnID))
       .map(({ extnID }) => extnID),
   };
 }

@@ -10,7 +10,7 @@ import {
   type TestMember,
   testMembers,
 } from "../rollout/adapters/etcd/etcd-process";
-import { TestAuthority } from "../rollout/adapters/etcd/tls-material";
+import { Authority } from "../world/pki";
 
 const APPLICATION = join(__dirname, "../../examples/application");
 
@@ -22,21 +22,25 @@ const CLIENTS: Record<string, string[]> = {
 
 /** A member that only accepts clients with a certificate of this CA, and the files of such a client. */
 class Server {
-  readonly #authority: TestAuthority;
+  readonly #folder = mkdtempSync(join(tmpdir(), "etcd-tls-"));
   readonly #cluster: TestCluster;
   readonly #reader: Etcd3;
   readonly #files: Record<string, string>;
 
-  constructor(name: string, member: TestMember) {
-    this.#authority = new TestAuthority(name);
-    const server = this.#authority.issue("server", ["IP:127.0.0.1"]);
-    const client = this.#authority.issue("client", []);
-    this.#files = { "ca.crt": this.#authority.ca, "tls.crt": client.certificate, "tls.key": client.key };
-    const flags = ["--cert-file", server.certificateFile, "--key-file", server.keyFile];
-    const trust = ["--trusted-ca-file", this.#authority.caFile, "--client-cert-auth"];
-    this.#cluster = new TestCluster([member], [...flags, ...trust], { client: "https", peer: "http" });
+  constructor(anchor: "root" | "intermediate", member: TestMember) {
+    const root = Authority.root(`for ${anchor}`);
+    const ca = anchor === "root" ? root : root.intermediate("middle");
+    const server = ca.issue("server", { names: { ipAddresses: ["127.0.0.1"] } });
+    const client = ca.issue("client");
+    this.#files = { "ca.crt": ca.certificate, "tls.crt": client.certificate, "tls.key": client.key };
+    const own = { cert: server.certificate, key: server.key, "trusted-ca": ca.certificate };
+    const flags = Object.entries(own).map(([file, pem]) => {
+      writeFileSync(join(this.#folder, file), pem);
+      return `--${file}-file=${join(this.#folder, file)}`;
+    });
+    this.#cluster = new TestCluster([member], [...flags, "--client-cert-auth"], { client: "https", peer: "http" });
     const credentials = {
-      rootCertificate: Buffer.from(this.#authority.ca),
+      rootCertificate: Buffer.from(root.certificate + ca.certificate),
       certChain: Buffer.from(client.certificate),
       privateKey: Buffer.from(client.key),
     };
@@ -63,7 +67,7 @@ class Server {
   async remove(): Promise<void> {
     this.#reader.close();
     await this.#cluster.stop();
-    this.#authority.remove();
+    rmSync(this.#folder, { recursive: true });
   }
 }
 
@@ -80,7 +84,7 @@ describeWithEtcd("the application of examples/application", () => {
 
   test("goes on writing with new CAs and certificates, without a restart", async () => {
     const [member] = await testMembers(1);
-    const [first, second] = [new Server("first", member!), new Server("second", member!)];
+    const [first, second] = [new Server("root", member!), new Server("intermediate", member!)];
     servers.push(first, second);
     first.writeFiles(folder);
     first.start();

@@ -2,9 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createSecureContext } from "node:tls";
+import { createSecureContext, type SecureContextOptions } from "node:tls";
+import { Channel, ChannelCredentials, type ClientOptions } from "@grpc/grpc-js";
 import { noop } from "cockatiel";
-import { Etcd3, type IOptions } from "etcd3";
+import { Etcd3 } from "etcd3";
 
 /** Deadline of one attempt. While leadership moves, a write can get lost, and the client would wait for it. */
 const ATTEMPT_MS = 1000;
@@ -28,11 +29,11 @@ class FollowingClient {
   /** The client for the next call. Throws if a file is missing, or if only the certificate or the key is new. */
   get current(): Etcd3 {
     if (this.#client && Date.now() < this.#readAt + 1000) return this.#client;
-    const credentials = this.#hosts[0]?.startsWith("https:") ? this.#readFiles() : undefined;
-    const files = Object.values(credentials ?? {}).join();
+    const tls = this.#hosts[0]?.startsWith("https:") ? this.#readFiles() : undefined;
+    const files = Object.values(tls ?? {}).join();
     if (!this.#client || files !== this.#files) {
       const old = this.#client;
-      this.#client = connect(this.#hosts, credentials);
+      this.#client = connect(this.#hosts, tls);
       this.#files = files;
       // By then, its last calls have ended.
       setTimeout(() => old?.close(), 2 * ATTEMPT_MS);
@@ -41,22 +42,30 @@ class FollowingClient {
     return this.#client;
   }
 
-  #readFiles(): NonNullable<IOptions["credentials"]> {
+  #readFiles(): SecureContextOptions {
     const read = (name: string) => readFileSync(join(this.#folder, name));
-    const [rootCertificate, certChain, privateKey] = [read("ca.crt"), read("tls.crt"), read("tls.key")];
-    createSecureContext({ cert: certChain, key: privateKey });
-    return { rootCertificate, certChain, privateKey };
+    return { ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") };
   }
 }
 
-function connect(hosts: string[], credentials: IOptions["credentials"]): Etcd3 {
+function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 {
   return new Etcd3({
     hosts,
-    ...(credentials && { credentials }),
     // By default, etcd3 avoids a member that was restarted for five seconds, and gRPC for even longer.
     faultHandling: { global: noop, host: () => noop },
-    grpcOptions: { "grpc.initial_reconnect_backoff_ms": 100, "grpc.max_reconnect_backoff_ms": 500 },
+    grpcOptions: {
+      "grpc.initial_reconnect_backoff_ms": 100,
+      "grpc.max_reconnect_backoff_ms": 500,
+      ...(tls && secured(tls)),
+    },
   });
+}
+
+/** With etcd3's own option `credentials`, ca.crt would need a root. Here an intermediate CA is enough, as it is for etcd. */
+function secured(tls: SecureContextOptions): ClientOptions {
+  const context = createSecureContext({ ...tls, allowPartialTrustChain: true });
+  const credentials = ChannelCredentials.createFromSecureContext(context);
+  return { channelFactoryOverride: (address, _, options) => new Channel(address, credentials, options) };
 }
 
 /** Repeats a write until a member acknowledges it. This is safe, because each attempt writes the same. */

@@ -3,3 +3,4 @@ export { EtcdAdapter, type EtcdAdapterOptions } from "./etcd";
 export { type HttpAnswer, tryGet } from "./http";
 export { decodeAs } from "./messages";
 export { handshake } from "./tls-handshake";
+export { nodeTls } from "./trial-handshake";

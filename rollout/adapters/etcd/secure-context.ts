@@ -1,4 +1,6 @@
+import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
+import { remembered } from "../../../config";
 import type { ClientCredentials } from "../../ports";
 
 /**
@@ -8,9 +10,27 @@ import type { ClientCredentials } from "../../ports";
  */
 export function clientContext(credentials: ClientCredentials | undefined): SecureContext {
   return createSecureContext({
-    ca: credentials?.caBundle,
+    ca: credentials && unexpired(credentials.caBundle),
     cert: credentials?.certificate,
     key: credentials?.key,
     allowPartialTrustChain: credentials !== undefined,
   });
 }
+
+/**
+ * OpenSSL prefers an expired CA in the bundle to the renewed one that a member sends. If all have expired they stay, so
+ * that the error says so.
+ */
+function unexpired(bundle: string): string {
+  const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  return blocks.filter((block) => endOf(block) >= Date.now()).join("\n") || bundle;
+}
+
+const endOf = remembered(String, (block: string): number => {
+  try {
+    return Date.parse(new X509Certificate(block).validTo);
+  } catch {
+    // An update must be able to replace a damaged certificate in the bundle.
+    return 0;
+  }
+});

@@ -1,6 +1,6 @@
 import type { EtcdSpec, HostsAccess } from "../../../config";
 import type { HostsPorts } from "../../ports";
-import { EtcdAdapter } from "../etcd";
+import { EtcdAdapter, nodeTls } from "../etcd";
 import type { Memory } from "../memory";
 import { SystemClock } from "../system-clock";
 import { HostsAdapter } from "./hosts";
@@ -19,6 +19,7 @@ export function openHosts(
   return {
     ...hosts.ports,
     etcd: memory ? etcd.remembering(memory) : etcd,
+    tls: nodeTls,
     clock: new SystemClock(
       () => hosts.serverTime,
       () => memory?.forget(),

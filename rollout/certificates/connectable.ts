@@ -1,0 +1,97 @@
+import type { ConfigProblem } from "../../config";
+import type { SecretMaterial, TlsPort } from "../ports";
+import {
+  anchorsOf,
+  certificatesBeyond,
+  certificatesOf,
+  hasRootOf,
+  inOneLine,
+  MAX_CA_NAMES_BYTES,
+  namesakesIn,
+  oversizedCaNames,
+  union,
+} from "../x509";
+
+/** The certificates of the engine's connections, as far as they are known, each with the key that it comes from. */
+export type ComingLeaves = { [Side in "server" | "client"]?: { path: string; material: SecretMaterial } };
+
+export interface TrustChange {
+  /** The key that adds CAs. */
+  casPath: string;
+  /** What the trust bundle will hold in the end, PEM. */
+  settled: string;
+  leaves: ComingLeaves;
+  /** Absent if no member has TLS yet. */
+  live?: { bundle: string; server(): Promise<SecretMaterial | undefined> } | undefined;
+}
+
+/**
+ * Why the engine could not connect to the members during or after a change. A fault that the cluster has already is no
+ * reason to refuse the change that ends it.
+ */
+export async function connectionProblems(tls: TlsPort | undefined, change: TrustChange): Promise<ConfigProblem[]> {
+  const { casPath, settled, leaves, live } = change;
+  const adds = certificatesBeyond(settled, live?.bundle).length > 0;
+  const mixed = union(settled, live?.bundle);
+  const bytes = adds && oversizedCaNames(mixed);
+  if (bytes) return [tooManyCas(casPath, mixed, bytes)];
+  if (!tls) return [];
+  const tryWith = (caBundle: string, tried: ComingLeaves, which: string): Promise<ConfigProblem[]> =>
+    handshakeProblems(tls, caBundle, tried, which);
+  const atEnd = await tryWith(union(settled), leaves, "");
+  if (atEnd.length > 0 || !live || (!adds && mixed === union(settled))) return atEnd;
+
+  const material = await live.server();
+  const present = material && { server: { path: leaves.server?.path ?? casPath, material } };
+  const works = present && (await tryWith(live.bundle, present, "")).length === 0;
+  const both = " while the old and the new CAs are trusted";
+  return [
+    ...(works || adds ? await tryWith(mixed, leaves, both) : []),
+    ...(works && adds ? await tryWith(mixed, present, ` that members serve now${both}`) : []),
+  ];
+}
+
+async function handshakeProblems(
+  tls: TlsPort,
+  caBundle: string,
+  leaves: ComingLeaves,
+  which: string,
+): Promise<ConfigProblem[]> {
+  const { server, client } = leaves;
+  if (!server && !client) return [];
+  const fault = await tls.tryHandshake(server?.material, { ...client?.material, caBundle });
+  if (!fault) return [];
+  const { path, material } = (leaves[fault.of] ?? server ?? client)!;
+  const [namesake] = fault.of === "server" ? namesakesIn(caBundle, material.certificate) : [];
+  const rule = `the update could not connect to the members, because OpenSSL refuses the ${fault.of} certificate${which}: ${fault.why}`;
+  const fix = namesake
+    ? `Two CAs have the subject ${inOneLine(namesake.subject)}, and no key identifier tells them apart. Use a CA with another subject, at least for one update in between`
+    : "Reissue it or its CA, so that `openssl verify -partial_chain -auth_level 2 -purpose " +
+      `ssl${fault.of}\` accepts the chain with the trusted CAs`;
+  return [{ path, rule, fix }];
+}
+
+function tooManyCas(path: string, bundle: string, bytes: number): ConfigProblem {
+  return {
+    path,
+    rule: `members would trust ${certificatesOf(bundle).length} CAs, whose subjects take ${bytes} bytes, but a TLS handshake has room for ${MAX_CA_NAMES_BYTES}`,
+    fix: "List only the CAs that sign certificates of members and clients",
+  };
+}
+
+/**
+ * Says if this change leaves the trust bundle without the root above the server certificate. `serverCas`: its CAs, PEM,
+ * for a certificate that does not exist yet.
+ */
+export function rootWarnings({ casPath, settled, leaves, live }: TrustChange, serverCas = ""): string[] {
+  const chains = leaves.server ? [leaves.server.material.certificate] : certificatesOf(serverCas).map(String);
+  const rootless = (bundle: string): string | undefined =>
+    chains.some((chain) => hasRootOf(chain, bundle))
+      ? undefined
+      : chains.flatMap((chain) => anchorsOf(chain, bundle))[0]?.subject;
+  const subject = rootless(settled);
+  if (!subject || (live && rootless(live.bundle))) return [];
+  return [
+    `the trust bundle has the intermediate CA ${inOneLine(subject)} without its root. etcd and clients in Go accept that, but many that use OpenSSL, such as Node.js, do not. For these, add the root to ${casPath}; members then accept every certificate below that root`,
+  ];
+}

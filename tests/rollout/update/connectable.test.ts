@@ -1,0 +1,66 @@
+import type { EtcdSpec } from "../../../config";
+import { previewTrust, widenTrust } from "../../../rollout";
+import { nodeTls } from "../../../rollout/adapters";
+import { rootWarnings } from "../../../rollout/certificates";
+import type { TlsPort } from "../../../rollout/ports";
+import { givenSpec, OWNER, Scenario, tlsSpec } from "../../world";
+import { Authority, type IssueOptions } from "../../world/pki";
+
+const spec = givenSpec();
+const root = Authority.root("root");
+const middle = root.intermediate("middle");
+
+function give({ world }: Scenario, ca: Authority, options: IssueOptions = {}): void {
+  for (const { alias, commonName, dnsNames, ipAddresses } of tlsSpec().tls!.certificates) {
+    const name = spec.tls!.secrets![alias];
+    const leaf = ca.issue(commonName, { names: { dnsNames, ipAddresses }, ...options });
+    if (name) world.certManager.giveSecret(name, { ...leaf, ca: ca.certificate });
+  }
+}
+
+function preview({ faults }: Scenario, asked: EtcdSpec = spec): ReturnType<typeof previewTrust> {
+  return faults.run((ports) => previewTrust({ ...ports, tls: nodeTls }, { spec: asked, owner: OWNER }));
+}
+
+test("the preview refuses a Secret that only etcd accepts", async () => {
+  const scenario = new Scenario(spec);
+  give(scenario, root, { keyUsage: "keyCertSign" });
+  await expect(preview(scenario)).rejects.toThrow(
+    /tls.secrets.server.*OpenSSL refuses the server certificate: .*purpose/s,
+  );
+});
+
+test("the preview refuses a new CA that OpenSSL cannot tell from the old one", async () => {
+  const scenario = new Scenario(spec);
+  give(scenario, root);
+  await scenario.once(spec);
+  give(scenario, Authority.root("root"));
+  await expect(preview(scenario)).rejects.toThrow("Two CAs have the subject CN=root");
+});
+
+test("an issuer's probe is tried before the trust bundle is written", async () => {
+  const { faults, world } = new Scenario(tlsSpec());
+  const tls: TlsPort = { tryHandshake: async (server) => server && { of: "server", why: "key too weak" } };
+  const widening = faults.run((ports) => widenTrust({ ...ports, tls }, { spec: tlsSpec(), owner: OWNER }));
+  await expect(widening).rejects.toThrow(/etcd:tls.issuerRef.*key too weak/s);
+  expect([...world.configMaps.keys()].filter((name) => name.includes("trust"))).toEqual([]);
+});
+
+test("a missing root is a warning until the change is done, or the root is added", async () => {
+  const scenario = new Scenario(spec);
+  give(scenario, middle);
+  expect((await preview(scenario)).warnings).toEqual([
+    expect.stringMatching(/CN=middle without its root.*tls.trustedCAs/),
+  ]);
+  const rooted = { ...spec, tls: { ...spec.tls!, trustedCAs: [{ pem: root.certificate }] } };
+  expect((await preview(scenario, rooted)).warnings).toBeUndefined();
+  await scenario.once(spec);
+  expect((await preview(scenario)).warnings).toBeUndefined();
+});
+
+test("so is the removal of the root, also if only the issuer's CA is known", () => {
+  const live = { bundle: root.certificate + middle.certificate, server: async () => undefined };
+  expect(
+    rootWarnings({ casPath: "ca", settled: middle.certificate, leaves: {}, live }, middle.certificate),
+  ).toHaveLength(1);
+});

@@ -34,7 +34,7 @@ export async function readLoaded(
         const stamped = Date.parse(stamp?.expires ?? "");
         return stamped > pod.createdAt ? stamped : earliestEnd(pod, file, periodOf(file.spec.alias));
       });
-      const ends = Math.min(Date.parse(file.leaf.validTo), ...older);
+      const ends = Math.min(file.ends, ...older);
       return { ref, alias: file.spec.alias, ends, isOutdated: older.length > 0 };
     });
   });

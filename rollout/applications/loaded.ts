@@ -2,7 +2,7 @@ import { createHash, type X509Certificate } from "node:crypto";
 import { certificateOf, type EtcdSpec, type LeafSpec } from "../../config";
 import type { KubeCluster } from "../cluster";
 import type { ManagedFields } from "../ports";
-import { anchorsOf, certificatesOf } from "../x509";
+import { anchorsOf, certificatesOf, endOf, firstEnding } from "../x509";
 import { type Application, type ApplicationPod, createdAt } from "./workloads";
 
 /** Begins an annotation of a pod template. One application may use several clusters, so their names follow. */
@@ -28,6 +28,8 @@ export interface Files {
 export interface LeafFile {
   spec: LeafSpec;
   leaf: X509Certificate;
+  /** When the first certificate of its chain expires. */
+  ends: number;
   /** When the Secret was created, and when it got this content. */
   createdAt: number;
   writtenAt: number;
@@ -54,17 +56,16 @@ export async function readFiles(
 ): Promise<Files> {
   const [server, ...found] = await Promise.all([
     cluster.secret(certificateOf(cluster.spec.tls, "server")!.secretName),
-    ...application.leaves.map((spec) => readLeafFile(cluster, spec)),
+    ...application.leaves.map((spec) => readLeafFile(cluster, spec, trusted)),
   ]);
   const leaves = found.flat();
   const certificates = leaves.map(({ leaf }) => leaf);
   const cas = anchorsOf(server?.certificate ?? "", trusted);
-  const endOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
-  const expires = new Date(Math.min(Math.max(0, ...cas.map(endOf)), ...certificates.map(endOf))).toISOString();
+  const expires = new Date(Math.min(Math.max(0, ...cas.map(endOf)), ...leaves.map(({ ends }) => ends))).toISOString();
   return { leaves, cas, stamp: { certificates: hashOf(certificates), cas: hashOf(cas), expires } };
 }
 
-async function readLeafFile(cluster: KubeCluster, spec: LeafSpec): Promise<LeafFile[]> {
+async function readLeafFile(cluster: KubeCluster, spec: LeafSpec, trusted: string): Promise<LeafFile[]> {
   const { secretName } = spec;
   const [secret, material] = await Promise.all([cluster.get("v1", "Secret", secretName), cluster.secret(secretName)]);
   const [leaf] = certificatesOf(material?.certificate ?? "");
@@ -73,7 +74,8 @@ async function readLeafFile(cluster: KubeCluster, spec: LeafSpec): Promise<LeafF
   const { managedFields = [] } = secret.metadata as { managedFields?: (ManagedFields & { time?: string })[] };
   const writes = managedFields.flatMap(({ fieldsV1, time }) => (fieldsV1["f:data"]?.["f:tls.crt"] && time) || []);
   const writtenAt = Math.max(...[leaf.validFrom, ...writes].map((time) => Date.parse(time)));
-  return [{ spec, leaf, createdAt: createdAt(secret), writtenAt }];
+  const ends = endOf(firstEnding(material!.certificate, trusted, cluster.ports.clock.now()));
+  return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt }];
 }
 
 function hashOf(certificates: X509Certificate[]): string {

@@ -20,11 +20,10 @@ export interface CaTerm {
 export interface LeafTerm {
   alias: LeafAlias;
   ends: number;
-  /**
-   * When the CA certificate expires by which members trust the leaf; absent if the leaf chains to no CA of the trust
-   * bundle.
-   */
+  /** When the first CA certificate of its chain expires; absent if the leaf chains to no CA of the trust bundle. */
   caEnds?: number;
+  /** That certificate, if it comes with the leaf and is not in the trust bundle. `fix`: how it gets replaced. */
+  intermediate?: { subject: string; fix: string };
   /** cert-manager's next renewal, and the time between two renewals; absent if only an update renews the leaf. */
   renewal?: { at: number; everyMs: number; by: CaTerm };
   /** If it is the copy in the memory of a workload. `from`: when a restart will bring a newer one, if not now. */
@@ -50,9 +49,9 @@ export function holdsUntil(leaves: LeafTerm[]): Horizon | undefined {
   return leaves.flatMap(horizonsOf).sort((a, b) => a.at - b.at)[0];
 }
 
-function horizonsOf({ alias, ends, caEnds, renewal, loaded }: LeafTerm): Horizon[] {
+function horizonsOf({ alias, ends, caEnds, intermediate, renewal, loaded }: LeafTerm): Horizon[] {
   if (loaded) return [{ at: ends, alias, cause: "ends", from: loaded.from }];
-  const exchange = renewal?.by.exchangedFrom;
+  const exchange = intermediate ? undefined : renewal?.by.exchangedFrom;
   const ended: Horizon = { at: caEnds ?? 0, alias, cause: "caEnds", ...(exchange !== undefined && { from: exchange }) };
   const own = caEnds === undefined ? [] : [ended];
   if (!renewal) return [...own, { at: ends, alias, cause: "ends" }];
@@ -91,6 +90,11 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
   const { at, from } = horizon;
   const holds = `trust of the running members holds ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
   if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
+  if (horizon.cause === "caEnds" && leaf.intermediate) {
+    const { subject, fix } = leaf.intermediate;
+    const text = `${holds}: the intermediate CA ${subject} of the ${leaf.alias} certificate expires then. ${fix}, and run an update before that`;
+    return { text, urgent: at - now < WARN_MS };
+  }
   const tooShort = horizon.cause === "rekeyed" && from !== undefined && from > now && at - from < TOO_SHORT_MS;
   return {
     text: `${holds}: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
@@ -131,10 +135,11 @@ export function trustLines(leaves: LeafTerm[]): string[] {
   return [...leaves.map(leafLine), ...[...cas.values()].map(caLine)];
 }
 
-function leafLine({ alias, ends, renewal, loaded, isHeld }: LeafTerm): string {
+function leafLine({ alias, ends, caEnds = ends, intermediate, renewal, loaded, isHeld }: LeafTerm): string {
   if (loaded) return `${alias} certificate for the pods of ${loaded.by}: expires on ${moment(ends)}`;
   const next = renewal ? `cert-manager renews it on ${moment(renewal.at)}` : "only an update renews it";
-  return `${alias} certificate${isHeld ? " of the old CA" : ""}: expires on ${moment(ends)}, ${next}`;
+  const chain = intermediate && caEnds < ends ? `; its intermediate CA expires on ${moment(caEnds)}` : "";
+  return `${alias} certificate${isHeld ? " of the old CA" : ""}: expires on ${moment(ends)}, ${next}${chain}`;
 }
 
 function caLine({ label, trusted, renewal }: CaTerm): string {

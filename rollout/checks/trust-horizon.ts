@@ -14,7 +14,17 @@ import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
 import { expected, Failure, type KubePorts } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
-import { anchorsOf, certificatesOf, exchangedFrom, refusedCas, subjectsBeyond, withTrusted } from "../x509";
+import {
+  certificatesOf,
+  endOf,
+  exchangedFrom,
+  firstEndingCa,
+  inOneLine,
+  isAmong,
+  refusedCas,
+  subjectsBeyond,
+  withTrusted,
+} from "../x509";
 import { type CaTerm, holdsUntil, type LeafTerm, trustLines } from "./horizon";
 
 /** How long the trust between members and clients holds without an update, for the stack's outputs. */
@@ -84,16 +94,28 @@ async function readLeaf(
   const material = await cluster.secret(secretName);
   const [leaf] = certificatesOf(material?.certificate ?? "");
   if (!material || !leaf) return undefined;
-  const anchors = anchorsOf(material.certificate, bundle);
-  const caEnds = Math.max(...anchors.map(({ validTo }) => Date.parse(validTo)));
+  const ca = firstEndingCa(material.certificate, bundle, cluster.ports.clock.now());
   const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), Date.parse(leaf.validFrom)));
   return {
     alias,
     ends: Date.parse(leaf.validTo),
     ...(secretName === heldSecretName(spec) && { isHeld: true }),
-    ...(anchors.length > 0 && { caEnds }),
+    ...(ca && { caEnds: endOf(ca) }),
+    ...(ca &&
+      !isAmong(ca, bundle) && {
+        intermediate: { subject: inOneLine(ca.subject), fix: renewalAdvice(spec, secretName) },
+      }),
     ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
   };
+}
+
+function renewalAdvice(spec: EtcdSpec, secretName: string): string {
+  if (secretName === heldSecretName(spec)) return "Renew that CA or remove etcd:tls.pauseCAChange";
+  // The Secret of the cluster's CA keeps the chain that it was issued with.
+  if (spec.tls?.issuer) return "Renew that CA, raise etcd:tls.issuer.generation";
+  return spec.tls?.secrets
+    ? "Put a renewed chain into the Secrets of etcd:tls.secrets"
+    : "Renew that CA unless the issuer has done so";
 }
 
 async function renewalOf(

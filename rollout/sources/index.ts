@@ -1,6 +1,7 @@
 export { settledBundle, subjectOf } from "./cas";
 export { OBJECT, ownIssuerRights } from "./cert-manager-rights";
 export { comingWrite, type Write } from "./coming-write";
+export { hasEndingAnchor } from "./ending-chain";
 export { givenFiles } from "./given-files";
 export { copyGiven, demandGivenSecrets, readGiven, wantedCopy } from "./given-secrets";
 export { caSecretOf, learnCa, peekCa } from "./issuer-ca";

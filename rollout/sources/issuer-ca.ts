@@ -109,7 +109,11 @@ export async function peekCa(ports: KubePorts, namespace: string, ref: IssuerRef
 }
 
 /** The content of a CA issuer's Secret. */
-async function peekIssuer(ports: KubePorts, namespace: string, ref: IssuerRef): Promise<SecretMaterial | undefined> {
+export async function peekIssuer(
+  ports: KubePorts,
+  namespace: string,
+  ref: IssuerRef,
+): Promise<SecretMaterial | undefined> {
   try {
     const secret = await caSecretOf(ports, namespace, ref);
     const seen = secret && (await ports.kube.secretMaterial(secret.namespace, secret.name));

@@ -8,7 +8,8 @@ import {
 } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificates, checkNames, lifetimeFault } from "../certificates";
-import { contains, type Journal, type KubeCluster, type PlanStep } from "../cluster";
+import { contains, type Journal, type KubeCluster, type PlanStep, readBundle } from "../cluster";
+import { RenewedChains } from "./ending-chain";
 import { LeafGuard } from "./leaf-guard";
 import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
@@ -22,13 +23,17 @@ export async function previewCertificates(
   if (!previous?.tls) return [];
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
   const steps: PlanStep[] = [];
+  const chains = new RenewedChains(cluster, settled ?? (await readBundle(cluster)) ?? "");
   for (const { certificate, rendered } of pairs(spec)) {
     const untouched = same(rendered, renderedOf(previous, certificate));
     if (untouched && (await isEdited(cluster, rendered))) steps.push(restoreStep(rendered));
     const outdated =
       settled !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, settled));
     const failed = await failedBefore(cluster, certificate);
-    if (rotated.includes(certificate) || outdated || failed) steps.push(reissueStep(rendered));
+    const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
+    const next = isDue || (isLeftAlone(previous, certificate) && (await chains.foresee(certificate)));
+    if (next === true) steps.push(reissueStep(rendered));
+    else if (next && !steps.some(({ text }) => text === next.text)) steps.push(next);
   }
   return steps;
 }
@@ -81,9 +86,12 @@ export async function syncCertificates(
   // Waits only for certificates that cert-manager is issuing now. The others are reissued below.
   await awaitCertificates(cluster, checkNames);
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
+  const chains = new RenewedChains(cluster, settled ?? "");
   await reissueAll(async (certificate) => {
     const token = rotated.includes(certificate) ? spec.tls?.rotate : undefined;
-    const because = settled === undefined ? undefined : await stale(cluster, certificate, settled);
+    const fault = settled === undefined ? undefined : await stale(cluster, certificate, settled);
+    const isKept = token === undefined && previous !== undefined && isLeftAlone(previous, certificate);
+    const because = fault ?? (isKept ? await chains.cause(certificate, journal) : undefined);
     return token === undefined && because === undefined ? undefined : { token, because };
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);

@@ -12,7 +12,7 @@ import {
   withLease,
 } from "../cluster";
 import type { KubePorts } from "../ports";
-import { demandGivenSecrets, issuersOf, type LeafRequest, sourceOf } from "../sources";
+import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
 import { Execution } from "./execution";
 import { type Findings, withPlan } from "./findings";
@@ -71,9 +71,11 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
 
 /**
  * Whether an issuer with an unknown CA will issue certificates in this update: then the update must first learn its CA.
+ * So it must if the trusted CA expires soon. The question for a renewed intermediate has its own probe, which may fail.
  */
 async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<boolean> {
-  return (await sourceOf(cluster.spec).preview(cluster, request)).length > 0;
+  const steps = await sourceOf(cluster.spec).preview(cluster, request);
+  return steps.some(({ kind }) => kind !== "ask-chain") || hasEndingAnchor(cluster, request.settled ?? "");
 }
 
 /**

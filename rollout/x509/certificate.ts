@@ -27,14 +27,13 @@ export function certificatesOf(pem: string): X509Certificate[] {
 export function chainsTo(chainPem: string, bundlePem: string): boolean {
   const [leaf, ...intermediates] = certificatesOf(chainPem);
   const anchors = certificatesOf(bundlePem);
-  const seen = new Set<string>();
-  for (let current = leaf; current && !seen.has(current.fingerprint256); ) {
-    const certificate = current;
-    seen.add(certificate.fingerprint256);
+  // A cross-signed CA has several parents. The loop also visits what it adds.
+  const reached = new Set(leaf ? [leaf] : []);
+  for (const certificate of reached) {
     if (anchors.some((anchor) => anchor.fingerprint256 === certificate.fingerprint256 || issued(anchor, certificate))) {
       return true;
     }
-    current = intermediates.find((candidate) => issued(candidate, certificate));
+    for (const candidate of intermediates) if (issued(candidate, certificate)) reached.add(candidate);
   }
   return false;
 }
@@ -54,7 +53,7 @@ export function matchesKey(chainPem: string, keyPem: string): boolean {
   return certificatesOf(chainPem)[0]?.checkPrivateKey(parse(() => createPrivateKey(keyPem))) === true;
 }
 
-function issued(issuer: X509Certificate, certificate: X509Certificate): boolean {
+export function issued(issuer: X509Certificate, certificate: X509Certificate): boolean {
   return certificate.checkIssued(issuer) && isSignedBy(issuer, certificate);
 }
 

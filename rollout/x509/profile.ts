@@ -36,6 +36,8 @@ export interface CertificateProfile {
   extendedKeyUsage?: string[];
   /** Absent: there is no such extension. */
   names?: NameLists;
+  /** The subject key identifier, DER in hexadecimal. */
+  keyId?: string;
   nameConstraints?: { permitted: NameLists; excluded: NameLists };
   /** Object identifiers of critical extensions that Go does not know. */
   unknownCritical: string[];
@@ -48,6 +50,8 @@ const ID = {
   nameConstraints: "2.5.29.30",
   extendedKeyUsage: "2.5.29.37",
 };
+
+const KEY_ID = "2.5.29.14";
 
 /** Critical extensions that Go's crypto/x509 knows: those above, CRL distribution points and policies. */
 const HANDLED = [...Object.values(ID), ...[31, 32, 33, 35, 36, 54].map((last) => `2.5.29.${last}`)];
@@ -92,7 +96,9 @@ function extensionsOf(extensions: Extension[]) {
   // Such as the directory names of Active Directory's CAs.
   const hasOtherKinds = Object.values(listsOf(bases)).flat().length < bases.length;
   const handled = HANDLED.filter((id) => id !== ID.nameConstraints || !hasOtherKinds);
+  const keyId = extensions.find(({ extnID }) => extnID === KEY_ID);
   return {
+    ...(keyId && { keyId: Buffer.from(keyId.extnValue.buffer).toString("hex") }),
     ...(basic && {
       basicConstraints: {
         ca: basic.cA,

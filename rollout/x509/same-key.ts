@@ -19,15 +19,18 @@ function isSameCa(a: X509Certificate, b: X509Certificate): boolean {
 }
 
 function identityOf(certificate: X509Certificate): unknown[] {
-  const { subject, basicConstraints, keyUsage, extendedKeyUsage, nameConstraints } = readProfile(certificate);
+  const { subject, keyId, basicConstraints, keyUsage, extendedKeyUsage, nameConstraints } = readProfile(certificate);
   const key = certificate.publicKey.export({ type: "spki", format: "der" }).toString("hex");
-  return [subject, key, basicConstraints, keyUsage, extendedKeyUsage, nameConstraints];
+  // OpenSSL finds the CA of a leaf by the key identifier.
+  return [subject, key, keyId, basicConstraints, keyUsage, extendedKeyUsage, nameConstraints];
 }
 
 /** Subjects of the CAs whose leaves a member with this trust bundle refuses. */
 export function refusedCas(cas: string, bundle: string | undefined, now: number): string[] {
   const trusted = certificatesOf(withoutExpired(bundle, now) ?? "");
-  return subjectsOf(certificatesOf(cas).filter((ca) => !trusted.some((each) => isSameCa(each, ca))));
+  // No restart makes members accept an expired certificate that a bundle carries along.
+  const current = withoutExpired(cas, now) || cas;
+  return subjectsOf(certificatesOf(current).filter((ca) => !trusted.some((each) => isSameCa(each, ca))));
 }
 
 /**

@@ -1,4 +1,5 @@
 import { authority, type LeafWish } from "./leaves";
+import type { Authority } from "./pki";
 
 /** What issuers do that are no CA of cert-manager's own: roles of Vault, ACME, external ones. */
 export interface Habits {
@@ -15,6 +16,8 @@ export interface Habits {
   keepsKey?: boolean;
   /** What comes besides the leaf. Default: the CA. */
   gives?: "a chain" | "a bundle" | "no CA";
+  /** The intermediate below its CA that signs. */
+  signsWith?: Authority;
 }
 
 /** A CA that an issuer names beside its own. */

@@ -255,7 +255,7 @@ export class SimulatedKube implements KubePort {
   async secretMaterial(_namespace: string, name: string) {
     const { secrets, issuers } = this.world.certManager;
     const ca = [...issuers.values()].find(({ authority }) => caSecretOf(authority.name) === name);
-    if (ca) return { certificate: ca.authority.certificate, key: "" };
+    if (ca) return { certificate: (ca.habits?.signsWith?.certificate ?? "") + ca.authority.certificate, key: "" };
     const secret = secrets.get(name);
     return secret && { certificate: secret.certificate, key: secret.key, ca: secret.ca };
   }

@@ -38,10 +38,20 @@ export function issue(from: Authority, spec: LeafWish, serial: number, at: numbe
   return known;
 }
 
-function newLeaf(from: Authority, { commonName = "leaf" }: LeafWish, options: IssueOptions, { gives }: Habits): Leaf {
+function newLeaf(
+  from: Authority,
+  { commonName = "leaf" }: LeafWish,
+  options: IssueOptions,
+  { gives, signsWith }: Habits,
+): Leaf {
+  if (signsWith) return withChain(signsWith, commonName, options);
   if (gives !== "a chain") return from.issue(commonName, options);
   const below = BELOW.get(from.certificate) ?? from.intermediate(`${from.name}-below`);
   BELOW.set(from.certificate, below);
+  return withChain(below, commonName, options);
+}
+
+function withChain(below: Authority, commonName: string, options: IssueOptions): Leaf {
   const leaf = below.issue(commonName, options);
   return { ...leaf, certificate: leaf.certificate + below.certificate };
 }

@@ -123,7 +123,7 @@ test("a leaf without a known renewal has none in its terms", async () => {
   const ports = portsOf({ signer: root });
   const get = async (...[, kind]: Parameters<Ports["kube"]["get"]>) =>
     kind === "Certificate" ? undefined : ({} as never);
-  const silent = { kube: { ...ports.kube, get } } as unknown as Ports;
+  const silent = { ...ports, kube: { ...ports.kube, get } } as unknown as Ports;
   expect((await readTerms(new Cluster(silent, tlsSpec(3))))[0]).not.toHaveProperty("renewal");
 });
 

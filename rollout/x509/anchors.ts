@@ -24,6 +24,7 @@ export function hasRootOf(chainPem: string, bundle: string): boolean {
 export function namesakesIn(bundle: string, chainPem: string): X509Certificate[] {
   const chain = certificatesOf(chainPem);
   const named = certificatesOf(bundle).filter((ca) => chain.some((each) => each.checkIssued(ca)));
+  if (named.length === 0 || certificatesOf(bundle).length === 1) return [];
   const anchors = anchorsOf(chainPem, named.join("")).map(({ fingerprint256 }) => fingerprint256);
   return named.filter(({ fingerprint256 }) => !anchors.includes(fingerprint256));
 }

@@ -1,9 +1,11 @@
+import "../../world/hosts/commands";
 import type { EtcdSpec } from "../../../config";
-import { previewTrust, widenTrust } from "../../../rollout";
+import { type HostsRequest, previewHosts, previewTrust, widenTrust } from "../../../rollout";
 import { nodeTls } from "../../../rollout/adapters";
 import { rootWarnings } from "../../../rollout/certificates";
 import type { TlsPort } from "../../../rollout/ports";
 import { givenSpec, OWNER, Scenario, tlsSpec } from "../../world";
+import { HostsScenario } from "../../world/hosts/scenario";
 import { Authority, type IssueOptions } from "../../world/pki";
 
 const spec = givenSpec();
@@ -63,4 +65,20 @@ test("so is the removal of the root, also if only the issuer's CA is known", () 
   expect(
     rootWarnings({ casPath: "ca", settled: middle.certificate, leaves: {}, live }, middle.certificate),
   ).toHaveLength(1);
+});
+
+test("hosts get the same refusal and the same warning", async () => {
+  const scenario = new HostsScenario(3, [20]);
+  const goal = { ca: "old", shared: true };
+  await scenario.until(goal);
+  const request = (scenario as unknown as { request(goal: object): HostsRequest }).request(goal);
+  const change = (ca: Authority): ReturnType<typeof previewHosts> => {
+    const names = request.spec.tls!.certificates[0]!;
+    const asked = { ...request, ca: ca.certificate, leaves: { server: ca.issue(names.commonName, { names }) } };
+    return scenario.faults.run(asked.spec, undefined, (ports) =>
+      previewHosts({ ...ports, tls: nodeTls }, asked, request),
+    );
+  };
+  await expect(change(Authority.root("old"))).rejects.toThrow(/certificates.server.*Two CAs have the subject CN=old/s);
+  expect((await change(middle)).warnings).toContainEqual(expect.stringContaining("add the root to `ca`"));
 });

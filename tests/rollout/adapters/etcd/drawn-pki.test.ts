@@ -8,7 +8,7 @@ import { EtcdAdapter, nodeTls } from "../../../../rollout/adapters/etcd";
 import { connectionProblems, type TrustChange } from "../../../../rollout/certificates";
 import { chainFault, MAX_CA_NAMES_BYTES, orderedFor, union } from "../../../../rollout/x509";
 import { Authority, type Leaf } from "../../../world/pki";
-import { buildPki, type Pki, pkiShapes } from "./drawn-pki";
+import { buildPki, type Pki, type PkiShape, pkiShapes } from "./drawn-pki";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
 
 jest.setTimeout(180_000);
@@ -105,6 +105,30 @@ describeWithEtcd("the checks of certificates", () => {
     expect(wrong).toEqual([]);
     for (const outcome of ["etcd accepts: false", "the engine connects: false", "the change works: true"])
       expect(seen).toContain(outcome);
+  });
+
+  test.each<[string, Partial<PkiShape["leaf"]>, Partial<PkiShape["leaf"]>, boolean]>([
+    ["RSA-PSS", { key: "2048" }, { signature: "pss" }, true],
+    ["RSA-PSS with a long salt", { key: "2048" }, { signature: "long salt" }, false],
+    ["SHA-224", {}, { signature: "sha224" }, false],
+    ["critical constraints on directory names", { extra: "our organization" }, {}, false],
+  ])("agree with etcd on %s", async (_, ofCa, ofLeaf, isAccepted) => {
+    const usual = {
+      key: "P-256",
+      signature: "sha256",
+      life: "valid",
+      extra: undefined,
+      pathLength: undefined,
+    } as const;
+    const shape = {
+      ...fc.sample(pkiShapes, 1)[0]!,
+      twin: undefined,
+      cas: [{ ...usual, ...ofCa }],
+      leaf: { ...usual, ...ofLeaf },
+    };
+    const { cas, leaf } = buildPki(shape, "a", "old", HOST);
+    await start(cas);
+    expect([isValid(leaf, cas), await etcdAccepts(leaf)]).toEqual([isAccepted, isAccepted]);
   });
 
   test("refuse a change between CAs that OpenSSL confuses, but not the way out of one", async () => {

@@ -15,7 +15,7 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-applications test-host-faults test-pairs test-petsets test-zones test-large cluster-zones
+.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-applications test-host-faults test-pairs test-petsets test-zones test-large cluster-zones cluster-vault test-vault
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -90,6 +90,9 @@ cluster-petsets: ## Start the local cluster with stand-ins for the definition an
 cluster-zones: ## Start the local cluster with three nodes in three zones.
 	@node tools/cli.ts cluster zones
 
+cluster-vault: ## Start the local cluster with Vault in dev mode, or add Vault to it; needs micromamba.
+	@node tools/cli.ts cluster vault
+
 cluster-down: ## Remove the local Kubernetes cluster.
 	@node tools/cli.ts cluster down
 
@@ -123,6 +126,9 @@ record-states: build ## Record stack states of this release as test fixtures; ST
 
 test-network: build ## Tests with NetworkPolicies, on a cluster that enforces them.
 	@node tools/test.ts network
+
+test-vault: build ## Certificates from a real Vault, with the role of docs/vault.md; needs micromamba.
+	@node tools/test.ts vault
 
 test-zones: build ## Faults on a cluster with three nodes in three zones; updates docs/reports/faults.md.
 	@PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts zones

@@ -10,6 +10,7 @@ const usage = `usage: cli.ts COMMAND
   cluster up      start the local cluster of this clone, unless it is running
   cluster petsets the same, and let it run PetSets
   cluster zones   the same, with three nodes in three zones
+  cluster vault   the same, with Vault in dev mode
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
   dns-cache N     let the DNS of the running cluster keep answers for 0, 5 or 30 seconds
@@ -20,9 +21,14 @@ async function main(command: string, argument = ""): Promise<void> {
   if (command === "dns-cache") return setDnsCache(parseDnsCache(argument));
   const run =
     command === "cluster" &&
-    { up, petsets: () => up({ petSets: true }), zones: () => up({ zones: true }), down, env: printEnvironment }[
-      argument
-    ];
+    {
+      up,
+      petsets: () => up({ petSets: true }),
+      zones: () => up({ zones: true }),
+      vault: () => up({ vault: true }),
+      down,
+      env: printEnvironment,
+    }[argument];
   if (!run) throw new UserError(usage, 2);
   await run();
 }

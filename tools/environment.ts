@@ -3,10 +3,12 @@ import { delimiter, dirname, join } from "node:path";
 import { cacheRoot } from "./cache.ts";
 import { paths } from "./cluster/clone.ts";
 import { readSettings, type Settings } from "./cluster/settings.ts";
+import { vaultVariables } from "./cluster/vault.ts";
 import { applicationImage, etcd3Image, etcdVersion, isBuilt, olderEtcds, rcloneImage, shellImage } from "./images.ts";
 import { isRunning } from "./process-identity.ts";
 import { registerPlugins } from "./pulumi-plugins.ts";
 import { commandsFolder, pulumiTools } from "./tools.ts";
+import { vaultFolder } from "./vault.ts";
 
 /** Kubeconfig of the cluster to use instead of a local one. */
 export function givenKubeconfig(): string | undefined {
@@ -19,10 +21,13 @@ export function givenKubeconfig(): string | undefined {
 export async function environment(): Promise<Record<string, string>> {
   const given = givenKubeconfig();
   const settings = given ? undefined : runningCluster();
+  const vault = settings && vaultVariables(settings);
+  const commands = [await commandsFolder(), ...(vault ? [join(vaultFolder(), "bin")] : [])];
   const variables = {
-    PATH: [await commandsFolder(), dirname(process.execPath), process.env.PATH].join(delimiter),
+    PATH: [...commands, dirname(process.execPath), process.env.PATH].join(delimiter),
     ...pulumi(settings !== undefined),
     ...(settings && cluster()),
+    ...vault,
     ...(given && { KUBECONFIG: given }),
   };
   if (!pulumiTools.every(isBuilt)) return variables;

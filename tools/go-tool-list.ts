@@ -138,6 +138,8 @@ export const goTools: GoTool[] = [
   { name: "rclone", packages: { ".": "rclone" }, seconds: 120 },
   // Only for tests. It shares most packages with the programs of the cluster.
   { name: "petset-controller", packages: { ".": "petset-controller" }, seconds: 20 },
+  // Only for `make test-vault`. It shares most packages with the programs of the cluster.
+  { name: "cert-manager-vault", packages: { ".": "cert-manager-vault" }, seconds: 60 },
   // Only for `make test-network`.
   {
     name: "kube-router",

@@ -248,6 +248,13 @@ function applications(): Promise<Tally> {
   return endToEnd(files.length > 0 ? files : all, [], { images: [buildEtcd3Image()] });
 }
 
+async function vault(): Promise<Tally> {
+  if (givenKubeconfig()) throw new UserError("Vault runs only in the local cluster: leave out KUBECONFIG");
+  // First, so that nobody waits for the builds only to hear that micromamba is missing.
+  await ensureTools(["vault"]);
+  return endToEnd(["tests/e2e/vault/guide.test.ts"], [], { vault: true });
+}
+
 /** Reports the cases as skipped. In CI that is a failure. */
 async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
   report(`end-to-end tests skipped: ${reason}`);
@@ -290,6 +297,7 @@ const onDemand: typeof parts = {
   petsets: () => endToEnd(files.length > 0 ? files : [ON_PETSETS], [], { petSets: true }),
   pairs,
   applications,
+  vault,
   bench: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"]),
   states: () => endToEnd(["tests/e2e/states/"]),
 };

@@ -22,6 +22,7 @@ import { buildGoTool, goTool, goToolFolder } from "./go-tools.ts";
 import { buildMachineImage, machineImageFolder } from "./machine-image.ts";
 import { step } from "./progress.ts";
 import { recordTime } from "./tool-times.ts";
+import { fetchVault, vaultFolder } from "./vault.ts";
 import { WorkList } from "./work-list.ts";
 
 interface Tool {
@@ -73,6 +74,8 @@ const prometheus: Tool = {
   seconds: 6,
 };
 
+const vault: Tool = { name: "vault", action: "fetching Vault", folder: vaultFolder, make: fetchVault, seconds: 20 };
+
 const machineImage: Tool = {
   name: "machine-image",
   action: "building the image of machines with systemd",
@@ -82,7 +85,7 @@ const machineImage: Tool = {
 };
 
 function allTools(): Tool[] {
-  return [debian, testPrograms, foreignPrograms, firewall, prometheus, machineImage, ...goTools.map(asTool)];
+  return [debian, testPrograms, foreignPrograms, firewall, prometheus, vault, machineImage, ...goTools.map(asTool)];
 }
 
 function asTool(tool: GoTool): Tool {
@@ -120,6 +123,9 @@ export const networkPolicyTools = ["firewall", "kube-router"];
 
 /** Tools for a local cluster that runs PetSets. */
 export const petSetTools = ["petset-controller"];
+
+/** Tools for a local cluster with Vault. */
+export const vaultTools = ["vault", "cert-manager-vault"];
 
 /** Builds or fetches missing tools, in the order of `allTools`. Calls `made` for each tool as soon as it exists. */
 export async function ensureTools(names: string[], made?: (name: string) => void): Promise<void> {

@@ -4,8 +4,8 @@ const isNamed = process.argv.some((word) => word.endsWith(".test.ts"));
 const skipped = [
   ...(isNamed || process.env.PULUMI_ETCD_E2E_FULL ? [] : ["tests/e2e/[^/]*-full\\.test\\.ts$", "tests/e2e/pairs/"]),
   ...(isNamed || process.env.PULUMI_ETCD_E2E_FAULTS ? [] : ["tests/e2e/faults/[^/]*-full\\.test\\.ts$"]),
-  // These need a cluster of their own: one that enforces NetworkPolicies, has three zones, or has its volumes on disk.
-  ...(isNamed ? [] : ["tests/e2e/(network|zones|large)/"]),
+  // These need a cluster of their own: one that enforces NetworkPolicies, has three zones or Vault, or has its volumes on disk.
+  ...(isNamed ? [] : ["tests/e2e/(network|zones|vault|large)/"]),
   // These need an image that only `make test-applications` builds.
   ...(isNamed ? [] : ["tests/e2e/applications/"]),
 ];
@@ -16,7 +16,7 @@ const recording = process.env.PULUMI_ETCD_E2E_STATES ? ["<rootDir>/tests/e2e/sta
 /** @type {import("jest").Config} */
 module.exports = {
   rootDir: "../..",
-  testMatch: ["", "faults/", "network/", "zones/", "large/", "pairs/", "applications/"]
+  testMatch: ["", "faults/", "network/", "zones/", "vault/", "large/", "pairs/", "applications/"]
     .map((folder) => `<rootDir>/tests/e2e/${folder}*.test.ts`)
     .concat(recording),
   testPathIgnorePatterns: ["/node_modules/", ...skipped],

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { debianEnvironment, firewallFolder } from "../debian.ts";
 import { binary } from "../go-tools.ts";
+import { vaultFolder } from "../vault.ts";
 import { asSeenInside, inside } from "./inside.ts";
 import { fixed, type Node, type Settings } from "./settings.ts";
 
@@ -130,6 +131,19 @@ export function networkPolicies(): Component {
 /** Runs the pods of PetSets. */
 export function petSets(): Component {
   return go("petset-controller", { kubeconfig: inside.pki("admin.kubeconfig") });
+}
+
+/** Vault with its data in memory, and cert-manager's controllers for it. */
+export function vault({ nodeAddress, vaultToken }: Settings): Component[] {
+  return [
+    {
+      name: "vault",
+      command: `${asSeenInside(vaultFolder())}/bin/vault`,
+      args: ["server", "-dev", "-dev-no-store-token", `-dev-listen-address=${nodeAddress}:${fixed.vaultPort}`],
+      env: { VAULT_DEV_ROOT_TOKEN_ID: vaultToken },
+    },
+    go("cert-manager-vault", { kubeconfig: inside.pki("cert-manager.kubeconfig") }),
+  ];
 }
 
 /** PULUMI_ETCD_KUBERNETES: a folder with the programs of another release of Kubernetes. */

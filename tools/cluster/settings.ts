@@ -13,6 +13,7 @@ export const fixed = {
 
   /** The default of cert-manager's webhook is the API server's port. */
   webhookPort: 10260,
+  vaultPort: 8200,
 
   cgroup: `pulumi-etcd-${cloneId}`,
   /** At most 15 characters. */
@@ -54,6 +55,8 @@ export interface Settings {
   images: Record<string, string>;
   workers?: Worker[];
   volumesOnDisk?: boolean;
+  /** The root token of Vault, once that was started. */
+  vaultToken?: string;
   /** Whether the cluster has passed its trial. */
   ready?: boolean;
 }

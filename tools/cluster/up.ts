@@ -9,7 +9,7 @@ import { binary, goTool, goToolFolder } from "../go-tools.ts";
 import type { Image } from "../images.ts";
 import { isRunning, type ProcessIdentity } from "../process-identity.ts";
 import { elapsed, report, step } from "../progress.ts";
-import { clusterTools, ensureTools, networkPolicyTools, petSetTools } from "../tools.ts";
+import { clusterTools, ensureTools, networkPolicyTools, petSetTools, vaultTools } from "../tools.ts";
 import { missingAbilities } from "./capabilities.ts";
 import { paths, stateRoot } from "./clone.ts";
 import * as components from "./components.ts";
@@ -26,6 +26,7 @@ import { weighPods } from "./pod-weight.ts";
 import { apiServerReady, dnsAnswers, everythingWorks, nodeReady } from "./ready.ts";
 import { firstNode, fixed, readSettings, type Settings, writeSettings } from "./settings.ts";
 import { start } from "./supervisor.ts";
+import { startVault } from "./vault.ts";
 import { registerWebhook } from "./webhook.ts";
 import { makeWorker, startWorker } from "./workers.ts";
 
@@ -34,6 +35,8 @@ export interface ClusterOptions {
   networkPolicies?: boolean;
   /** Runs PetSets, until the cluster is removed. Default: false, and it does not know them. */
   petSets?: boolean;
+  /** Runs Vault and cert-manager's issuer for it, until the cluster is removed. */
+  vault?: boolean;
   /** Three nodes in three zones. Only for a new cluster. Default: one node. */
   zones?: boolean;
   /** For more data than fits into memory. Only for a new cluster. */
@@ -57,6 +60,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
       ...clusterTools,
       ...(networkPolicies ? networkPolicyTools : []),
       ...(petSets ? petSetTools : []),
+      ...(options.vault ? vaultTools : []),
       ...(zones ? ["test-programs"] : []),
     ]);
     const settings = await runningOrFresh(options);
@@ -70,6 +74,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
     await importImages(settings, keeper, firstNode(settings), options.images ?? []);
     if (networkPolicies) await start(settings, keeper, [components.networkPolicies()]);
     if (petSets) await start(settings, keeper, [components.petSets()]);
+    if (options.vault) await step("starting Vault", () => startVault(settings, keeper));
   } finally {
     unlock();
   }

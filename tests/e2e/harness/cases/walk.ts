@@ -33,7 +33,8 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
     const leader = leaderAt(leaderships, startedAt) ?? leaderships[0]?.leader;
     const leaderChanged = predictedLeader !== undefined && predictedLeader !== leader;
     expect(planned).not.toEqual([]);
-    expect(planDifference(planned, recorded.steps, leaderChanged)).toBeUndefined();
+    const foreseeable = recorded.steps.filter((step) => !change.unforeseen?.test(step) || planned.includes(step));
+    expect(planDifference(planned, foreseeable, leaderChanged)).toBeUndefined();
   });
 
   const { says = [] } = change;

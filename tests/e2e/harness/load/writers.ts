@@ -22,6 +22,7 @@ export interface ClientSettings {
   service?: { name: string; address: string };
   credentials: CredentialFiles;
   /** Required if etcd's authentication is on. */
+  onlyGo?: boolean | undefined;
   user?: EtcdUser;
   start: Scheme;
   destination: Scheme;
@@ -54,7 +55,7 @@ export class Clients {
   }
 
   get #writers(): WriterResult["name"][] {
-    return this.#settings.service ? ["go"] : ["go", "node"];
+    return this.#settings.service || this.#settings.onlyGo ? ["go"] : ["go", "node"];
   }
 
   /** Starts the clients, and waits until each has logged something. */
@@ -111,7 +112,7 @@ export class Clients {
   }
 
   #configure(name: string): string {
-    const { service, ...settings } = this.#settings;
+    const { service, onlyGo: _, ...settings } = this.#settings;
     const config: WriterConfig = {
       ...settings,
       ...(service && name === "go" && { members: [service] }),

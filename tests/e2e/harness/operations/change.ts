@@ -8,10 +8,10 @@ import type { Admission } from "../load/etcd-writer";
 import { planLines, predictedLeader } from "../program/plan-lines";
 import { documentPreview } from "../reports/previews";
 import type { Scenario } from "../scenario";
-import { type Observed, reportUpdate, underLoad } from "./under-load";
+import { type Load, type Observed, reportUpdate, underLoad } from "./under-load";
 
 /** A change of a running cluster, carried out while clients write, and its expected outcome. */
-export interface Change {
+export interface Change extends Pick<Load, "onlyGo"> {
   /** Short name for folders and the report, such as `add`. */
   name: string;
   /** Scheme that clients use before and after. */
@@ -29,6 +29,8 @@ export interface Change {
   renewed?: Alias[];
   /** Access that differs from what the scheme `to` implies. */
   admits?: Partial<Record<keyof Omit<Admission, "member">, boolean>>;
+  /** Steps that the preview cannot print, because they depend on a CA that is known only when the issuer signs. */
+  unforeseen?: RegExp;
   /** What the preview must print. */
   says?: (string | RegExp)[];
   /** What `pulumi preview --diff` must print. */

@@ -20,6 +20,8 @@ export interface Load {
   retry?: Partial<RetryPolicy>;
   /** Whether one client without retries uses the Service, instead of two that name all members. */
   throughService?: boolean;
+  /** For a trust bundle without a root, which the Node client refuses. */
+  onlyGo?: boolean;
 }
 
 /** What clients and watches saw. */
@@ -43,7 +45,7 @@ export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promis
 async function withClients<T>(
   scenario: Scenario,
   name: string,
-  { from, to, retry, throughService }: Load,
+  { from, to, retry, throughService, onlyGo }: Load,
   operate: (folder: string) => Promise<T>,
 ): Promise<T & Observed> {
   const folder = join(scenario.folder, name);
@@ -53,7 +55,7 @@ async function withClients<T>(
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
   const { members, user } = scenario;
   const service = throughService ? scenario.service : undefined;
-  const access = { members, service, credentials: mirror.files, ...(user && { user }) };
+  const access = { members, service, onlyGo, credentials: mirror.files, ...(user && { user }) };
   const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
   const clients = new Clients(scenario.environment, settings, folder, prefix);
   try {

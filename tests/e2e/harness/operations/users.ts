@@ -37,11 +37,16 @@ export function eachMember(scenario: Scenario, secret?: string): Reachable[] {
 }
 
 /** Every member has the users of `addUsers`, and keeps them to their keys. `secret` has the certificate of `BY_CERTIFICATE`. */
-export async function expectUsers(scenario: Scenario, secret: string | undefined): Promise<void> {
+export async function expectUsers(
+  scenario: Scenario,
+  secret: string | undefined,
+  furtherUsers: string[] = [],
+): Promise<void> {
+  const listed = ["app", "orders", "root", ...furtherUsers].sort();
   const as = ({ name, password }: EtcdUser): string => `--user=${name}:${password}`;
   for (const member of eachMember(scenario, secret)) {
     const ctl = (...args: string[]): Promise<string> => etcdctl(member, "https", ...args);
-    expect(await ctl(as(ROOT), "user", "list")).toBe("app\norders\nroot\n");
+    expect(await ctl(as(ROOT), "user", "list")).toBe(`${listed.join("\n")}\n`);
     expect(await ctl(as(APP), "put", "/app/1", "1")).toBe("OK\n");
     await expect(ctl(as(APP), "get", "/orders/1")).rejects.toThrow("permission denied");
     await expect(ctl(as({ ...APP, password: "wrong" }), "get", "/app/1")).rejects.toThrow("authentication failed");

@@ -3,6 +3,7 @@ const STEP = new RegExp(
   [
     String.raw`(?:pass \d+/\d+|widen|settle|move|grow|shrink|maintenance|replace|restore|recover|migrate|users): .*`,
     String.raw`ask \S+ \S+ for its CA`,
+    String.raw`ask \S+ \S+ whether it has renewed .*`,
     "trust bundle: (?:add|drop) .*",
     "volumes: grow to .*",
     String.raw`(?:restore|reissue) Certificate \S+(?:: .*)?`,
@@ -25,7 +26,8 @@ const PASS = /^(pass \d+\/\d+|widen|settle|move|grow|shrink|maintenance|replace|
 /** The steps on a line; none if the line has anything else, like the row of a resource with its last message. */
 function stepsOf(line: string): string[] {
   const [, label, inPass] = PASS.exec(line) ?? [];
-  const steps = inPass === undefined ? line.split("; ") : inPass.split("; ").map((step) => `${label}: ${step}`);
+  const steps =
+    inPass === undefined ? line.split(/; (?!if so)/) : inPass.split("; ").map((step) => `${label}: ${step}`);
   return steps.every((step) => STEP.test(step)) ? steps : [];
 }
 

@@ -174,8 +174,10 @@ function certificateSpec<A extends LeafAlias>(
   const short = applicationOf(alias) ?? defaultCommonName(role, cluster);
   const commonName = input.commonName ?? (tls.qualifiedNamesOnly ? qualifiedCommonName(alias, short, cluster) : short);
   const isClient = role !== "server" && role !== "peer";
+  // On the metrics port, etcd refuses a certificate with DNS names unless one of them leads to the caller's address.
+  const isQualified = tls.qualifiedNamesOnly && (role !== "metrics-exporter" || commonName === "");
   // Applications always have the name, so that they need no new certificate when names begin to matter.
-  const isNamed = role !== alias || (isClient && (tls.client.allowedNames !== undefined || tls.qualifiedNamesOnly));
+  const isNamed = role !== alias || (isClient && (tls.client.allowedNames !== undefined || isQualified));
   const clientName = tls.qualifiedNamesOnly ? qualifiedClientName(cluster) : ownClientName(cluster);
   const required = [...sans.dnsNames, ...(isNamed ? [clientName] : [])];
   const source = certificateSource(tls);

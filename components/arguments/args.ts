@@ -311,7 +311,7 @@ export interface CaArgs {
   duration?: string | undefined;
   /** How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime. */
   renewBefore?: string | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
 }
 
@@ -350,7 +350,7 @@ export interface IssuerArgs {
   privateKey?: IssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
   /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
   issuerRef?: IssuerRefArgs | undefined;

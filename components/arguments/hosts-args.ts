@@ -168,7 +168,7 @@ export interface HostCaArgs {
   duration?: string | undefined;
   /** How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime. */
   renewBefore?: string | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
 }
 

@@ -17,7 +17,7 @@ export interface EtcdIssuerArgs {
   privateKey?: EtcdIssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
   /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
   issuerRef?: EtcdIssuerIssuerRefArgs | undefined;

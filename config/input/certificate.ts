@@ -230,7 +230,7 @@ export const generation = wholeNumber({
 })
   .prefault(1)
   .describe(
-    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
+    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`).",
   );
 
 export type CertificateInput = z.output<typeof certificate>;

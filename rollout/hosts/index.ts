@@ -7,6 +7,7 @@ export {
   install,
 } from "./actions";
 export { isForming } from "./bootstrap";
+export { endingChains, keptOldCa } from "./chains";
 export { destroyHosts } from "./destroy";
 export { equip } from "./equip";
 export { afterGathering, endAfterGathering } from "./gathered";

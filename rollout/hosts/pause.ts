@@ -1,7 +1,7 @@
 import { certificateOf, problem } from "../../config";
 import { checkMaterial, purposesIn } from "../certificates";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
-import { anchorsOf, beyond, certificatesOf, chainsTo, unadmitted, union, unservableKey } from "../x509";
+import { anchorsOf, beyond, chainsTo, firstEnding, unadmitted, union, unservableKey } from "../x509";
 import type { HostsRequest } from "./actions";
 import type { HandedLeaf } from "./tls";
 
@@ -37,7 +37,7 @@ export async function withOldServer(cluster: HostsCluster, request: HostsRequest
   if (!server) throw cannotKeep(faultOf(cluster, old[0]!, cas)!);
   return {
     request: { ...request, leaves: { ...leaves, server }, ca: union(`${ca}\n${bundle}`) },
-    warnings: [...(formerLeaves.includes(server) ? [] : expiry(cluster, server)), ...sharedFolder(cluster)],
+    warnings: [...(formerLeaves.includes(server) ? [] : expiry(cluster, server, cas)), ...sharedFolder(cluster)],
   };
 }
 
@@ -66,8 +66,8 @@ function cannotKeep(why: string): Refusal {
 }
 
 /** A warning in the last third of the lifetime. */
-function expiry({ ports }: HostsCluster, { certificate }: HandedLeaf): string[] {
-  const { validFrom, validTo } = certificatesOf(certificate)[0]!;
+function expiry({ ports }: HostsCluster, { certificate }: HandedLeaf, cas: string): string[] {
+  const { validFrom, validTo } = firstEnding(certificate, cas, ports.clock.now());
   const end = Date.parse(validTo);
   if (end - ports.clock.now() > (end - Date.parse(validFrom)) / 3) return [];
   return [`nothing renews the server certificate of the old CA. Remove ${KEY} before it expires on ${validTo}`];

@@ -1,7 +1,8 @@
 import type { IssuerRef, LeafSpec } from "../../config";
 import { FatalError, type KubeCluster, readTrustedCas, startedBundles } from "../cluster";
-import { isAccepted, refusedCas } from "../x509";
+import { certificatesOf, isAccepted, refusedCas } from "../x509";
 import { learnCa, peekCa } from "./issuer-ca";
+import { issueOnce } from "./probes";
 
 /**
  * Runs before every change that makes cert-manager issue a leaf: a leaf that members accept may be replaced only by one
@@ -9,6 +10,7 @@ import { learnCa, peekCa } from "./issuer-ca";
  */
 export class LeafGuard {
   private readonly known = new Map<string, Promise<string>>();
+  private readonly probes = new Map<string, Promise<string>>();
   private started: Promise<string[]> | undefined;
 
   constructor(private readonly cluster: KubeCluster) {}
@@ -16,7 +18,8 @@ export class LeafGuard {
   /**
    * Throws `FatalError` if the next leaf of this certificate would be refused by members that accept the present one.
    */
-  async demand({ secretName, issuerRef: ref }: LeafSpec): Promise<void> {
+  async demand(leaf: LeafSpec): Promise<void> {
+    const { secretName, issuerRef: ref } = leaf;
     this.started ??= this.readStarted();
     const started = await this.started;
     if (!ref || started.length === 0 || !(await this.isAccepted(secretName, started))) return;
@@ -24,9 +27,19 @@ export class LeafGuard {
     const now = this.cluster.ports.clock.now();
     const strange = started.flatMap((bundle) => refusedCas(ca, bundle, now));
     if (strange.length === 0) return;
+    // An issuer may return further CAs, which do not sign.
+    if (certificatesOf(ca).length > 1 && isAccepted(await this.nextLeaf(leaf, ref), started, now)) return;
     throw new FatalError(
       `Certificate for Secret ${this.cluster.spec.namespace}/${secretName} was not changed: ${ref.kind} ${ref.name} signs with ${strange[0]}, which not every member trusts yet. Run the update of the whole stack, without --target or --exclude: it first adds that CA to the trust bundle`,
     );
+  }
+
+  private nextLeaf(leaf: LeafSpec, issuerRef: IssuerRef): Promise<string> {
+    const key = JSON.stringify(issuerRef);
+    const probe =
+      this.probes.get(key) ?? issueOnce(this.cluster, { ...leaf, issuerRef }).then(({ certificate }) => certificate);
+    this.probes.set(key, probe);
+    return probe;
   }
 
   private async readStarted(): Promise<string[]> {

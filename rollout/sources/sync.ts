@@ -9,7 +9,9 @@ import {
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificates, checkNames, lifetimeFault } from "../certificates";
 import { contains, type Journal, type KubeCluster, type PlanStep, readBundle } from "../cluster";
+import { certificatesOf, haveSameSigner, oldCaWarnings } from "../x509";
 import { RenewedChains } from "./ending-chain";
+import { peekIssuer } from "./issuer-ca";
 import { LeafGuard } from "./leaf-guard";
 import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
@@ -87,15 +89,21 @@ export async function syncCertificates(
   await awaitCertificates(cluster, checkNames);
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
   const chains = new RenewedChains(cluster, settled ?? "");
+  const replaced = new Map<LeafSpec, string>();
   await reissueAll(async (certificate) => {
     const token = rotated.includes(certificate) ? spec.tls?.rotate : undefined;
-    const fault = settled === undefined ? undefined : await stale(cluster, certificate, settled);
+    const [fault, unseen] = await Promise.all([
+      settled === undefined ? undefined : stale(cluster, certificate, settled),
+      token === undefined ? undefined : ofUnseenCa(cluster, certificate),
+    ]);
+    if (unseen) replaced.set(certificate, unseen);
     const isKept = token === undefined && previous !== undefined && isLeftAlone(previous, certificate);
     const because = fault ?? (isKept ? await chains.cause(certificate, journal) : undefined);
     return token === undefined && because === undefined ? undefined : { token, because };
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);
   await awaitCertificates(cluster);
+  await warnOfOldCa(cluster, replaced, settled ?? "");
   journal.condition("CertificateSynced", "every certificate is issued");
   return journal.record().steps.length > before;
 }
@@ -106,6 +114,21 @@ export async function syncCertificates(
  */
 function wereIssued(previous: EtcdSpec | undefined): boolean {
   return previous?.tls !== undefined && certificateSource(previous.tls) === "issuer";
+}
+
+/** The present leaf, PEM, if only the next one can tell whether its issuer has another intermediate by now. */
+async function ofUnseenCa(cluster: KubeCluster, { secretName, issuerRef }: LeafSpec): Promise<string | undefined> {
+  const chain = (await cluster.secret(secretName))?.certificate ?? "";
+  if (!issuerRef || certificatesOf(chain).length < 2) return undefined;
+  return (await peekIssuer(cluster.ports, cluster.spec.namespace, issuerRef)) ? undefined : chain;
+}
+
+async function warnOfOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>, settled: string): Promise<void> {
+  const old = [...replaced].map(async ([{ secretName }, before]) =>
+    haveSameSigner(before, (await cluster.secret(secretName))?.certificate ?? "", settled) ? [] : [before],
+  );
+  const { clock, report } = cluster.ports;
+  for (const warning of oldCaWarnings((await Promise.all(old)).flat(), settled, clock.now())) report.warn?.(warning);
 }
 
 function restoreStep({ metadata }: KubeObject): PlanStep {

@@ -4,6 +4,7 @@ export { restoreHeld } from "./deleted-held";
 export { dropHeldStep, holdServer, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";
 export { syncMetadata } from "./metadata";
+export { mentionOldCa } from "./old-ca";
 export { keptTrust, renewHeld } from "./pause";
 export { addQualifiedUsers } from "./qualified-users";
 export {

@@ -12,7 +12,7 @@ import { checkMaterial, checkNames } from "../certificates";
 import { failedStep, type PlanStep, Refusal } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { givenFiles, issueOnce } from "../sources";
-import { anchorsOf, beyond, certificatesOf, mergeTrust, type Trust } from "../x509";
+import { anchorsOf, beyond, certificatesOf, endOf, firstEnding, mergeTrust, type Trust } from "../x509";
 import { isHeld, serverLeaf, writeHeld } from "./held-server";
 
 const KEY = "etcd:tls.pauseCAChange";
@@ -89,6 +89,8 @@ export function heldRequest({ cluster: { spec }, request: { formerTls } }: Updat
 
 interface Renewal {
   held: SecretMaterial;
+  /** When the first certificate of its chain expires. */
+  validTo: string;
   /** Whether a certificate can take its place. */
   fits(material: SecretMaterial): boolean;
   /** Such a certificate, or else an issuer to ask. */
@@ -96,7 +98,7 @@ interface Renewal {
   issuer: IssuerRef | undefined;
 }
 
-/** It is due in the last third of the lifetime, for new names, and with a rotation. */
+/** It is due a third of the lifetime before its chain expires, for new names, and with a rotation. */
 async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefined> {
   const { cluster, previous } = update;
   const { spec } = cluster;
@@ -105,16 +107,25 @@ async function findRenewal(update: Update<KubePorts>): Promise<Renewal | undefin
   const [leaf] = certificatesOf(held?.certificate ?? "");
   if (!held || !leaf) return undefined;
   const asked = heldRequest(update);
-  const [from, to, now] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo), cluster.ports.clock.now()];
+  const now = cluster.ports.clock.now();
+  const first = firstEnding(held.certificate, bundle?.pem ?? "", now);
+  const [from, to] = [Date.parse(leaf.validFrom), endOf(first)];
   const lacksNames = checkNames(held, asked) !== undefined || unnamedMember(update, held) !== undefined;
-  if (to - now > (to - from) / 3 && !lacksNames && classify(previous, spec).kind !== "rotate") return undefined;
+  if (to - now > (endOf(leaf) - from) / 3 && !lacksNames && classify(previous, spec).kind !== "rotate")
+    return undefined;
   const cas = anchorsOf(held.certificate, bundle?.pem ?? "").join("");
   const fits = (material: SecretMaterial): boolean =>
     material.certificate !== held.certificate &&
     checkMaterial(material, asked, cas, cluster.ports.clock.now()) === undefined &&
     unnamedMember(update, material) === undefined &&
     (lacksNames || Date.parse(certificatesOf(material.certificate)[0]!.validFrom) >= from);
-  return { held, fits, ready: (await existingLeaves(update)).find(fits), issuer: await formerIssuer(update) };
+  return {
+    held,
+    validTo: first.validTo,
+    fits,
+    ready: (await existingLeaves(update)).find(fits),
+    issuer: await formerIssuer(update),
+  };
 }
 
 /** The certificate of the spec is among them: after a revert, it has the old CA again. */
@@ -148,7 +159,7 @@ function unnamedMember({ request: { spec } }: Update, { certificate }: SecretMat
 }
 
 /** The warning. Throws `Refusal` if the update cannot do without a new certificate. */
-function notRenewed(update: Update, { held }: Renewal, why = "the old CA issues no other"): string {
+function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old CA issues no other"): string {
   const unnamed = unnamedMember(update, held);
   if (unnamed) {
     const rule = `keeps a server certificate that does not name ${unnamed}, and ${why}`;
@@ -156,6 +167,5 @@ function notRenewed(update: Update, { held }: Renewal, why = "the old CA issues 
       problem("tls.pauseCAChange", true, rule, "Complete the change of the CA before you add members"),
     ]);
   }
-  const { validTo } = certificatesOf(held.certificate)[0]!;
   return `the server certificate in Secret ${heldSecretName(update.request.spec)} is not renewed: ${why}. Remove ${KEY} before it expires on ${validTo}`;
 }

@@ -9,6 +9,7 @@ import {
   close,
   demandAnswers,
   endAfterGathering,
+  endingChains,
   equip,
   type HostsRequest,
   type HostsWork,
@@ -16,6 +17,7 @@ import {
   handOverLeaves,
   install,
   isForming,
+  keptOldCa,
   memberTroubles,
   PAUSE_IS_SET,
   proveHanded,
@@ -99,6 +101,8 @@ export async function previewHosts(
   if (!isEarly) rehearsal.add({ warnings: await proveHanded(cluster, request, standing.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
   rehearsal.add({ notes, warnings: held.warnings, place: "first" });
+  if (!isEarly) rehearsal.add({ warnings: endingChains(request, ports.clock.now()) });
+  if (!isEarly && standing.start === "continue") rehearsal.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, standing, isEarly };
   let drift: string[] = [];
   const play = async (): Promise<OperationKind> => {

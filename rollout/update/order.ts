@@ -21,6 +21,7 @@ import {
   learnCas,
   makeLeavesUsable,
   mendTrust,
+  mentionOldCa,
   mustServe,
   releaseServer,
   renewExpired,
@@ -82,7 +83,10 @@ export async function widen(update: Update): Promise<Trust | undefined> {
   const settled = await update.do(learnCas, update.request.spec);
   await update.do(checkApplications, settled);
   await update.do(renewExpired, "before certificates");
-  const found = await update.do(findDistrust, { wanted: settled, phase: "before certificates" });
+  const [found] = await Promise.all([
+    update.do(findDistrust, { wanted: settled, phase: "before certificates" }),
+    update.do(mentionOldCa, settled),
+  ]);
   const before = await update.look();
   // The trust bundle of a repair has no expired CAs.
   const known = found?.repair ? { pem: found.repair.bundle } : withUnknown(before.bundle, found);

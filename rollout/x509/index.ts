@@ -3,6 +3,7 @@ export { hasRootOf, MAX_CA_NAMES_BYTES, namesakesIn, orderedFor, oversizedCaName
 export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
 export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";
+export { oldCaWarnings } from "./old-ca";
 export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./path";
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";
 export { unservableKey } from "./served-key";

@@ -31,6 +31,8 @@ export interface IssueOptions {
   unconstrained?: boolean;
   /** Absent: no such extension. */
   keyUsage?: "keyCertSign" | "digitalSignature";
+  /** The subject key identifier; absent: no such extension. */
+  subjectKeyId?: string;
   /** Name constraints. */
   permits?: Names;
   excludes?: Names;
@@ -122,6 +124,7 @@ function extensionsOf(options: IssueOptions): Buffer[] {
   return [
     ...(unconstrained ? [] : [basicConstraints(intermediate, pathLength)]),
     ...(keyUsage ? [extension("551d0f", tlv(0x03, KEY_USAGE[keyUsage]))] : []),
+    ...(options.subjectKeyId ? [sequence(oid("551d0e"), octets(octets(Buffer.from(options.subjectKeyId))))] : []),
     ...subjectAltName(names),
     ...extendedKeyUsage(usages),
     ...nameConstraints(options),

@@ -1,0 +1,33 @@
+import type { HostsCluster } from "../cluster";
+import { endOf, exchangedFrom, firstEnding, haveSameSigner, inOneLine, oldCaWarnings } from "../x509";
+import { foldersOf, type HandedTls } from "./tls";
+
+/** As on Kubernetes. */
+const WARN_MS = 14 * 86_400_000;
+
+/** Warns of the first certificate to expire in the chains that the program passes, because nothing on a host renews it. */
+export function endingChains({ spec, ca = "", leaves }: HandedTls, now: number): string[] {
+  const ending = foldersOf(spec)
+    .map((folder) => ({ folder, first: firstEnding(leaves[folder]!.certificate, ca, now) }))
+    // A short-lived leaf or root is renewed by a schedule of its own.
+    .filter(
+      ({ first }) =>
+        endOf(first) - now < WARN_MS && (now >= exchangedFrom(first) || (first.ca && !first.checkIssued(first))),
+    )
+    .sort((a, b) => endOf(a.first) - endOf(b.first));
+  return ending
+    .slice(0, 1)
+    .map(
+      ({ folder, first }) =>
+        `${inOneLine(first.subject)} in the chain of the ${folder} certificate expires on ${first.validTo}, and connections fail from then on. Renew it, and run an update before that`,
+    );
+}
+
+/** Warns if the certificates on the hosts give way to those of another CA, and members go on accepting them. */
+export async function keptOldCa(cluster: HostsCluster, { spec, ca = "", leaves }: HandedTls): Promise<string[]> {
+  const replaced = foldersOf(spec).map(async (folder) => {
+    const [live, next] = [(await cluster.secret(folder))?.certificate, leaves[folder]!.certificate];
+    return live && live.trim() !== next.trim() && !haveSameSigner(live, next, ca) ? [live] : [];
+  });
+  return oldCaWarnings((await Promise.all(replaced)).flat(), ca, cluster.ports.clock.now());
+}

@@ -1,0 +1,17 @@
+import { inOneLine } from "./cas";
+import { anchorsOf } from "./certificate";
+import { isAccepted } from "./chain";
+
+/**
+ * The warning for a change of the CA that revokes nothing; empty if members will refuse all of these leaves of the old CA.
+ * `settled`: the CAs that stay, PEM.
+ */
+export function oldCaWarnings(leaves: string[], settled: string, now: number): string[] {
+  const leaf = leaves.find((each) => isAccepted(each, [settled], now));
+  if (leaf === undefined) return [];
+  const [anchor] = anchorsOf(leaf, settled);
+  const trusted = anchor ? inOneLine(anchor.subject) : "its key";
+  return [
+    `certificates of the old CA still work after this change, because members keep trusting ${trusted}. To revoke them, see docs/tls.md, A stolen key`,
+  ];
+}

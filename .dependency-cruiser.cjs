@@ -4,6 +4,7 @@ const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "
 
 /** The folders of rollout/operations, and the others that each may build on. */
 const OPERATIONS = {
+  qualify: [],
   ...Object.fromEntries(
     require("node:fs")
       .readdirSync(`${__dirname}/rollout/operations`)

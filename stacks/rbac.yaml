@@ -114,10 +114,10 @@ rules:
   - apiGroups: [cert-manager.io]
     resources: [certificates/status]
     verbs: [update]
-  # TLS: errors then say why a certificate is not issued.
+  # TLS: errors then say why a certificate is not issued. `delete` is optional: it removes a denied request that blocks the next one.
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
-    verbs: [list]
+    verbs: [list, delete]
   - apiGroups: [cert-manager.io]
     resources: [issuers]
     verbs: [get]

@@ -32,7 +32,9 @@ export {
   ISSUED_FOR,
   NO_FAILURE,
   NOT_STARTED,
+  namesAdvice,
   notIssued,
   notReady,
+  refusedRequests,
   throwIfFailed,
 } from "./status";

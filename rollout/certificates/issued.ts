@@ -62,6 +62,8 @@ interface Awaited {
   issuerRef: IssuerRef;
   /** Mark of an earlier failure, which does not end this wait. Absent: the failure that the first look finds. */
   failedBefore?: string;
+  /** The certificate that a throwaway one stands for. */
+  probeOf?: LeafSpec;
 }
 
 /**
@@ -80,7 +82,7 @@ export async function awaitCertificate(
     const object = (await cluster.get(CERT_MANAGER, "Certificate", name)) as CertificateObject | undefined;
     if (!object) return "it does not exist";
     before ??= failureMark(object);
-    await throwIfFailed(ports, object, before);
+    throwIfFailed(cluster, object, before, awaited.probeOf);
     const waiting = notIssued(object);
     if (waiting) return await explain(ports, namespace, name, waiting);
     const [secret, material] = await Promise.all([cluster.get("v1", "Secret", secretName), cluster.secret(secretName)]);

@@ -1,5 +1,6 @@
+import { type EtcdSpec, type LeafSpec, leafPath, namespaceDomain } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
-import { FatalError } from "../cluster";
+import { FatalError, type KubeCluster } from "../cluster";
 import { type KubePorts, type LiveIssuer, tolerate } from "../ports";
 
 /** cert-manager's annotation of its Secrets and CertificateRequests: the name of the Certificate. */
@@ -20,6 +21,7 @@ export interface CertificateObject extends KubeObject {
   status?: {
     revision?: number;
     conditions?: CertificateCondition[];
+    failureTime?: string;
     lastFailureTime?: string;
     failedIssuanceAttempts?: number;
   };
@@ -50,13 +52,51 @@ export const NO_FAILURE = failureMark({} as CertificateObject);
 
 /**
  * Throws `FatalError` if the awaited attempt to issue the certificate was denied or has failed: cert-manager tries
- * again only after an hour or more. `before`: mark of the failure that existed when the wait began.
+ * again only after an hour or more. `before`: mark of the failure that existed when the wait began. `probeOf`: the
+ * certificate that a throwaway one stands for.
  */
-export async function throwIfFailed(ports: KubePorts, object: CertificateObject, before: string): Promise<void> {
+export function throwIfFailed(
+  { spec }: KubeCluster,
+  object: CertificateObject,
+  before: string,
+  probeOf?: LeafSpec,
+): void {
   if (!hasFailed(object) || failureMark(object) === before) return;
   const { namespace = "", name } = object.metadata;
-  const why = await explain(ports, namespace, name, notIssued(object) ?? "could not be issued");
-  throw new FatalError(`Certificate ${namespace}/${name} ${why}`);
+  // The condition quotes the issuer already. Nobody retries a probe.
+  const why = probeOf ? refusalOf(condition(object, "Issuing")!) : notIssued(object)!;
+  const ref = probeOf?.issuerRef;
+  const trial = ref ? `${ref.kind} ${ref.name} did not sign a trial of etcd:${leafPath(probeOf.alias)}: ` : "";
+  throw new FatalError(
+    `${trial}Certificate ${namespace}/${name} ${why}. If the issuer restricts names, ${namesAdvice(spec)}`,
+  );
+}
+
+/** What to do about an issuer that refuses a name. */
+export function namesAdvice(spec: EtcdSpec): string {
+  const below = `full names below ${namespaceDomain(spec)}`;
+  return spec.tls?.qualifiedNamesOnly
+    ? `have it allow ${below}, which etcd:tls.qualifiedNamesOnly asks for, and the names that your config adds`
+    : `set etcd:tls.qualifiedNamesOnly to true, which asks only for ${below}`;
+}
+
+/** In one line, and without the preamble of cert-manager's issuing controller. */
+function refusalOf({ message, reason = "" }: CertificateCondition): string {
+  const words = (message ?? reason).replace("The certificate request has failed to complete and will be retried: ", "");
+  return `could not be issued: ${oneLine(words)}`;
+}
+
+function oneLine(words: string): string {
+  return words.replace(/\s+/g, " ").trim();
+}
+
+/** The requests of a Certificate that were denied or have failed. */
+export async function refusedRequests({ ports, spec }: KubeCluster, name: string): Promise<CertificateObject[]> {
+  return (await newestRequests(ports, spec.namespace, name)).filter(
+    (request) =>
+      request.status?.failureTime !== undefined ||
+      ["Denied", "InvalidRequest"].some((type) => condition(request, type)?.status === "True"),
+  );
 }
 
 /** Why a Certificate is not issued for its newest generation; `undefined` if it is. */
@@ -66,7 +106,7 @@ export function notIssued({ status, metadata }: CertificateObject): string | und
   const issuing = conditions.find((condition) => condition.type === "Issuing");
   if (issuing?.status === "True") return `being issued (${issuing.message ?? issuing.reason})`;
   if (issuing?.status === "False") {
-    return `could not be issued: ${issuing.message ?? issuing.reason}${nextRetry(status?.lastFailureTime, status?.failedIssuanceAttempts)}`;
+    return `${refusalOf(issuing)}${nextRetry(status?.lastFailureTime, status?.failedIssuanceAttempts)}`;
   }
   const ready = conditions.find((condition) => condition.type === "Ready");
   if (!ready) return "cert-manager has not looked at it yet (is it running?)";

@@ -122,7 +122,8 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
       if (!leaf) return [{ path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
       const wrong = wrongWith(leaf, asked, ca, clock.now(), purposesIn(spec, asked));
       const rule = wrong ?? unservableKey(spec, asked, leaf.certificate);
-      const fix = "Reissue it for the names of every host (hostSans), signed by the CA in `ca`";
+      const fix =
+        "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
       const found = rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
       return found ? [{ path, ...found }] : [];
     });

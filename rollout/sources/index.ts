@@ -4,7 +4,7 @@ export { comingWrite, type Write } from "./coming-write";
 export { hasEndingAnchor } from "./ending-chain";
 export { givenFiles } from "./given-files";
 export { copyGiven, demandGivenSecrets, readGiven, wantedCopy } from "./given-secrets";
-export { caSecretOf, learnCa, peekCa, peekIssuer } from "./issuer-ca";
+export { caSecretOf, demandPermittedNames, learnCa, peekCa, peekIssuer } from "./issuer-ca";
 export { noCertManager } from "./issuer-problems";
 export { issuerPath, issuersOf } from "./issuers";
 export { deleteProbes, hasProbes, issueOnce } from "./probes";

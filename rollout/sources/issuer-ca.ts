@@ -11,13 +11,14 @@ import {
   readCas,
 } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
-import { early, FatalError, type KubeCluster } from "../cluster";
+import { early, FatalError, type KubeCluster, refuse } from "../cluster";
 import { expected, type KubePorts, type SecretMaterial } from "../ports";
 import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
-import { issueOnce } from "./probes";
+import { forbiddenNames } from "./permitted-names";
+import { proveRequests } from "./prove-requests";
 
 /**
- * Lets an issuer sign a throwaway certificate, and returns the issuer's CA, PEM. If the issuer cannot issue, this fails
+ * Lets an issuer sign throwaway certificates, and returns the issuer's CA, PEM. If the issuer cannot issue, this fails
  * before anything that members use has changed.
  *
  * `further`: CAs that are trusted anyway. An issuer that returns no CA is accepted if one of these has signed the
@@ -33,11 +34,19 @@ export async function learnCa(
   const peeked = early(peekIssuer(ports, spec.namespace, ref));
   const certificates = certificatesFrom(spec, ref);
   if (!certificates[0]) throw new FatalError(`${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
+  const [first, ...others] = await proveRequests(
+    cluster,
+    certificates.map((each) => ({ ...each, issuerRef: ref })),
+  );
   // That is usually the server's, which has the usages of all others.
-  const material = await issueOnce(cluster, { ...certificates[0], issuerRef: ref });
-  onIssued?.(certificates[0], material);
+  const { material } = first!;
+  refuse(forbiddenNames(spec, ref, certificates, { ...material, ca: `${orEmpty(material.ca)}\n${further}` }));
+  for (const proof of [first!, ...others]) onIssued?.(proof.request, proof.material);
   const terms = { now: ports.clock.now(), purposes: purposesOf(...certificates.map(aliasOf)) };
-  return withRoot(checkedCa(material.certificate, material.ca ?? "", ref, further, terms), await peeked);
+  const ca = checkedCa(material.certificate, material.ca ?? "", ref, further, terms);
+  for (const { request, material: other } of others)
+    checkedCa(other.certificate, ca, ref, further, { ...terms, purposes: purposesOf(request.alias) });
+  return withRoot(ca, await peeked);
 }
 
 function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further: string, terms: ChainTerms): string {
@@ -82,6 +91,21 @@ function withRoot(ca: string, issuer: SecretMaterial | undefined): string {
     anchors.some((anchor) => chainsTo(`${anchor.toString()}${chain}`, root.toString())),
   );
   return [ca, ...fitting.map((root) => root.toString())].join("\n");
+}
+
+/** `checkedCa` says what is wrong with a file that cannot be read. */
+function orEmpty(caFile = ""): string {
+  const pem = orFault(() => readCas(caFile));
+  return typeof pem === "string" ? pem : "";
+}
+
+/** Throws `Refusal` if the CA of an issuer can be read, and may not sign the names of the spec. Changes nothing. */
+export async function demandPermittedNames({ ports, spec }: KubeCluster, ref: IssuerRef): Promise<void> {
+  // The constraints of a CA also bind one that the update creates below it.
+  for (const each of [ref, spec.tls?.issuer?.issuerRef]) {
+    const seen = each && (await peekIssuer(ports, spec.namespace, each));
+    if (seen) return refuse(forbiddenNames(spec, each, certificatesFrom(spec, ref), seen));
+  }
 }
 
 function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): LeafSpec[] {

@@ -8,7 +8,7 @@ import type { KubePorts, Right, SecretMaterial } from "../ports";
 /** Label of a throwaway Certificate (a probe) and its Secret, with the name of the cluster. */
 const PROBE_OF = "pulumi-etcd/probe-of";
 
-type Request = LeafSpec & { issuerRef: IssuerRef };
+export type Request = LeafSpec & { issuerRef: IssuerRef };
 
 /** Has a certificate issued by way of a probe, and leaves nothing behind. */
 export async function issueOnce(cluster: KubeCluster, request: Request): Promise<SecretMaterial> {
@@ -17,7 +17,13 @@ export async function issueOnce(cluster: KubeCluster, request: Request): Promise
   const { name } = probe.metadata;
   await ports.kube.apply(probe);
   try {
-    const awaited = { name, secretName: name, issuerRef: request.issuerRef, failedBefore: NO_FAILURE };
+    const awaited = {
+      name,
+      secretName: name,
+      issuerRef: request.issuerRef,
+      failedBefore: NO_FAILURE,
+      probeOf: request,
+    };
     return await awaitCertificate(cluster, awaited, () => undefined);
   } finally {
     await ports.kube.delete(CERT_MANAGER, "Certificate", spec.namespace, name);
@@ -76,7 +82,8 @@ function sweepRights(namespace: string): Right[] {
 function probeCertificate(spec: EtcdSpec, request: Request): KubeObject {
   const { issuerRef: ref } = request;
   const { name: cluster, namespace } = spec;
-  const name = `${cluster}-probe-${createHash("sha256").update(JSON.stringify(ref)).digest("hex").slice(0, 8)}`;
+  const identity = JSON.stringify(ref) + (request.alias === "server" ? "" : request.alias);
+  const name = `${cluster}-probe-${createHash("sha256").update(identity).digest("hex").slice(0, 8)}`;
   return {
     apiVersion: CERT_MANAGER,
     kind: "Certificate",

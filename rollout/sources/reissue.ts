@@ -9,10 +9,11 @@ import {
   hasFailed,
   issueDeadlineMs,
   NOT_STARTED,
+  refusedRequests,
   throwIfFailed,
 } from "../certificates";
-import type { KubeCluster } from "../cluster";
-import type { SecretMaterial } from "../ports";
+import { FatalError, type KubeCluster } from "../cluster";
+import { type SecretMaterial, tolerate } from "../ports";
 import { certificatesOf, chainFault, chainsTo } from "../x509";
 
 /** Tolerated difference of clocks, in milliseconds. A leaf that becomes valid within this time is not reissued. */
@@ -101,20 +102,56 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
   const mark = async () => {
     const object = await read(cluster, certificate);
     if (!object) return "it does not exist";
+    const refused = hasFailed(object) ? await refusedRequests(cluster, name) : [];
     await ports.kube.replaceStatus(marked(object, new Date(ports.clock.now()).toISOString()));
-    return { done: { revision: object.status?.revision ?? 0, failure: failureMark(object) } };
+    return { done: { revision: object.status?.revision ?? 0, failure: failureMark(object), refused } };
   };
   const before = await cluster.wait(`Certificate ${name} to be marked for reissue`, mark, options);
   if (token !== undefined) await rememberToken(cluster, name, token);
+  let echoes = 0;
   const look = async () => {
     const object = await read(cluster, certificate);
     const issuing = object?.status?.conditions?.find(({ type }) => type === "Issuing");
     if ((object?.status?.revision ?? 0) > before.revision && !issuing) return { done: undefined };
-    if (object) await throwIfFailed(ports, object, before.failure);
+    if (object && hasFailed(object) && (await isEcho(cluster, name, before.refused))) {
+      if (echoes >= MAX_ECHOES) throw keptRequest(cluster, name, before.refused[0]!);
+      if (echoes > 0) await deleteRequests(cluster, before.refused);
+      await ports.kube.replaceStatus(marked(object, new Date(ports.clock.now()).toISOString()));
+      echoes += 1;
+      return "cert-manager has counted the refusal of an earlier request again";
+    }
+    if (object) throwIfFailed(cluster, object, before.failure);
     if (!issuing) return NOT_STARTED;
     return explain(ports, spec.namespace, name, `${issuing.reason}: ${issuing.message}`, before.revision);
   };
   await cluster.wait(`Certificate ${name} to be reissued${because ? ` (${because})` : ""}`, look, options);
+}
+
+/** cert-manager usually replaces the request at the first attempt. */
+const MAX_ECHOES = 8;
+
+/**
+ * Whether a failure only repeats that of an `earlier` request. cert-manager's issuing controller fails on a denied request
+ * however old it is, while another controller replaces that request because the private key is new.
+ */
+async function isEcho(cluster: KubeCluster, name: string, earlier: KubeObject[]): Promise<boolean> {
+  if (earlier.length === 0) return false;
+  const known = earlier.map(({ metadata }) => metadata.uid);
+  return (await refusedRequests(cluster, name)).every(({ metadata }) => known.includes(metadata.uid));
+}
+
+/** With `rotationPolicy: Never`, cert-manager never replaces a denied request. The permission is optional. */
+async function deleteRequests({ ports, spec }: KubeCluster, requests: KubeObject[]): Promise<void> {
+  for (const { metadata } of requests)
+    await ports.kube
+      .delete(CERT_MANAGER, "CertificateRequest", spec.namespace, metadata.name)
+      .catch(tolerate("forbidden"));
+}
+
+function keptRequest({ spec: { namespace } }: KubeCluster, name: string, { metadata }: KubeObject): FatalError {
+  return new FatalError(
+    `Certificate ${namespace}/${name} is not reissued, because cert-manager keeps a request that was refused earlier. Delete it (kubectl -n ${namespace} delete certificaterequest ${metadata.name}), and run the update again`,
+  );
 }
 
 /** Sets the condition `Issuing`, and keeps the other conditions of cert-manager. */

@@ -2,7 +2,7 @@ import type { CaSpec, EtcdSpec } from "../../config";
 import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
 import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
-import { peekCa, settledBundle, subjectOf } from "../sources";
+import { demandPermittedNames, peekCa, settledBundle, subjectOf } from "../sources";
 import type { Trust } from "../x509";
 
 interface Foreseen {
@@ -18,7 +18,10 @@ export async function foreseeCas(
   previous: EtcdSpec | undefined,
 ): Promise<Foreseen> {
   const { spec } = cluster;
-  const known = await settledBundle(cluster, request.ca, (ref, { ports }) => peekCa(ports, spec.namespace, ref));
+  const known = await settledBundle(cluster, request.ca, async (ref, issuing) => {
+    const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), demandPermittedNames(issuing, ref)]);
+    return ca;
+  });
   if (known) return { trust: known, warnings: [] };
   if (!isOnKubernetes(cluster)) return { warnings: [] };
   const { ca, issuer, issuerRef } = spec.tls ?? {};

@@ -6,7 +6,6 @@ export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./
 export { syncMetadata } from "./metadata";
 export { mentionOldCa } from "./old-ca";
 export { keptTrust, renewHeld } from "./pause";
-export { addQualifiedUsers } from "./qualified-users";
 export {
   findDistrust,
   makeLeavesUsable,

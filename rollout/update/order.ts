@@ -7,13 +7,13 @@ import { join } from "../operations/join";
 import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
+import { addQualifiedUsers } from "../operations/qualify";
 import { replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { restore } from "../operations/restore";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import {
-  addQualifiedUsers,
   checkApplications,
   findDistrust,
   isHeld,

@@ -1,8 +1,9 @@
 export { unadmitted } from "./admitted";
 export { hasRootOf, MAX_CA_NAMES_BYTES, namesakesIn, orderedFor, oversizedCaNames } from "./anchors";
 export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, withoutExpired } from "./cas";
-export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, subjectAltNames } from "./certificate";
+export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, readProfile, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";
+export { refusedName } from "./name-constraints";
 export { oldCaWarnings } from "./old-ca";
 export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./path";
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";

@@ -143,7 +143,18 @@ export class CertManager {
     if (live?.metadata.resourceVersion !== object.metadata.resourceVersion)
       throw new Failure("conflict", "Conflict (409)");
     this.store({ ...live, status: object.status });
-    if (this.isIssuing(object)) this.later(() => this.issue(object.metadata.name));
+    const { name } = object.metadata;
+    if (this.isIssuing(object)) this.later(() => this.repeatDenial(name) || this.issue(name));
+  }
+
+  /** The real one fails on a denied request once more, while it deletes that request. */
+  private repeatDenial(name: string): boolean {
+    const certificate = this.certificates.get(name);
+    const [last] = (this.requests.get(name) as CertificateObject | undefined)?.status.conditions ?? [];
+    if (!certificate || last?.type !== "Denied") return false;
+    this.fail(certificate, "Denied", last.message ?? "");
+    this.requests.delete(name);
+    return true;
   }
 
   delete(name: string): void {
@@ -301,7 +312,10 @@ export class CertManager {
       "cert-manager.io/certificate-revision": String(status.revision + 1),
     };
     const { duration, issuerRef } = spec;
-    const request = { metadata: { name: metadata.name, annotations }, spec: { duration, issuerRef } };
+    const request = {
+      metadata: { name: metadata.name, uid: `request-${this.versions}`, annotations },
+      spec: { duration, issuerRef },
+    };
     this.requests.set(
       metadata.name,
       frozen({
@@ -317,7 +331,8 @@ export class CertManager {
   private fail(certificate: CertificateObject, reason: string, message: string): void {
     this.failed += 1;
     if (this.failures > 0) this.failures -= 1;
-    this.request(certificate, { type: "Ready", status: "False", reason, message });
+    const end = reason === "Denied" ? { type: "Denied", status: "True" } : { type: "Ready", status: "False" };
+    this.request(certificate, { ...end, reason, message });
     const { conditions, ...status } = certificate.status;
     const others = conditions.filter(({ type }) => type !== "Issuing");
     const failed = { type: "Issuing", status: "False", reason, message };

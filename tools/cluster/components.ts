@@ -98,7 +98,7 @@ export function services(): Component[] {
       kubeconfig: inside.pki("local-volume-provisioner.kubeconfig"),
       root: inside.data("volumes"),
     }),
-    go("cert-manager-controller", { kubeconfig: inside.pki("cert-manager.kubeconfig") }),
+    go("cert-manager-controller", { kubeconfig: inside.pki("cert-manager-controller.kubeconfig") }),
     go("cert-manager-webhook", {
       kubeconfig: inside.pki("cert-manager.kubeconfig"),
       "secure-port": String(fixed.webhookPort),

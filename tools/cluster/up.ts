@@ -10,6 +10,7 @@ import type { Image } from "../images.ts";
 import { isRunning, type ProcessIdentity } from "../process-identity.ts";
 import { elapsed, report, step } from "../progress.ts";
 import { clusterTools, ensureTools, networkPolicyTools, petSetTools, vaultTools } from "../tools.ts";
+import { controllerRights, externalIssuerDefinition, writeControllerKubeconfig } from "./approvals.ts";
 import { missingAbilities } from "./capabilities.ts";
 import { paths, stateRoot } from "./clone.ts";
 import * as components from "./components.ts";
@@ -120,6 +121,7 @@ async function makeFoundation({ zones, volumesOnDisk = false }: ClusterOptions):
     // 10.96.0.1 is the Service "kubernetes": the first address of the range.
     `--addresses=${settings.nodeAddress},127.0.0.1,10.96.0.1`,
   ]);
+  await writeControllerKubeconfig();
   writeConfiguration(settings, firstNode(settings));
   mkdirSync(join(paths.cluster, "data", "volumes"), { recursive: true });
   settings.keeper = await startKeeper(volumesOnDisk);
@@ -165,7 +167,7 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
 }
 
 async function applyObjects(): Promise<void> {
-  await apply(certManagerNamespace, storageClass);
+  await apply(certManagerNamespace, storageClass, ...controllerRights, externalIssuerDefinition);
   await define(join(goToolFolder(goTool("cluster")), "crds"));
 }
 

@@ -20,7 +20,7 @@ export async function writeWorkerKeys({ name, address }: Node, folder: string): 
   writeFileSync(join(folder, "kubelet.kubeconfig"), kubeconfig, { mode: 0o600 });
 }
 
-async function issue(path: string, subject: string, extensions: string[] = []): Promise<void> {
+export async function issue(path: string, subject: string, extensions: string[] = []): Promise<void> {
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", `${path}.key`];
   const signer = ["-CA", shared("ca.crt"), "-CAkey", shared("ca.key"), "-days", "365"];
   const added = ["basicConstraints=critical,CA:FALSE", ...extensions].flatMap((each) => ["-addext", each]);

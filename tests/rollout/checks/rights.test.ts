@@ -28,6 +28,8 @@ const OPTIONAL = [
   "ClusterRole list nodes",
   "Role list resourcequotas",
   "Role create pods",
+  // Without it, the error has the command that deletes a denied request.
+  "Role delete certificaterequests.cert-manager.io",
   "Role list events",
   "Role create events",
   "ClusterRole list issuers.cert-manager.io",

@@ -95,7 +95,7 @@ describe("a reissue that does not happen", () => {
     const message = await ends(({ world }) => {
       world.certManager.failures = 1;
     });
-    expect(message).toContain("Failed: the issuer refused");
+    expect(message).toContain("db-peer-cert could not be issued: the issuer refused;");
   });
 });
 

@@ -36,6 +36,7 @@ function shown({ faults, state, world }: Scenario, spec: EtcdSpec, pods = PODS):
 
 test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
   ["adding TLS", plainSpec(), tls(), "plain", "alsoPlaintext: true"],
+  ["full names only", tls(), tls({ qualifiedNamesOnly: true }), "plain", "https://db.data.svc.cluster.local:2379"],
   ["ending alsoPlaintext", client({ alsoPlaintext: true }), tls(), "plain", "alsoPlaintext: true"],
   ["removing TLS", tls(), plainSpec(), "foreign modern orders pinned", "alsoPlaintext: true"],
   ["another CA", tls(), tls({}, "ca-b"), "foreign orders pinned", "clients[].restart"],

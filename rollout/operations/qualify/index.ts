@@ -1,8 +1,8 @@
-import { qualifiedUsers } from "../../config";
-import type { KubeAction, Update } from "../action";
-import { CALL_DEADLINE_MS, type PlanStep } from "../cluster";
-import { type AccountChange, tolerate } from "../ports";
-import { accountStepText, qualifiedSteps } from "../users";
+import { qualifiedUsers } from "../../../config";
+import type { KubeAction, Update } from "../../action";
+import { CALL_DEADLINE_MS, type PlanStep } from "../../cluster";
+import { type AccountChange, tolerate } from "../../ports";
+import { accountStepText, qualifiedSteps } from "../../users";
 
 /** etcd must know the users of `tls.qualifiedNamesOnly` before a client, or the update itself, shows such a certificate. */
 export const addQualifiedUsers: KubeAction = {

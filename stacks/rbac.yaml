@@ -48,9 +48,9 @@ rules:
   - apiGroups: [apps.k8s.appscode.com]
     resources: [petsets]
     verbs: [get, list, watch, create, patch, delete]
-  # Only for `etcd:tls.clients[].restart`, and only the kinds that it names.
+  # Only for `etcd:tls.clients[].restart`, and only the kinds that it names. StatefulSets need the same two verbs.
   - apiGroups: [apps]
-    resources: [deployments, statefulsets, daemonsets]
+    resources: [deployments, daemonsets]
     verbs: [get, patch]
   # The rolling restart reads a member's pod, annotates it so that the kubelet refreshes its mounts, evicts it, and
   # connects to it by port-forward. A port-forward over a WebSocket needs both `get` and `create`.

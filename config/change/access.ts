@@ -17,13 +17,15 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
   if (!tls) return { notes: [], warnings: [] };
   const changes = old?.tls && diffSpecs(old, next);
   const isDue = changes?.some((change) => isIssuerChange(change) || isAdmissionChange(change)) ?? true;
-  const known = old ? [...gatewayWarnings(old), ...withoutUser(old)] : [];
+  const known = old ? [...gatewayWarnings(old), ...metricsWarnings(old), ...withoutUser(old)] : [];
   return {
     notes: isDue ? [`access: port 2379 admits ${clientsOf(next, tls)}; port 2380 admits ${peersOf(tls)}`] : [],
     warnings: [
       ...(isDue ? sharedIssuerWarnings(next, tls) : []),
       ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old.tls, tls)] : []),
-      ...[...gatewayWarnings(next), ...withoutUser(next)].filter((line) => !known.includes(line)),
+      ...[...gatewayWarnings(next), ...metricsWarnings(next), ...withoutUser(next)].filter(
+        (line) => !known.includes(line),
+      ),
     ],
   };
 }
@@ -60,6 +62,14 @@ function gatewayWarnings({ tls, auth }: EtcdSpec): string[] {
     return [];
   return [
     `with etcd:auth.enabled, ${gateway} refuses client certificates that have a common name. Give such clients an entry in etcd:tls.clients with commonName: "", and a password`,
+  ];
+}
+
+/** The client port admits by a DNS name, which the metrics port then compares with the caller's address. */
+function metricsWarnings({ tls, monitoring }: EtcdSpec): string[] {
+  if (!tls?.client.allowedNames || !monitoring?.tls) return [];
+  return [
+    "with etcd:tls.client.allowedNames, the port of etcd:monitoring.tls refuses the metrics exporter's certificate. Remove one of the two keys. See docs/monitoring.md",
   ];
 }
 

@@ -24,7 +24,7 @@ export const DROP_STEP: PlanStep = {
 
 /** Note of a preview that cannot see the issuer's CA. */
 export const UNKNOWN_CA =
-  "whether the issuer's CA is new is not known until the update asks the issuer; if it is new, the members restart once more to trust it";
+  "whether the issuer's CA is new is not known until the update asks the issuer; if it is new, the members restart to trust it, and again to drop the old one";
 
 export function askStep({ kind, name }: { kind: string; name: string }): PlanStep {
   return { kind: "ask-issuer", effect: "none", text: `ask ${kind} ${name} for its CA` };

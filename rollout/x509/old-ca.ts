@@ -12,6 +12,6 @@ export function oldCaWarnings(leaves: string[], settled: string, now: number): s
   const [anchor] = anchorsOf(leaf, settled);
   const trusted = anchor ? inOneLine(anchor.subject) : "its key";
   return [
-    `certificates of the old CA still work after this change, because members keep trusting ${trusted}. To revoke them, see docs/tls.md, A stolen key`,
+    `certificates of the old CA still work after this change, because members keep trusting ${trusted}. To revoke them, see docs/security.md, A stolen key`,
   ];
 }

@@ -69,3 +69,10 @@ test("a move from tls.issuer warns of applications' renamed Secrets, and of the 
   expect(warnings({ issuerRef: { name: "a" }, peer })).toEqual([]);
   expect(warnings({ issuer: {}, peer: { membersOnly: false } })).toEqual([]);
 });
+
+test("allowed names together with metrics over TLS get a warning, once", () => {
+  const tls = { issuer: {}, client: { allowedNames: [] }, certificates: [{ alias: "metrics-exporter" }] };
+  const both = specOf(tls, { monitoring: { tls: true } });
+  expect(accessAfter(specOf(tls), both).warnings).toEqual([expect.stringContaining("refuses the metrics exporter")]);
+  expect(accessAfter(both, both).warnings).toEqual([]);
+});

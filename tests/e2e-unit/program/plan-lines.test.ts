@@ -73,7 +73,7 @@ test("reads the steps of a change of issuer", () => {
     "settle: restart etcd-0",
   ];
   const row = " ~  pulumi-nodejs:dynamic/etcd:Rollout etcd update; wait until every member serves its new certificates";
-  const prose = "    if it is new, the members restart once more to trust it";
+  const prose = "    if it is new, the members restart to trust it, and again to drop the old one";
   expect(planLines([row, prose, ...steps.map((step) => `    ${step}`)].join("\n"))).toEqual(steps);
 });
 

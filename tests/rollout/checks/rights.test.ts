@@ -59,7 +59,7 @@ const specs = [
   { workload: { kind: "StatefulSet" }, ...issuer("Issuer") },
   { workload: { kind: "PetSet" }, ...issuer("ClusterIssuer") },
   { tls: { issuer: {} } },
-  { tls: { ca: {} } },
+  { tls: { ca: {}, clients: [{ name: "a", restart: ["deployment/a", "statefulset/a", "daemonset/a"] }] } },
   { tls: { secrets: { server: "a", peer: "b", client: "c" } } },
   { networkPolicy: {}, monitoring: { podMonitor: {}, rules: {} }, backup: { schedule: "@daily", before: true } },
   { rollout: { replace: "etcd-1" } },

@@ -61,7 +61,9 @@ function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further:
   const fault = chainFault(certificate, `${ca}\n${further}`, terms);
   if (!fault) return ca;
   if (!fault.unknown)
-    throw new FatalError(`etcd would refuse certificates of ${label}: ${fault.why}. Renew or replace that certificate`);
+    throw new FatalError(
+      `etcd would refuse certificates of ${label}: ${fault.why}. Renew or replace that certificate, or correct the issuer's role or policy`,
+    );
   throw new FatalError(
     ca.includes("BEGIN CERTIFICATE")
       ? `certificates of ${label} chain neither to the CA that it returns nor to etcd:tls.trustedCAs`

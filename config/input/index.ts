@@ -19,4 +19,4 @@ export function schemas(): typeof all {
 export const hostsSchema: typeof all.hostsSchema = () => schemas().hostsSchema();
 export const jsonSchema: typeof all.jsonSchema = () => schemas().jsonSchema();
 export const schemaOf: typeof all.schemaOf = (...args) => schemas().schemaOf(...args);
-export { canonicalWorkload } from "./restart";
+export { canonicalWorkload } from "./workload-ref";

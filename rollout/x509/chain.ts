@@ -146,13 +146,13 @@ function notAsParent(
     return invalid(parent, "signs certificates, which its KeyUsage does not allow (keyCertSign is missing)");
   if (WEAK.includes(readProfile(child).signedWith))
     return invalid(child, "is signed with an algorithm that Go does not accept (MD5, SHA-1 or DSA)");
+  const key = unusableKey(parent.publicKey, "ca");
+  if (key) return invalid(parent, `has ${key}, whose signatures Go does not accept`);
   if (!hasSupportedSignature(child))
     return invalid(
       child,
       "has a signature that Go cannot verify (it needs SHA-256, SHA-384 or SHA-512, and for RSA-PSS a salt as long as the hash)",
     );
-  const key = unusableKey(parent.publicKey, "ca");
-  if (key) return invalid(parent, `has ${key}, whose signatures Go does not accept`);
   const wrong = notItself(parent, now);
   if (wrong) return invalid(parent, wrong);
   const { pathLength } = basicConstraints ?? {};

@@ -31,7 +31,8 @@ describe("an update is killed while it asks the issuer for its CA, and is revert
     const before = tlsSpec();
     const after = tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } });
     const scenario = await killed(before, after, "delete Certificate db-probe");
-    expect(probes(scenario)).toHaveLength(1);
+    // One for each of the three requests.
+    expect(new Set(probes(scenario)).size).toBe(3);
     const request = { spec: before, owner: OWNER, previous: before };
     const trust = await scenario.faults.run((ports) => previewTrust(ports, request));
     expect(trust).toMatchObject({ plan: [SWEEP, "ask Issuer ca-a for its CA"], unfinished: true });

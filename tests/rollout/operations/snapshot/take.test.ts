@@ -118,7 +118,7 @@ describe("clients have written on since an update was interrupted", () => {
   }
 
   test("a change of TLS takes another snapshot, as its preview says", async () => {
-    const { planned, recorded, before, after } = await interrupted(tlsSpec(3, saved), { change: 12, call: 0 });
+    const { planned, recorded, before, after } = await interrupted(tlsSpec(3, saved), { after: STEP });
     expect(planned).toContain(STEP);
     expect(recorded).toContain(STEP);
     expect([before, after]).toEqual([1, 2]);

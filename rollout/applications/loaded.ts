@@ -94,6 +94,8 @@ export function outdatedPods(
   changesCa: boolean,
 ): ApplicationPod[] {
   return pods.filter((pod) => {
+    // Its workload has not finished moving to the Secret of another source.
+    if (changesCa && files.leaves.some((file) => !pod.secrets.includes(file.spec.secretName))) return true;
     const stamp = stampOf(spec, pod.annotations);
     const startedAt = Math.min(...pod.starts);
     const lacksCa = changesCa || files.cas.every(({ validFrom }) => startedAt < Date.parse(validFrom));

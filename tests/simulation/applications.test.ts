@@ -142,3 +142,18 @@ test("a declared application can always connect, under faults", async () => {
   tally.write();
   if (details.failed) throw new Error(report("applications", details, [JSON.stringify(details.counterexample?.[0])]));
 }, 3_600_000);
+
+test("the end of a pause waits for pods that still mount the Secret of the old source", async () => {
+  const story = await ClientStory.begin({
+    change: "tls.ca to tls.issuer",
+    shapes: ["StatefulSet"],
+    replicas: 3,
+    pods: 2,
+    durations: [0, 27, 5],
+    faults: [
+      { kind: "application-crash", after: "update 1", choice: 0 },
+      { kind: "application-unready", after: Array(3).fill("apply StatefulSet db"), ms: 160, choice: 23 },
+    ],
+  });
+  expect((await story.live()).invariants.broken).toEqual([]);
+});

@@ -108,7 +108,7 @@ describe("an issuer that signs a throwaway certificate", () => {
   test("is refused with the reason if etcd would refuse its CA", async () => {
     const old = Authority.root("old", { notAfter: new Date("2021-01-01") });
     expect(await learn({ certificate: old.issue("leaf").certificate, ca: old.certificate })).toMatch(
-      /^etcd would refuse certificates of Issuer ca-a: CN=old .* expired on Jan {2}1 .*\. Renew or replace that certificate$/,
+      /^etcd would refuse certificates of Issuer ca-a: CN=old .* expired on Jan {2}1 .*\. Renew or replace that certificate, or correct the issuer's role or policy$/,
     );
   });
 

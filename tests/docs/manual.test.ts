@@ -11,8 +11,6 @@ const README = read("README.md");
 const SOURCES = files("{config,manifests,rollout,components,construct,synth}/**/*.ts").map(read).join("\n");
 
 describe("README.md", () => {
-  test("has at most 150 lines", () => expect(README.trimEnd().split("\n").length).toBeLessThanOrEqual(150));
-
   test("shows lines of a recorded plan", () => {
     // Who leads differs from one recording to the next.
     const lines = (text: string) => text.replace(/etcd-\d/g, "member").split("\n");

@@ -3,6 +3,9 @@ const QuickGlobals = require("./quick-globals");
 /** Jest's default timeout. */
 const LIMIT_MS = 5000;
 
+/** Before 22.19, Node measures only the whole process, which includes the threads of its garbage collector. */
+const USAGE = process.threadCpuUsage ? "threadCpuUsage" : "cpuUsage";
+
 /**
  * For tests that get only the processor time that others leave, and may wait minutes for it: the default timeout counts
  * the time that a test computes. Like Jest's own, it is a timer. Give Jest a long `--testTimeout` for a test that hangs.
@@ -11,9 +14,9 @@ module.exports = class ProcessorLimit extends QuickGlobals {
   handleTestEvent({ name, test }) {
     if (name === "test_done") clearInterval(this.timer);
     if (name !== "test_fn_start" || test.timeout !== undefined) return;
-    const before = process.threadCpuUsage();
+    const before = process[USAGE]();
     this.timer = setInterval(() => {
-      const { user, system } = process.threadCpuUsage(before);
+      const { user, system } = process[USAGE](before);
       if (user + system <= LIMIT_MS * 1000) return;
       test.errors.push(new Error(`the test computed for more than ${LIMIT_MS} ms`));
       clearInterval(this.timer);

@@ -154,7 +154,7 @@ export async function unpack(folder: string, names: string[], user: string): Pro
   if (!onPath("apt-get") || !onPath("dpkg-deb")) {
     throw new UserError(
       `apt-get and dpkg-deb are missing: ${user} needs ${names.slice(0, 3).join(", ")} from Debian. ` +
-        "Use a Debian 12 machine, or another cluster for the end-to-end suite: set KUBECONFIG",
+        "Use a Debian 12 machine, or run `npm test`, which needs only Node",
     );
   }
   const archives = join(folder, "archives");

@@ -6,7 +6,8 @@ jest.useFakeTimers();
 function errorsAfter(ms, timeout?: number) {
   const environment = Object.create(ProcessorLimit.prototype);
   const test = { errors: [], timeout };
-  jest.spyOn(process, "threadCpuUsage").mockReturnValue({ user: ms * 1000, system: 0 });
+  const usage = process.threadCpuUsage ? "threadCpuUsage" : "cpuUsage";
+  jest.spyOn(process, usage).mockReturnValue({ user: ms * 1000, system: 0 });
   environment.handleTestEvent({ name: "test_fn_start", test });
   jest.advanceTimersByTime(60_000);
   environment.handleTestEvent({ name: "test_done", test });

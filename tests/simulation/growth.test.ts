@@ -2,7 +2,7 @@ import { Failure } from "../../rollout/ports";
 import "../world/quick";
 import type { EtcdSpec } from "../../config";
 import { Cluster, observe } from "../../rollout/cluster";
-import { type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import { EngineKilled, type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
 import { QUICK_STRIDE } from "../world/killed";
 import { override } from "../world/override";
 import { searchVolumes } from "../world/search";
@@ -86,7 +86,7 @@ test("a new member without a vote does not count while no member answers", async
   const scenario = await Scenario.settled(tlsSpec());
   const spec = withVolumes(tlsSpec(5), "16Gi");
   scenario.disturb([{ kind: "kill-before", at: "promote" }]);
-  await expect(scenario.once(spec)).rejects.toThrow();
+  await expect(scenario.once(spec)).rejects.toThrow(EngineKilled);
   const { size } = await scenario.faults.run((ports) => {
     const etcd = override(ports.etcd, { memberList: () => Promise.reject(new Failure("no-answer", "no leader")) });
     return observe(new Cluster({ ...ports, etcd }, spec));

@@ -50,7 +50,7 @@ describeWithEtcd("a member", () => {
     await eventually(async () => expect(await health(ca, client)).toBe(200));
 
     install({ ...client, key: `\uFEFF${client.key}` });
-    await expect(health(ca, client)).rejects.toThrow();
+    await expect(health(ca, client)).rejects.toThrow("alert internal error");
 
     const explicit = { ...reversed, key: openssl("ec -in key -param_enc explicit", ec).toString() };
     const pkcs1 = { ...own[0]!, key: openssl("pkey -in key -traditional", own[0]).toString() };

@@ -158,7 +158,7 @@ test.each([
 ])("a move whose member has not started is reverted with %s", async (_, first, back) => {
   const scenario = await settled(inClass(first));
   scenario.disturb([{ kind: "kill-after", at: "addLearner" }]);
-  await expect(scenario.once(inClass("fast"))).rejects.toThrow();
+  await expect(scenario.once(inClass("fast"))).rejects.toThrow(EngineKilled);
   const { planned, recorded } = await scenario.once(back);
   expect(planned).toEqual([
     "replace: delete the volume of db-1",

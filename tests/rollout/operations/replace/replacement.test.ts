@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../../config";
 import { previewRollout } from "../../../../rollout";
 import { replacementSteps, replacementStepText } from "../../../../rollout/operations/replace/replacement-steps";
-import { OWNER, plainSpec, Scenario } from "../../../world";
+import { EngineKilled, OWNER, plainSpec, Scenario } from "../../../world";
 
 const asking = (replace: string, more: Record<string, unknown> = {}, replicas = 3) =>
   plainSpec(replicas, { ...more, rollout: { stepTimeout: "60s", replace } });
@@ -88,7 +88,7 @@ test("a cluster that is created with a value replaces nobody", async () => {
 test("a replacement that was called off before the removal leaves nothing behind", async () => {
   const scenario = await Scenario.settled(running(5));
   scenario.disturb([{ kind: "kill-before", at: "removeMember" }]);
-  await expect(scenario.once(asking("db-4", {}, 5))).rejects.toThrow();
+  await expect(scenario.once(asking("db-4", {}, 5))).rejects.toThrow(EngineKilled);
   const { id } = scenario.world.raft.members[4]!;
   expect((await scenario.once(running(5))).recorded).toEqual([]);
   expect(scenario.world.raft.members[4]?.id).toBe(id);

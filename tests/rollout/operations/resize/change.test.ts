@@ -1,5 +1,5 @@
 import { carryOut, previewRollout } from "../../../../rollout";
-import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../world";
+import { EngineKilled, OWNER, plainSpec, Scenario, tlsSpec } from "../../../world";
 
 const spec = (replicas: number) => plainSpec(replicas, { rollout: { stepTimeout: "60s" } });
 
@@ -68,7 +68,7 @@ test("while a member joins, another one without data stays out", async () => {
   const scenario = await Scenario.settled(spec(3));
   const { world } = scenario;
   scenario.disturb([{ kind: "kill-after", at: "apply StatefulSet db" }]);
-  await expect(scenario.once(spec(4))).rejects.toThrow();
+  await expect(scenario.once(spec(4))).rejects.toThrow(EngineKilled);
   world.loseVolume(world.pods[1]!);
   world.timeline.advance(20_000);
   expect(world.pods[1]?.trouble).toContain(`couldn't find local name "db-1"`);

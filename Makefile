@@ -102,12 +102,11 @@ env: ## Print the environment variables for the local cluster, for eval.
 build: node_modules/.installed ## Compile the package.
 	@npm run --silent build
 
-architecture: node_modules/.installed ## Draw the rooms of the code into docs/internals/architecture.md.
+architecture: node_modules/.installed ## Update the diagram of modules in docs/internals/architecture.md.
 	@node tools/architecture.ts
 
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.
 	node dist/config/generate/write.js .
-	@UPDATE_DOCS=1 npm run --silent test -- tests/docs/effects.test.ts
 
 docs: build ## Run the end-to-end tests of `make test`, and update the previews and the report in docs/.
 	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts e2e

@@ -4,8 +4,7 @@ import { describe } from "./args-types";
 const HEADER = `# All config keys
 
 This table is made from [config/schema.json](../../config/schema.json) by \`make schema\`.
-[Configuration](../configuration.md) explains how the keys fit together; [What each config key changes](effects.md) has the
-fields of the Kubernetes objects.
+[Configuration](../configuration.md) explains how the keys fit together.
 
 | key | meaning |
 |---|---|

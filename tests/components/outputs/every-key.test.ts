@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdHosts } from "../../../components";
 import { isDeciding, parseHosts } from "../../../config";
 import { schemaOf, schemas } from "../../../config/input";
-import { valueKeys } from "../../docs/effects/table";
+import { valueKeys } from "../../docs/effects/keys";
 import { CA_A } from "../../manifests/pem";
 import { CLUSTERS, HOSTS } from "./samples";
 

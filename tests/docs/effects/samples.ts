@@ -9,9 +9,6 @@ export interface Sample {
   base?: Config;
 }
 
-/** A key that changes no object: what it does instead, and the test that shows it. */
-export type Steering = [does: string, test: string];
-
 const issuerRef = { name: "ca" };
 const server = { alias: "server" };
 
@@ -227,90 +224,18 @@ export const SAMPLES: Record<string, Sample> = {
   "rollout.restart": { value: "2026-01-01" },
 };
 
-const COPIED = "`pulumi up` copies this Secret into the one that members mount";
-const GIVEN = "tests/rollout/sources/given-secrets.test.ts";
-const USERS = "tests/simulation/users.test.ts";
-const CLAIMS = "tests/rollout/data/claim-metadata.test.ts";
-const TRUSTED = "`pulumi up` reads the CAs from there, and adds them to the trust bundle";
-
-/** Keys that change no object. */
-export const STEERING: Record<string, Steering> = {
-  "tls.secrets.server": [COPIED, GIVEN],
-  "tls.secrets.peer": [COPIED, GIVEN],
-  "tls.secrets.client": [COPIED, GIVEN],
-  "tls.secrets.metrics-exporter": [COPIED, GIVEN],
-  "tls.clients[].restart": [
-    "these workloads restart when they need new files",
-    "tests/simulation/applications.test.ts",
-  ],
-  "tls.clients[].reloads": ["the preview does not warn of a new CA", "tests/rollout/update/lockout.test.ts"],
-  "tls.pauseCAChange": ["a change of the CA stops while both CAs are trusted", "tests/simulation/applications.test.ts"],
-  "tls.trustBundle.labels": ["the trust bundle gets these labels", "tests/manifests/added-metadata.test.ts"],
-  "tls.trustBundle.annotations": ["the trust bundle gets these annotations", "tests/manifests/added-metadata.test.ts"],
-  "tls.rotate": ["every certificate is reissued once", "tests/rollout/sources/reissue.test.ts"],
-  "tls.trustedCAs[].configMap.name": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],
-  "tls.trustedCAs[].configMap.key": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],
-  "tls.trustedCAs[].secret.name": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],
-  "tls.trustedCAs[].secret.key": [TRUSTED, "tests/rollout/sources/issuer-ca.test.ts"],
-  "auth.secretName": ["calls to the members use this user", "tests/rollout/checks/authentication.test.ts"],
-  "auth.enabled": ["the update turns etcd's authentication on or off", USERS],
-  "auth.users[].name": ["etcd gets this user, with a role of the same name", USERS],
-  "auth.users[].secretName": ["the user gets the password in this Secret", USERS],
-  "auth.users[].permissions[].prefix": ["the user may use these keys", USERS],
-  "auth.users[].permissions[].key": ["the user may use this key", USERS],
-  "auth.users[].permissions[].access": ["what the user may do with the keys", USERS],
-  "maintenance.defragment": [
-    "the history is compacted, and every member is defragmented once",
-    "tests/rollout/operations/defragment/maintenance.test.ts",
-  ],
-  "maintenance.defragmentAbove.freePercent": [
-    "every update defragments the members with more free space",
-    "tests/rollout/operations/defragment/threshold.test.ts",
-  ],
-  "maintenance.defragmentAbove.minSize": [
-    "smaller databases are left alone",
-    "tests/rollout/operations/defragment/threshold.test.ts",
-  ],
-  "maintenance.keepRevisions": [
-    "decides how much history `maintenance.defragment` keeps",
-    "tests/rollout/operations/defragment/maintenance.test.ts",
-  ],
-  "backup.before": ["some updates take a snapshot first", "tests/rollout/operations/snapshot/take.test.ts"],
-  "backup.restore.snapshot": ["the cluster gets the data of this snapshot", "tests/simulation/restore.test.ts"],
-  "backup.restore.discard": ["a snapshot is restored although no member answers", "tests/simulation/restore.test.ts"],
-  ...Object.fromEntries(
-    [
-      "claim",
-      "image",
-      "s3.bucket",
-      "s3.prefix",
-      "s3.endpoint",
-      "s3.region",
-      "s3.secretName",
-      "s3.serviceAccountName",
-      "s3.provider",
-      ...["path", "secretName", "serviceAccountName"].map((key) => `remote.${key}`),
-      ...CA_KEYS.flatMap((key) => [`s3.ca.${key}`, `remote.ca.${key}`]),
-    ].map((key) => [
-      `backup.restore.from.${key}`,
-      ["the pod that reads the snapshot", "tests/manifests/restore.test.ts"],
-    ]),
-  ),
-  protect: ["Pulumi refuses to delete the workload", "tests/components/etcd-cluster.test.ts"],
-  adopt: ["the update takes the cluster over", "tests/rollout/checks/ownership.test.ts"],
-  "migrate.statefulSet": ["the members of a new cluster join its etcd", "tests/simulation/migration.test.ts"],
-  "migrate.removeOld": ["the members of that StatefulSet leave", "tests/simulation/migration.test.ts"],
-  "rollout.stepTimeout": ["limits each step of an update", "tests/rollout/checks/prerequisites.test.ts"],
-  "rollout.issueTimeout": ["limits the wait for a certificate", "tests/rollout/certificates/issued.test.ts"],
-  "rollout.lockTimeout": ["limits the wait for another update", "tests/rollout/cluster/lease.test.ts"],
-  "rollout.replace": [
-    "this member gets a new volume, and joins again",
-    "tests/rollout/operations/replace/replacement.test.ts",
-  ],
-  "storage.labels": ["the members' PersistentVolumeClaims get these labels", CLAIMS],
-  "storage.annotations": ["the members' PersistentVolumeClaims get these annotations", CLAIMS],
-  "rollout.recover": ["the cluster continues with the data of this member", "tests/simulation/recovery.test.ts"],
-};
+/** Keys and sections that change no rendered object, but steer what an update does. */
+export const STEERING: RegExp[] = [
+  /^(protect|adopt)$/,
+  /^(maintenance|migrate)\./,
+  /^auth\.(secretName|enabled|users)/,
+  /^backup\.(before|restore)/,
+  /^rollout\.(\w+Timeout|replace|recover)$/,
+  /^storage\.(labels|annotations)$/,
+  /^tls\.(secrets|pauseCAChange|rotate|trustBundle)/,
+  /^tls\.clients\[\]\.(restart|reloads)$/,
+  /^tls\.trustedCAs\[\]\.(configMap|secret)\./,
+];
 
 /** The config without the key, and with its sample. */
 export function configsFor(key: string): { without: Config; with: Config } {

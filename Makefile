@@ -69,7 +69,7 @@ test-applications: build ## Applications that read their certificates once, whil
 test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.
 	@node tools/test.ts monitoring
 
-simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; repeat files with FILE="tests/simulation/NAME.test.ts ...".
+simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; in pieces with FILE="PATH-PREFIX ...".
 	@node tools/simulate.ts $(FILE)
 
 test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.

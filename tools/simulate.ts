@@ -1,13 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { CoverageSummary } from "istanbul-lib-coverage";
 import { cachedFolder, hash } from "./cache.ts";
 import { repository } from "./cluster/clone.ts";
 import { measuredCommit } from "./commit.ts";
 import { elapsed, report } from "./progress.ts";
-import { type Run, SimulationResults } from "./simulation-results.ts";
+import { SimulationResults } from "./simulation-results.ts";
 import { testEnvironment } from "./test-environment.ts";
 import { ensureTools } from "./tools.ts";
 
@@ -18,44 +18,45 @@ const LEAST_BRANCHES = 95;
 const SCHEDULES = 1800;
 
 /** What a search has counted; see tests/world/tally.ts. */
-interface Counts {
-  [count: string]: number | Record<string, number>;
-}
+type Count = "schedules" | "updates" | "checks" | "evictions" | "kills" | "faults" | "refusals";
 
 type Branches = CoverageSummary["branches"];
 
 const HOSTS = /tests\/rollout\/adapters\/hosts\//;
 const WORLD = /tests\/(simulation\/|rollout\/(?!adapters)|components\/(border|instances)\.test|synth\/walk\.test)/;
 
-/** `node tools/simulate.ts [FILE...]`: repeats these test files, and keeps the other results of the last search. */
+const all = globSync("tests/**/*.test.ts", { cwd: repository }).filter((file) => HOSTS.test(file) || WORLD.test(file));
+
+/** `node tools/simulate.ts [PREFIX...]`: runs the test files whose paths begin so, and keeps the results of the others. */
 const named = process.argv.slice(2);
-const results = new SimulationResults(cachedFolder("simulation", hash(repository)), repository);
-if (named.length === 0) results.clear();
-else if (results.runs.length < 2) {
-  report("there is no complete search to add to: run make simulate without FILE");
+const unknown = named.find((prefix) => !all.some((file) => file.startsWith(prefix)));
+if (unknown) {
+  report(`FILE: the path of no test file of the simulation begins with "${unknown}"`);
   process.exit(1);
 }
+const chosen = all.filter((file) => named.length === 0 || named.some((prefix) => file.startsWith(prefix)));
+const results = new SimulationResults(cachedFolder("simulation", hash(repository)), repository);
+if (named.length === 0 || results.runs.length === 0) results.clear();
 const { ROLLOUT_SEED = String(randomInt(2 ** 31)) } = process.env;
 report(`simulation: ROLLOUT_SEED=${ROLLOUT_SEED}`);
 const started = Date.now();
 await runTests();
 const { failed } = results;
 report(`simulation: ${failed.length === 0 ? "passed" : "FAILED"} (${elapsed(started)})`);
-if (failed.length === 0) {
-  const coverage = readCoverage();
-  const counts = readCounts();
-  writeFileSync(join(repository, "docs/reports/simulation.md"), document(counts, coverage));
-  const { pct } = coverage.total;
-  report(
-    `${counts.schedules} schedules, ${counts.checks} checks, ${pct} % of the branches; see docs/reports/simulation.md`,
-  );
-  if (pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
-  process.exitCode = pct < LEAST_BRANCHES ? 1 : 0;
-} else {
+const left = all.filter((file) => !results.hasRun(file));
+if (failed.length > 0) {
   report(
     `after the fix: ROLLOUT_SEED=${ROLLOUT_SEED} make simulate FILE="${failed.join(" ")}", and add the files that the fix may affect`,
   );
   process.exitCode = 1;
+} else if (left.length > 0) {
+  report(`the report needs ${left.length} more files: make simulate FILE="${left.join(" ")}"`);
+} else {
+  const { branches } = results.coverage().getCoverageSummary();
+  writeFileSync(join(repository, "docs/reports/simulation.md"), document(branches));
+  report(`${total("schedules")} schedules, ${branches.pct} % of the branches; see docs/reports/simulation.md`);
+  if (branches.pct < LEAST_BRANCHES) report(`of the branches at least ${LEAST_BRANCHES} % must be covered`);
+  process.exitCode = branches.pct < LEAST_BRANCHES ? 1 : 0;
 }
 
 /**
@@ -70,9 +71,8 @@ async function runTests(): Promise<void> {
 }
 
 function jest(part: RegExp, ...options: string[]): void {
-  const files = named.filter((file) => part.test(file));
-  if (named.length > 0 && files.length === 0) return;
-  const patterns = (files.length > 0 ? files : [part.source]).map((pattern) => `--testPathPatterns=${pattern}`);
+  const patterns = chosen.filter((file) => part.test(file)).map((file) => `--testPathPatterns=${file}`);
+  if (patterns.length === 0) return;
   const args = [...options, ...patterns, "--json", `--outputFile=${join(results.next, "result.json")}`];
   const commit = measuredCommit(repository);
   const node = ["--experimental-vm-modules", "--no-warnings=ExperimentalWarning", "node_modules/jest/bin/jest.js"];
@@ -88,130 +88,50 @@ function jest(part: RegExp, ...options: string[]): void {
   results.add({ commit });
 }
 
-/** What the parts go through together. */
-function readCoverage(): { total: Branches; files: [string, Branches][] } {
-  const map = results.coverage();
-  const files = map
-    .files()
-    .map((file): [string, Branches] => [
-      relative(join(repository, "rollout"), file),
-      map.fileCoverageFor(file).toSummary().branches,
-    ]);
-  return {
-    total: map.getCoverageSummary().branches,
-    files: files.filter(([, { total }]) => total > 0).sort(([a], [b]) => (a < b ? -1 : 1)),
-  };
+/** The sum over all searches. */
+function total(count: Count): string {
+  return readdirSync(results.tally)
+    .map((file): number => JSON.parse(readFileSync(join(results.tally, file), "utf8"))[count])
+    .reduce((a, b) => a + b, 0)
+    .toLocaleString("en-US");
 }
 
-function readCounts(): Counts {
-  const parts = readdirSync(results.tally).map((file) => JSON.parse(readFileSync(join(results.tally, file), "utf8")));
-  return parts.reduce(sum, {} as Counts);
-}
-
-function sum(a: Counts, b: Counts): Counts {
-  const out: Counts = { ...a };
-  for (const [name, value] of Object.entries(b)) {
-    const before = out[name];
-    out[name] =
-      typeof value === "number"
-        ? ((before as number | undefined) ?? 0) + value
-        : (sum((before as Counts) ?? {}, value) as Record<string, number>);
-  }
-  return out;
-}
-
-function document(counts: Counts, { total, files }: ReturnType<typeof readCoverage>): string {
-  const number = (name: string) => thousands(counts[name] as number);
-  const group = (name: string) => counts[name] as Record<string, number>;
+function document({ pct }: Branches): string {
+  const commits = [...new Set(results.runs.map(({ commit }) => commit))];
   return `# Simulation
 
-The dynamic providers and the engine run in virtual time while things go wrong. Made by \`make simulate\`;
-\`make test-unit\` runs a part of the schedules, and kills the longer operations at only some of their steps.
+\`make simulate\` runs the real providers and engine in virtual time, under random schedules of faults. Updates are killed, pods
+and volumes are lost, answers go missing, and issuers fail. Kubernetes, cert-manager, etcd, the hosts with their scripts, and
+Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/world\`. \`make test\` runs a smaller sample.
 
-[Stand-ins](../reference/support.md#stand-ins): Kubernetes, cert-manager, etcd, hosts and Pulumi are our own models (\`tests/world\`).
+These figures are from ${commits.length > 1 ? "the commits" : "commit"} ${commits.join(", ")}.
 
-${codeOf(results.runs)}
+| what | how many |
+| --- | ---: |
+| schedules | ${total("schedules")} |
+| updates | ${total("updates")} |
+| updates that were killed | ${total("kills")} |
+| updates that the preview refused | ${total("refusals")} |
+| injected faults | ${total("faults")} |
+| restarts of members | ${total("evictions")} |
+| checks of the invariants | ${total("checks")} |
 
-${table(
-  ["what", "how many"],
-  [
-    ["schedules", number("schedules")],
-    ["updates that ran in them", number("updates")],
-    ["calls of the engine to Kubernetes, hosts and etcd", number("calls")],
-    ["checks of the invariants, one after every call and every 200 ms of virtual time", number("checks")],
-    ["members restarted by the engine", number("evictions")],
-    ["updates killed", number("kills")],
-    ["updates refused in preview", number("refusals")],
-    ["schedules with a learner among the members", number("learners")],
-  ],
-)}
+No schedule broke an invariant, and each ended in the state that was asked for last. The invariants are checked after every call
+and every 200 ms.
 
-No schedule broke a promise: one that does fails the run, which then prints how to replay it and writes no report.
-\`tests/simulation/regressions.ts\` has fixed schedules. That each check can fail is tested in \`checks-can-fail.test.ts\`.
+Together with the unit tests and the tests of hosts, the run covered ${pct} % of the branches of \`rollout/\` without its
+adapters. It must cover ${LEAST_BRANCHES} %.${pct < LEAST_BRANCHES ? " **FAILED**" : ""}
 
-## Stories about data
+## Restores and lost data
 
-\`tests/simulation/data.test.ts\` draws up to seven updates in a row: restore, recover, replace, scaling and defragment, also
-during a migration, with right and wrong values, reverted commits and copied configs. Volumes are lost or damaged, snapshots
-damaged, the state lost, the workload deleted and updates killed, and the CronJob fires at any moment. The promises are judged
-from volumes, snapshots and messages, not from the ledger:
+Some schedules chain up to seven restores, recoveries, replacements and other updates, with wrong values, reverted commits and
+damaged snapshots among them. They also check these rules:
 
-- The newest good copy of the data is never deleted, unless the config says \`discard\`. Exceptions: writes between the safety
-  snapshot and the stop in one update, and the copy in a trial for which no member has stopped.
-- A destructive value never runs twice, and never after an update has passed over it.
-- Revisions never go back.
-- The plan is the record, apart from who leads and who restores a Certificate.
-- Following the messages and [recovery.md](../recovery.md) ends in a healthy cluster without leftovers.
+- The newest good copy of the data is never deleted, unless the config says \`discard\`. This excludes writes between the safety
+  snapshot and the shutdown, and a test restore for which no member has stopped.
+- A destructive request never runs twice, and revisions never go back.
+- Following the messages and [the runbook](../recovery.md) ends in a healthy cluster.
 
-Not drawn: more than four members, retention by age, and accidents during a migration.
-\`data-checks-can-fail.test.ts\` breaks the first three promises on purpose.
-
-## Hosts
-
-The search on hosts also draws lost disks, hosts that come and go, recoveries and restores. There must never be two
-clusters, and the data is judged as above. The scripts on the hosts are not run: each is a command of the model.
-
-## How the schedules ended
-
-Each of them in the state that was asked for last, with nothing left to do: otherwise a promise is broken.
-
-${table(["ending", "schedules"], rows(group("endings")))}
-
-## What was changed
-
-${table(["change", "schedules"], rows(group("changes")))}
-
-## What went wrong
-
-${table(["fault", "times"], rows(group("faults")))}
-
-## Branches of the planner and the engine
-
-${total.covered} of ${total.total} branches of \`rollout/\` without its adapters are covered by the engine's unit tests, the simulation and the tests of hosts: ${total.pct} %. At least ${LEAST_BRANCHES} % must be.${total.pct < LEAST_BRANCHES ? " **FAILED**" : ""}
-
-${table(
-  ["file", "branches", "covered"],
-  files.map(([file, { total: all, pct }]) => [file, String(all), `${pct} %`]),
-)}
+These schedules do not include more than four members, retention by age, or accidents during a migration.
 `;
-}
-
-function codeOf(runs: Run[]): string {
-  const [first, last] = [runs[0]?.commit, runs.at(-1)?.commit];
-  return first === last ? `Code: ${first}.` : `Code: ${first}; for files that were repeated, commits up to ${last}.`;
-}
-
-function rows(counts: Record<string, number>): string[][] {
-  return Object.entries(counts)
-    .sort(([, a], [, b]) => b - a)
-    .map(([name, times]) => [name, thousands(times)]);
-}
-
-function table(head: string[], lines: string[][]): string {
-  const row = (cells: string[]) => `| ${cells.join(" | ")} |`;
-  return [row(head), row(head.map((_, index) => (index === 0 ? "---" : "---:"))), ...lines.map(row)].join("\n");
-}
-
-function thousands(value: number): string {
-  return value.toLocaleString("en-US");
 }

@@ -9,19 +9,20 @@ export interface Run {
 
 interface State {
   runs: Run[];
-  failed: string[];
+  /** The status of each test file in its last run. */
+  statuses: Record<string, string>;
 }
 
 interface JestResult {
   testResults: { name: string; status: string }[];
 }
 
-/** What the last long search has found. It takes an hour, so a file that has failed can be repeated alone. */
+/** What the last long search has found. It takes an hour, so its files can run in pieces, and be repeated. */
 export class SimulationResults {
   readonly tally: string;
   readonly #folder: string;
   readonly #repository: string;
-  #state: State = { runs: [], failed: [] };
+  #state: State = { runs: [], statuses: {} };
 
   constructor(folder: string, repository: string) {
     this.#folder = folder;
@@ -36,7 +37,12 @@ export class SimulationResults {
 
   /** The test files whose last run has failed. */
   get failed(): string[] {
-    return this.#state.failed;
+    const { statuses } = this.#state;
+    return Object.keys(statuses).filter((file) => statuses[file] === "failed");
+  }
+
+  hasRun(file: string): boolean {
+    return file in this.#state.statuses;
   }
 
   /** Where the next run writes `result.json` and its coverage. */
@@ -47,19 +53,14 @@ export class SimulationResults {
   clear(): void {
     rmSync(this.#folder, { recursive: true, force: true });
     mkdirSync(this.#folder, { recursive: true });
-    this.#state = { runs: [], failed: [] };
+    this.#state = { runs: [], statuses: {} };
   }
 
   /** Throws if the run was interrupted, and has no result. */
   add(run: Run): void {
     const { testResults }: JestResult = JSON.parse(readFileSync(join(this.next, "result.json"), "utf8"));
-    const failed = new Set(this.failed);
-    for (const { name, status } of testResults) {
-      const file = relative(this.#repository, name);
-      if (status === "failed") failed.add(file);
-      else failed.delete(file);
-    }
-    this.#state = { runs: [...this.runs, run], failed: [...failed] };
+    for (const { name, status } of testResults) this.#state.statuses[relative(this.#repository, name)] = status;
+    this.#state.runs.push(run);
     writeFileSync(this.#file, JSON.stringify(this.#state));
   }
 

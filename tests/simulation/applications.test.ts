@@ -135,7 +135,7 @@ test("a declared application can always connect, under faults", async () => {
   const tally = new Tally("applications");
   const property = fc.asyncProperty(clientSchedule, async (drawn) => {
     const story = await (await ClientStory.begin(drawn)).live();
-    tally.add(story, { change: `applications: ${drawn.change}`, replicas: story.world.replicas });
+    tally.add(story);
     story.verify();
   });
   const details = await fc.check(property, searchParameters(40));

@@ -8,8 +8,7 @@ test("whatever people ask for and whatever breaks, no update destroys data, and 
   const tally = new Tally("data");
   const property = fc.asyncProperty(story, async (drawn) => {
     const { scenario } = await liveStory(drawn);
-    scenario.ending = scenario.failures.length > 0 ? "run again" : "at once";
-    tally.add(scenario, { change: "a story about data", replicas: drawn.replicas });
+    tally.add(scenario);
   });
   const details = await fc.check(property, searchParameters(120));
   tally.write();

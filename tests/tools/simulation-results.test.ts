@@ -32,6 +32,12 @@ test("a file has failed until it passes itself", () => {
   expect(run({ a: "passed", c: "failed" }).failed).toEqual(["b", "c"]);
 });
 
+test("the pieces of a search add up", () => {
+  run({ a: "passed" });
+  const results = run({ b: "failed" });
+  expect(["a", "b", "c"].filter((file) => results.hasRun(file))).toEqual(["a", "b"]);
+});
+
 test("earlier runs cover only the source files that are as they were", () => {
   run({}, { ...covered("/same.ts", 1, [1, 0]), ...covered("/changed.ts", 1, [1, 1]) });
   const map = run({}, { ...covered("/same.ts", 1, [0, 1]), ...covered("/changed.ts", 2, [0, 1]) }).coverage();

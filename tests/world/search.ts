@@ -44,7 +44,7 @@ export async function searchVolumes(
 /** One schedule, counted and verified. */
 export async function liveThrough(drawn: Schedule, tally: Tally): Promise<Scenario> {
   const scenario = await live(drawn);
-  tally.add(scenario, drawn);
+  tally.add(scenario);
   scenario.verify();
   return scenario;
 }

@@ -20,6 +20,6 @@ export async function searchOnHosts(): Promise<void> {
 /** One schedule, counted and verified. */
 export async function liveThroughOnHosts(drawn: HostSchedule, tally?: Tally): Promise<void> {
   const scenario = await liveOnHosts(drawn);
-  tally?.add(scenario, { ...drawn, change: `on hosts: ${drawn.change}` });
+  tally?.add(scenario);
   scenario.verify();
 }

@@ -1,17 +1,55 @@
+const { availableParallelism } = require("node:os");
+const common = require("./tests/jest-common");
+
+/**
+ * Patterns for paths below tests/. A file belongs to the first project that matches it. `npm test` runs `unit`, and
+ * tools/test.ts gives the others what they need. tests/e2e and tests/host-faults have configs of their own.
+ */
+const PROJECTS = {
+  // Machines whose process 1 is systemd, and a kube-apiserver on them.
+  systemd: ["systemd/"],
+  apiserver: ["apiserver/"],
+  // A real Prometheus.
+  monitoring: ["monitoring/"],
+  // SSH servers, and members as processes.
+  "hosts-full": ["rollout/adapters/hosts/.*-full\\.test"],
+  hosts: ["rollout/adapters/hosts/"],
+  // Real etcd and sockets. Some measure time, so they run one by one.
+  adapters: ["rollout/adapters/"],
+  // Downloads the sources of all tools.
+  fetch: ["tools/empty-machine"],
+  // Linux, or programs such as OpenSSL, etcd, rclone and systemd-analyze.
+  programs: [
+    "components/outage",
+    "config/pem/",
+    "e2e-unit/",
+    "examples/application",
+    "manifests/(backup|hosts|rclone)\\.test",
+    "rollout/x509/temporary-ca",
+    "tools/test-run",
+  ],
+  // The rest needs only Node.
+  simulation: ["simulation/"],
+  slow: [
+    "components/outputs/every-key",
+    "rollout/checks/replacement",
+    "rollout/members/links",
+    "rollout/requests/(annotations|ledger)",
+    "rollout/update/(clock|failed-reads|hiccups|out-of-time)",
+  ],
+  unit: [""],
+};
+
+// Jest does not escape <rootDir> in a pattern, and a clone may be in "pulumi-etcd (1)".
+const tests = `${__dirname.replace(/[$()*+.?[\]^{|}]/g, "\\$&")}/tests/`;
+const patterns = Object.values(PROJECTS);
+
 /** @type {import("jest").Config} */
 module.exports = {
-  testMatch: ["<rootDir>/tests/**/*.test.ts"],
-  testPathIgnorePatterns: ["<rootDir>/tests/e2e/", "/node_modules/"],
-  testEnvironment: "<rootDir>/tests/quick-globals.js",
-  setupFiles: ["<rootDir>/tests/same-examples.js"],
-  modulePathIgnorePatterns: ["<rootDir>/dist/"],
-  // Examples import the package by its name.
-  moduleNameMapper: { "^pulumi-etcd$": "<rootDir>/components", "^pulumi-etcd/cdk8s$": "<rootDir>/construct" },
-  transform: {
-    "^.+\\.ts$": [
-      "@swc/jest",
-      { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } },
-    ],
-  },
-  snapshotFormat: { escapeString: false, printBasicPrototype: false },
+  // Jest would leave one of two cores idle.
+  maxWorkers: Math.min(availableParallelism(), 8),
+  projects: Object.keys(PROJECTS).map((displayName, index) => {
+    const others = ["e2e/", "host-faults/", ...patterns.slice(0, index).flat(), `(?!${patterns[index].join("|")})`];
+    return { ...common, displayName, testPathIgnorePatterns: others.map((path) => tests + path) };
+  }),
 };

@@ -80,61 +80,37 @@ async function jest(
   return tally;
 }
 
-/** Tests with SSH servers and members as processes. */
-const HOSTS = "/tests/rollout/adapters/hosts/";
-
-/** Tests on machines whose process 1 is systemd. */
-const SYSTEMD = "/tests/systemd/";
-
-/** A kube-apiserver on such machines. */
-const APISERVER = "/tests/apiserver/";
-
-/** Tests with a real Prometheus, whose build takes minutes. */
-const MONITORING = "/tests/monitoring/";
-
-/** Faults during updates of such machines. */
-const HOST_FAULTS = "/tests/host-faults/";
+/** Arguments that select projects of jest.config.js. */
+const projects = (...names: string[]): string[] => ["--selectProjects", ...names];
 
 /** At least two, because a test file on machines or on Kubernetes often waits. */
 const filesAtOnce = `--maxWorkers=${Math.max(2, availableParallelism() >> 1)}`;
 
-/** Tests that talk to processes and the network. Some measure time, so they run one by one. */
-const ADAPTERS = "/tests/rollout/adapters/(?!hosts/)";
-
-/** Simulated updates. */
-const SIMULATION = "/tests/simulation/";
-
-/** Fetches the sources of all tools from the package registries. */
-const EMPTY_MACHINE = "/tests/tools/empty-machine";
-
 const parallel = "--maxWorkers=100%";
 
-/** Some unit tests run etcd. */
 async function unit(): Promise<Tally> {
   await ensureTools(["etcd", ...testTools]);
   const env = { ...testEnvironment(), PULUMI_ETCD_SYSTEMD_ANALYZE: await systemdAnalyze() };
-  const apart = [HOSTS, SYSTEMD, HOST_FAULTS, APISERVER, MONITORING, ADAPTERS, SIMULATION, EMPTY_MACHINE];
-  const ignored = ["/node_modules/", "/tests/e2e/", ...apart].map((path) => `--testPathIgnorePatterns=${path}`);
-  const tally = await jest("unit tests", [...ignored, parallel], env);
-  return sum(tally, await jest("adapters", ["--runInBand", ADAPTERS], testEnvironment()));
+  const tally = await jest("unit tests", [...projects("unit", "slow", "programs"), parallel, "--silent"], env);
+  return sum(tally, await jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment()));
 }
 
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
 function simulation(behind?: Promise<unknown>): Promise<Tally> {
   const limit = ["--env=./tests/processor-limit.js", "--testTimeout=1800000"];
-  return jest("simulated world", [parallel, ...limit, SIMULATION], process.env, { behind });
+  return jest("simulated world", [parallel, ...limit, ...projects("simulation")], process.env, { behind });
 }
 
 /** `isAside`: as a part of `make test`, which does not fetch again what this machine has fetched with the same code. */
 async function emptyMachine(isAside = false): Promise<Tally> {
-  const inputs = ["package.json", "package-lock.json", ".npmrc", `${EMPTY_MACHINE}.test.ts`];
+  const inputs = ["package.json", "package-lock.json", ".npmrc", "tests/tools/empty-machine.test.ts"];
   const files = inputs.map((file) => readFileSync(join(repository, file)));
   const passed = cachedFolder("fetched", hash(hashFolder(join(repository, "tools")), ...files));
   if (isAside && existsSync(passed)) {
     report("an empty machine: not repeated, since tools/ and the files for npm are as in its last run");
     return none;
   }
-  const tally = await jest("an empty machine", [EMPTY_MACHINE], process.env, { aside: isAside });
+  const tally = await jest("an empty machine", projects("fetch"), process.env, { aside: isAside });
   if (tally.passed > 0 && tally.failures.length === 0) mkdirSync(passed, { recursive: true });
   return tally;
 }
@@ -147,8 +123,8 @@ async function fetchAndHosts(): Promise<Tally> {
 
 async function hosts(): Promise<Tally> {
   await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
-  const long = process.env.PULUMI_ETCD_E2E_FULL ? [] : ["--testPathIgnorePatterns=-full\\.test\\.ts$"];
-  return jest("hosts", [filesAtOnce, HOSTS, ...long], testEnvironment());
+  const long = process.env.PULUMI_ETCD_E2E_FULL ? ["hosts-full"] : [];
+  return jest("hosts", [filesAtOnce, ...projects("hosts", ...long)], testEnvironment());
 }
 
 /** Uses the Pulumi CLI, but no cluster. */
@@ -156,7 +132,7 @@ async function apiserver(): Promise<Tally> {
   await ensureTools(["cluster", ...pulumiTools]);
   const env = { ...process.env, ...(await environment()), PULUMI_ETCD_KUBE_APISERVER: binary("kube-apiserver") };
   await registerPlugins(testEnvironment(env));
-  return onMachines("kube-apiserver", ["--runInBand", APISERVER], [], env);
+  return onMachines("kube-apiserver", ["--runInBand", ...projects("apiserver")], [], env);
 }
 
 /** The machines and the tests have a network of their own, which ends with the tests. */
@@ -169,7 +145,7 @@ async function onMachines(title: string, args: string[], tools: string[] = [], e
 /** Like the tests of hosts, these use fixed ports on loopback addresses. */
 async function monitoring(): Promise<Tally> {
   await ensureTools(["etcd", "prometheus", "test-programs"]);
-  return jest("monitoring", ["--runInBand", MONITORING], testEnvironment());
+  return jest("monitoring", ["--runInBand", ...projects("monitoring")], testEnvironment());
 }
 
 /** A part whose tools cannot be built, or whose cluster does not start, counts as a failure. */
@@ -279,7 +255,7 @@ const parts: Record<string, () => Promise<Tally>> = {
 /** Parts that run only on demand. */
 const onDemand: typeof parts = {
   hosts,
-  systemd: () => onMachines("systemd", ["--runInBand", SYSTEMD]),
+  systemd: () => onMachines("systemd", ["--runInBand", ...projects("systemd")]),
   "host-faults": () =>
     onMachines(
       "faults on hosts",
@@ -306,6 +282,13 @@ async function inTurn(chosen: [string, () => Promise<Tally>][]): Promise<Tally> 
   let tally = none;
   for (const [name, run] of chosen) tally = sum(tally, await attempt(name, run));
   return tally;
+}
+
+const known = [...Object.keys(parts), "simulation", ...Object.keys(onDemand)];
+const unknown = names.find((name) => !known.includes(name));
+if (unknown !== undefined) {
+  report(`"${unknown}" is not a part of the tests. Name the path of a file, or one of: ${known.join(", ")}`);
+  process.exit(2);
 }
 
 const isChosen = (name: string): boolean => (names.length > 0 ? names.includes(name) : !(name in onDemand));

@@ -11,7 +11,7 @@ process.env.PULUMI_ETCD_HOST_FAULTS_ROWS ??= join(tmpdir(), `pulumi-etcd-host-fa
 
 /** @type {import("jest").Config} */
 module.exports = {
-  ...require("../../jest.config.js"),
+  ...require("../jest-common"),
   rootDir: "../..",
   testMatch: ["<rootDir>/tests/host-faults/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/", ...skipped],

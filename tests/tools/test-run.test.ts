@@ -17,6 +17,12 @@ test("a tool that cannot be made fails the tests that need it", () => {
   expect(run.stderr).toMatch(/hosts: FAILED.*no such package/s);
 });
 
+test("an unknown part is refused before any other runs", () => {
+  const run = spawnSync(process.execPath, [join(tools, "test.ts"), "lint", "unti"], { encoding: "utf8" });
+  expect(run).toMatchObject({ status: 2, stdout: "" });
+  expect(run.stderr).toMatch(/"unti" is not a part of the tests.* unit,/);
+});
+
 test("a folder without KubeDB's definition is refused instead of being passed over", () => {
   expect(() => kubeDbDefinition(folder)).toThrow(`PULUMI_ETCD_CRDS is "${folder}", but there is no`);
   expect(kubeDbDefinition("")).toBeUndefined();

@@ -65,7 +65,7 @@ export function report<Drawn>(file: string, details: fc.RunDetails<[Drawn]>, sch
     (errorInstance as Error | null)?.message ?? "a promise was broken",
     ...schedule,
     "to replay it:",
-    `ROLLOUT_SEED=${seed} ROLLOUT_PATH=${counterexamplePath} npm test -- tests/simulation/${file}.test.ts`,
+    `ROLLOUT_SEED=${seed} ROLLOUT_PATH=${counterexamplePath} npm run jest -- tests/simulation/${file}.test.ts`,
   ].join("\n");
 }
 

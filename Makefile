@@ -7,7 +7,7 @@ export PATH := $(NODE_BIN):$(PATH)
 
 # `make demo KUBECONFIG=...` uses that cluster. KUBECONFIG in the environment is ignored: it may be any cluster.
 ifeq ($(origin KUBECONFIG),command line)
-export PULUMI_ETCD_KUBECONFIG := $(abspath $(KUBECONFIG))
+export PULUMI_ETCD_KUBECONFIG := $(abspath $(patsubst ~/%,$(HOME)/%,$(KUBECONFIG)))
 endif
 
 # For every target that uses the local cluster. A running cluster keeps the value.
@@ -20,10 +20,10 @@ endif
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
 
-demo: build ## Start a local Kubernetes and a three-member etcd with TLS on it.
+demo: build ## Run a three-member etcd with mTLS on a local Kubernetes, or on yours with KUBECONFIG=FILE.
 	@node tools/demo.ts up
 
-demo-down: ## Remove everything that the demo has created.
+demo-down: ## Remove everything that the demo has created; takes the same KUBECONFIG.
 	@node tools/demo.ts down
 
 test: build ## Lint, type check, unit tests and end-to-end tests; the last line is the result.

@@ -4,7 +4,7 @@ config:
   etcd:name: etcd
   etcd:namespace: etcd
   etcd:replicas: "3"
-  # So that `make demo-down` can destroy the cluster.
+  # A demo has no data to protect from `pulumi destroy`.
   etcd:protect: "false"
   # Built on this machine and loaded into its containerd, not pulled from a registry.
   etcd:image: localhost/etcd:v3.7.3

@@ -1,9 +1,9 @@
-# Minimal rights for `pulumi up` with this package in an existing namespace (`etcd:createNamespace: false`). Replace the
+# Minimal permissions for `pulumi up` with this package in an existing namespace (`etcd:createNamespace: false`). Replace the
 # namespace `etcd` with yours, and put your user or group into the bindings:
 #
 #   sed -E 's/(namespace: |pulumi-etcd:)etcd$/\1orders/' stacks/rbac.yaml | kubectl apply -f -
 #
-# Preview checks each of these rights and names the missing ones. API discovery and the check of one's own rights are
+# Preview checks each of these permissions and names the missing ones. API discovery and the check of one's own permissions are
 # allowed by default (system:discovery, system:basic-user).
 apiVersion: v1
 kind: ServiceAccount
@@ -25,7 +25,7 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
-  # Only for `etcd:networkPolicy` and `etcd:monitoring`. To remove such an object, keep its rights until then.
+  # Only for `etcd:networkPolicy` and `etcd:monitoring`. To remove such an object, keep its permissions until then.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
@@ -66,7 +66,7 @@ rules:
     resources: [resourcequotas]
     verbs: [list]
   # Only for a repair: while members refuse each other's certificates, evictions are not possible. Preview checks this
-  # right only if a repair is needed.
+  # permission only if a repair is needed.
   - apiGroups: [""]
     resources: [pods]
     verbs: [delete]
@@ -178,7 +178,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  # One for each namespace: with the same name, the second would take the rights from the first.
+  # One for each namespace: with the same name, the second would take the permissions from the first.
   name: pulumi-etcd:etcd
 roleRef:
   apiGroup: rbac.authorization.k8s.io

@@ -86,7 +86,7 @@ export function describeLacks(lacks: { ability: string; remedy: string }[]): str
   return [
     "this machine cannot run a local cluster. It lacks:",
     ...lines,
-    "Or use another cluster: set KUBECONFIG",
+    "Or use an existing cluster: add KUBECONFIG=FILE after the target, as in `make demo KUBECONFIG=~/.kube/config`",
   ].join("\n");
 }
 

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../config/schema.json
+# The README's quick start: three small members, which keep serving while you add TLS.
+config:
+  etcd:name: etcd
+  etcd:namespace: etcd-quickstart
+  etcd:replicas: 3
+  etcd:storage:
+    size: 1Gi

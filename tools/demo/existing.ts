@@ -102,7 +102,7 @@ function writePulumiScript({ kubeconfig, context }: Cluster, folder: string): st
   const text = `#!/bin/sh
 export KUBECONFIG=${quote(kubeconfig)} PULUMI_STACK=${STACK} PULUMI_CONFIG_PASSPHRASE=local
 export PULUMI_BACKEND_URL=${quote(`file://${folder}`)} PULUMI_CREDENTIALS_PATH=${quote(folder)}
-case $1 in config | preview | up | refresh | destroy) set -- "$@" --config-file ${quote(config)} ;; esac
+case $1 in config | preview | up | refresh | destroy) set -- "$@" --stack ${STACK} --config-file ${quote(config)} ;; esac
 exec pulumi --cwd ${quote(repository)} "$@"
 `;
   writeFileSync(script, text, { mode: 0o700 });

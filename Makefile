@@ -78,8 +78,8 @@ test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/
 test-pairs: build ## Every pair of certificate source, users, workload, etcd version and operation; some rows with ROWS=2,JWT.
 	@PULUMI_ETCD_E2E_ROWS="$(ROWS)" node tools/test.ts pairs
 
-bench: build ## Time previews and TLS changes at 0 to 300 ms; some with PARTS=preview,clusters; updates docs/reports/speed.md.
-	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) PULUMI_ETCD_BENCH_ROUNDS=$(ROUNDS) node tools/test.ts bench
+bench: build ## Time previews and TLS changes; more with PARTS=far,clusters; updates docs/reports/speed.md and the README.
+	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) node tools/test.ts bench
 
 cluster: ## Start the local Kubernetes cluster; DNS_CACHE=0, 5 (default) or 30 sets the seconds of its DNS cache, also while it runs.
 	@node tools/cli.ts cluster up

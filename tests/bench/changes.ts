@@ -15,18 +15,20 @@ export interface Change extends Load {
 
 export const NEW_ISSUER: Change = {
   name: "issuer",
-  title: "change the issuer",
+  title: "change the CA",
   from: "https",
   to: "https",
   before: FIRST_ISSUER,
   after: SECOND_ISSUER,
 };
 
-/** Each starts where the one before it ends. */
-export const CHANGES: Change[] = [
-  { name: "add", title: "add TLS", from: "http", to: "https", after: FIRST_ISSUER },
-  NEW_ISSUER,
-  { name: "remove", title: "remove TLS", from: "https", to: "http", before: SECOND_ISSUER },
-];
+export const ADD: Change = { name: "add", title: "add TLS", from: "http", to: "https", after: FIRST_ISSUER };
+export const ROTATE: Change = { ...NEW_ISSUER, name: "rotate", title: "rotate certificates", before: SECOND_ISSUER };
+export const REMOVE: Change = { name: "remove", title: "remove TLS", from: "https", to: "http", before: SECOND_ISSUER };
+
+/** The changes that restart members. Each starts where the one before it ends. */
+export const CHANGES: Change[] = [ADD, NEW_ISSUER, REMOVE];
+
+export const PLAIN_RESTART = "ordinary rolling update of a StatefulSet";
 
 export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);

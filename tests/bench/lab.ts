@@ -49,7 +49,7 @@ export class Lab {
     return this.#floor;
   }
 
-  /** After a failure, so that the next part finds nothing half changed. */
+  /** So that the next part finds nothing half changed, or has the machine to itself. */
   async clear(): Promise<void> {
     this.#cluster = this.#floor = undefined;
     for (const scenario of this.#open) await this.close(scenario);

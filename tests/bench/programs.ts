@@ -4,7 +4,6 @@ export type Args = Record<string, unknown>;
 
 export const tlsFrom = (issuer: string): Args => ({ issuerRef: { kind: "Issuer", name: issuer } });
 
-/** Arguments of a cluster that is small enough for fifty to fit on one node. */
 export function clusterArgs({ namespace, environment, options }: Scenario, tls?: Args): Args {
   return {
     name: CLUSTER,
@@ -12,8 +11,6 @@ export function clusterArgs({ namespace, environment, options }: Scenario, tls?:
     createNamespace: false,
     replicas: options.replicas,
     clusterDomain: environment.clusterDomain,
-    storage: { size: "256Mi" },
-    resources: { requests: { cpu: "10m", memory: "64Mi" } },
     ...(environment.image && { image: environment.image }),
     ...(tls && { tls }),
   };
@@ -27,11 +24,4 @@ export function etcdProgram(...clusters: Args[]): string {
 export function floorProgram(namespace: string): string {
   return `import { core } from "@pulumi/kubernetes";
 for (const name of "abcdefg") new core.v1.ConfigMap(name, { metadata: { namespace: "${namespace}" } });`;
-}
-
-export function dynamicFloorProgram(namespace: string): string {
-  return `import { dynamic } from "@pulumi/pulumi";
-${floorProgram(namespace)}
-class Idle extends dynamic.Resource {}
-new Idle({ create: async () => ({ id: "idle", outs: {} }) }, "idle", {});`;
 }

@@ -1,16 +1,25 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { withoutQuorumMs } from "./harm";
-import { profileRow } from "./profile";
-import { farChangeRow, fiftyRow, nearChangeRow, previewRows, rotateRow, safeWritesRow, tenRow } from "./report/goals";
-import { publish } from "./report/page";
-import { median, verdict } from "./report/results";
+import {
+  changeRow,
+  farChangeRow,
+  fiftyRow,
+  nearChangeRow,
+  previewRow,
+  rotateRow,
+  safeWritesRow,
+  tenRow,
+} from "./report/goals";
+import { FILES, page, publish, withFigures } from "./report/page";
+import { median, missedGoals } from "./report/results";
 import { readSettings } from "./settings";
 
+const read = (file, root = join(__dirname, "../..")) => readFileSync(join(root, file), "utf8");
+const quiet = { ms: 60_000, restarts: 6, writes: 1000, failedOnce: 0, failedRetrying: 0, longestMs: 40, lost: 0 };
 const took = (ms, more = {}) => ({ ms, connections: 15, falseDiff: false, ...more });
 const second = took(1000);
-const preview = (roundTripMs, ours) => previewRows(roundTripMs, [{ ours, floor: second, dynamic: took(1500) }])[0];
+const preview = (roundTripMs, ours) => previewRow(roundTripMs, [{ ours, floor: second }]);
 
 test("median", () => {
   expect([median([100, 9, 20]), median([4, 1, 2, 30])]).toEqual([20, 3]);
@@ -25,7 +34,8 @@ test.each([
   ["ten clusters", 3000, (ours) => tenRow([{ ours, one: second }])],
   ["fifty clusters", 5000, (ours) => fiftyRow([ours], [second], 1023)],
 ])("%s may take %d ms if the reference takes a second", (_, limit, row) => {
-  expect([verdict(row(took(limit))), verdict(row(took(limit + 1)))]).toEqual(["met", "missed: time"]);
+  expect(missedGoals(row(took(limit)))).toEqual([]);
+  expect(missedGoals(row(took(limit + 1)))).toEqual([expect.stringContaining("goal for time")]);
 });
 
 test.each([
@@ -34,45 +44,43 @@ test.each([
   ["restarted members", rotateRow([{ ours: second, idle: second }], 1)],
   ["lost writes", safeWritesRow("add", second, 1, 0)],
   ["failed writes", safeWritesRow("add", second, 0, 1)],
+  ["lost writes", changeRow("add", [quiet, { ...quiet, lost: 1 }, quiet])],
+  ["failed writes", changeRow("add", [quiet, { ...quiet, failedRetrying: 1 }, quiet])],
   ["memory in MiB", fiftyRow([second], [second], 1024)],
 ])("a fast run misses its goal by %s", (name, row) => {
-  expect(verdict(row)).toBe(`missed: ${name}`);
+  expect(missedGoals(row)).toEqual([expect.stringContaining(`goal for ${name}`)]);
 });
 
-test("a run replaces only its own rows and bars", () => {
-  const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-speed-"));
-  publish(folder, { ...preview(0, took(7700)), run: "Monday" });
-  publish(folder, { ...preview(100, took(8800)), run: "Monday" });
-  publish(folder, { ...preview(0, took(1900)), run: "Tuesday" });
-  const [page, chart] = ["speed.md", "speed.svg"].map((name) => readFileSync(join(folder, name), "utf8"));
-  rmSync(folder, { recursive: true });
-  expect(page.match(/^\| preview.*/gm)).toEqual([
-    expect.stringMatching(/, 0 ms \| 1.9 s .* 1.90 .* met \| 2 \|$/),
-    expect.stringMatching(/, 100 ms \| 8.8 s .* missed: time \| 1 \|$/),
+test("a run replaces only its own rows, and the README gets the median time and the writes of all runs", () => {
+  const root = mkdtempSync(join(tmpdir(), "pulumi-etcd-speed-"));
+  mkdirSync(join(root, "docs/reports"), { recursive: true });
+  writeFileSync(join(root, FILES.data), "[]");
+  writeFileSync(join(root, FILES.readme), read(FILES.readme));
+  const runs = [{ ...quiet, ms: 90_000, failedOnce: 1, longestMs: 5000 }, quiet, { ...quiet, ms: 62_000 }];
+  for (const row of [preview(0, took(7700)), preview(100, took(8800)), changeRow("add TLS", runs)])
+    publish(root, { ...row, commit: "old", machine: "a laptop" });
+  publish(root, { ...preview(0, took(1900)), commit: "new", machine: "a laptop" });
+  const [speed, readme] = [read(FILES.page, root), read(FILES.readme, root)];
+  rmSync(root, { recursive: true });
+  expect(speed.match(/^(\| preview|The row).*/gm)).toEqual([
+    expect.stringMatching(/, 0 ms \| 1.9 s .* new \|$/),
+    expect.stringMatching(/, 100 ms \| 8.8 s .* old \|$/),
+    'The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
   ]);
-  expect(page).toContain("1. Monday\n2. Tuesday");
-  expect(chart.match(/[\d.]+ s, \w+/g)).toEqual(["1.9 s, within", "8.8 s, over"]);
+  expect(readme).toContain("| add TLS | 62 s | 6 | 3,000 | 1 | 0 | 5,000 ms | 0 |");
+  expect(readme).toContain("takes 8.8 s from there, and 1.9 s beside the cluster");
+  expect(readme).toContain("medians of 1 or 3 runs");
 });
 
-test("time without quorum counts while two pods are down, up to the end of the observation", () => {
-  const event = (at, uid, ready) => ({ at, initial: at < 10, gone: false, pod: { uid, ready } });
-  const pods = [..."abc"].map((uid, at) => event(at, uid, true));
-  pods.push(event(10, "a", false), event(20, "b", false), event(25, "a", true));
-  pods.push(event(90, "c", false), event(200, "c", true));
-  expect(withoutQuorumMs({ pods, endedAt: 100 })).toBe(15);
+test("the README and the report show the recorded results", () => {
+  const results = JSON.parse(read(FILES.data));
+  expect(read(FILES.page)).toBe(page(results));
+  expect(read(FILES.readme)).toBe(withFigures(read(FILES.readme), results));
 });
 
-test("parts are selected by name, and fifty clusters only so", () => {
-  expect(readSettings({}).parts).not.toContain("fifty");
+test("parts are selected by name, and the default is what the README shows", () => {
+  expect(readSettings({})).toEqual({ parts: ["preview", "changes", "restart"], runs: 3 });
   expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);
   expect(() => readSettings({ PULUMI_ETCD_BENCH_PARTS: "previews" })).toThrow('no part "previews"');
   expect(() => readSettings({ PULUMI_ETCD_BENCH_RUNS: "0" })).toThrow("RUNS");
-});
-
-test("the profile divides a command's time at the restarts", () => {
-  const restarts = [
-    { downAt: 110, readyAt: 130 },
-    { downAt: 135, readyAt: 160 },
-  ];
-  expect(profileRow("add", { ms: 100, endedAt: 200 }, restarts).phasesMs).toEqual([10, 45, 5, 40]);
 });

@@ -1,27 +1,33 @@
 /** In the order in which they run: deleting many clusters would disturb the part after it. */
-export const PARTS = ["preview", "rotate", "far", "tls", "writes", "dns", "rolling", "clusters", "fifty"] as const;
+export const PARTS = [
+  "preview",
+  "rotate",
+  "far",
+  "changes",
+  "restart",
+  "tls",
+  "dns",
+  "rolling",
+  "clusters",
+  "fifty",
+] as const;
 export type Part = (typeof PARTS)[number];
+
+/** What the README shows. */
+const DEFAULT_PARTS: Part[] = ["preview", "changes", "restart"];
+export const USERS_ROUND_TRIP_MS = 100;
+export const DNS_CACHE_SECONDS = 5;
 
 export interface Settings {
   parts: Part[];
-  /** Repetitions of what takes seconds. */
   runs: number;
-  /** Repetitions of each timed TLS change. */
-  rounds: number;
 }
 
 export function readSettings(env: NodeJS.ProcessEnv): Settings {
   const named = (env.PULUMI_ETCD_BENCH_PARTS ?? "").split(/[\s,]+/).filter(Boolean);
   const unknown = named.find((name) => !PARTS.includes(name as Part));
   if (unknown) throw new Error(`PARTS: there is no part "${unknown}". Choose from ${PARTS.join(", ")}`);
-  const count = (name: string, fallback: string): number => {
-    const text = env[`PULUMI_ETCD_BENCH_${name}`] || fallback;
-    if (!/^[1-9]\d*$/.test(text)) throw new Error(`${name}: "${text}" must be a whole number, 1 or more`);
-    return Number(text);
-  };
-  return {
-    parts: PARTS.filter((part) => (named.length > 0 ? named.includes(part) : part !== "fifty")),
-    runs: count("RUNS", "3"),
-    rounds: count("ROUNDS", "1"),
-  };
+  const runs = env.PULUMI_ETCD_BENCH_RUNS || "3";
+  if (!/^[1-9]\d*$/.test(runs)) throw new Error(`RUNS: "${runs}" must be a whole number, 1 or more`);
+  return { parts: named.length > 0 ? PARTS.filter((part) => named.includes(part)) : DEFAULT_PARTS, runs: Number(runs) };
 }

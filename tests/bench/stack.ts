@@ -1,7 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { recordsIn } from "../e2e/harness/evidence/record";
 import { type CommandResult, runCommand, yielding } from "../e2e/harness/program/command";
 import { PulumiError } from "../e2e/harness/program/pulumi";
 import type { Scenario } from "../e2e/harness/scenario";
@@ -46,12 +45,6 @@ export class Stack {
     return this.#measure(UP, roundTripMs, yielding);
   }
 
-  /** The steps of the last update that had any. */
-  async steps(): Promise<{ step: string; durationMs: number }[]> {
-    const { stdout } = await this.#run(["pulumi", "stack", "export", "--stack", this.name], "");
-    return recordsIn(stdout).Rollout.__timeline.steps;
-  }
-
   async #measure(args: string[], roundTripMs: number, wrap = (command: string[]) => command): Promise<Sample> {
     const { folder } = this.scenario;
     const config = JSON.parse(readFileSync(join(folder, "deployer.kubeconfig"), "utf8"));
@@ -81,8 +74,6 @@ export class Stack {
     const env: NodeJS.ProcessEnv = {
       ...this.scenario.environment.variables,
       KUBECONFIG: kubeconfig,
-      // As in the first run after an installation.
-      NODE_DISABLE_COMPILE_CACHE: "1",
       PULUMI_BACKEND_URL: `file://${this.project}/state`,
     };
     // The tests have these, and users do not.

@@ -28,7 +28,9 @@ export async function fifty(lab: Lab): Promise<void> {
 }
 
 function many(scenario: Scenario, count: number): string {
-  const args = clusterArgs(scenario, tlsFrom(scenario.issuerName));
+  // Small enough for fifty to fit on one node.
+  const small = { storage: { size: "256Mi" }, resources: { requests: { cpu: "10m", memory: "64Mi" } } };
+  const args = { ...clusterArgs(scenario, tlsFrom(scenario.issuerName)), ...small };
   return etcdProgram(...Array.from({ length: count }, (_, index) => ({ ...args, name: `etcd${index}` })));
 }
 

@@ -1,17 +1,15 @@
 import { type Lab, repeat } from "../lab";
-import { dynamicFloorProgram } from "../programs";
-import { previewRows } from "../report/goals";
+import { previewRow } from "../report/goals";
+import { USERS_ROUND_TRIP_MS } from "../settings";
 
-export async function preview(lab: Lab): Promise<void> {
+export async function preview(lab: Lab, roundTripsMs: number[] = [0, USERS_ROUND_TRIP_MS]): Promise<void> {
   const floor = await lab.floor();
-  const dynamic = await lab.deploy(floor.scenario, dynamicFloorProgram(floor.scenario.namespace));
   const ours = await lab.cluster();
-  for (const roundTripMs of [0, 100, 300]) {
+  for (const roundTripMs of roundTripsMs) {
     const turns = await repeat(lab.settings.runs, async () => ({
       ours: await ours.preview(roundTripMs),
       floor: await floor.preview(roundTripMs),
-      dynamic: await dynamic.preview(roundTripMs),
     }));
-    for (const row of previewRows(roundTripMs, turns)) lab.record(row);
+    lab.record(previewRow(roundTripMs, turns));
   }
 }

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeIssuer } from "../../e2e/harness/certificates/issuers";
-import { NamespaceWatch } from "../../e2e/harness/evidence/pod-watch";
 import { isUp } from "../../e2e/harness/evidence/timeline";
 import { CredentialMirror } from "../../e2e/harness/load/credentials";
 import { Clients, RETRIES } from "../../e2e/harness/load/writers";
@@ -28,29 +27,25 @@ export async function rolling(lab: Lab): Promise<void> {
 
 /** Unlike `underLoad`, this needs no working cluster at the end. */
 async function roll(scenario: Scenario, change: Change): Promise<WritesRow> {
-  const { environment, folder, kube, members, namespace } = scenario;
-  const watch = new NamespaceWatch(kube, namespace);
+  const { environment, folder, members } = scenario;
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
   const settings = { members, credentials: mirror.files, start: change.from, destination: change.to, retry: RETRIES };
   const clients = new Clients(environment, settings, folder, "bench/");
   try {
-    await Promise.all([watch.start(), mirror.start()]);
+    await mirror.start();
     await clients.start();
     const old = (await scenario.pods()).map(({ uid }) => uid);
     await applyPlainSet(scenario, change.after);
     await sleep(WATCHED_SECONDS * 1000);
-    const endedAt = Date.now();
     const replaced = (await scenario.pods()).filter(({ uid }) => !old.includes(uid));
     const { writers } = await clients.stop();
-    if (watch.gap) throw new Error(`events of pods may be missing: ${watch.gap}`);
     const progress = `${replaced.length} of ${members.length} pods replaced, ${replaced.filter(isUp).length} of them ready`;
     return {
       what: `${change.title}: rolling update`,
       outcome: `after ${WATCHED_SECONDS} s: ${progress}`,
-      harm: harmOf([{ writers, pods: watch.pods, endedAt }]),
+      harm: harmOf(writers),
     };
   } finally {
-    watch.stop();
     await mirror.stop();
     await clients.abandon();
   }

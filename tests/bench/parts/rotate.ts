@@ -1,14 +1,8 @@
 import { ALIASES, readSerials } from "../../e2e/harness/certificates/certificates";
+import type { Scenario } from "../../e2e/harness/scenario";
 import { type Lab, repeat } from "../lab";
 import { clusterArgs, etcdProgram, tlsFrom } from "../programs";
 import { rotateRow } from "../report/goals";
-import { median } from "../report/results";
-
-const STEPS = {
-  "ask the issuer for its CA": /^ask /,
-  "reissue three certificates": /^reissue /,
-  "wait until the members serve them": /^wait until /,
-};
 
 export async function rotate(lab: Lab): Promise<void> {
   const stack = await lab.cluster();
@@ -17,19 +11,18 @@ export async function rotate(lab: Lab): Promise<void> {
   const first = await processes();
   const turns = await repeat(lab.settings.runs, async (index) => {
     const idle = await stack.up();
-    const before = await readSerials(scenario);
     stack.program = etcdProgram(clusterArgs(scenario, { ...tlsFrom(scenario.issuerName), rotate: `turn-${index}` }));
-    const ours = await stack.up();
-    const after = await readSerials(scenario);
-    if (ALIASES.some((alias) => before[alias] === after[alias])) throw new Error("a certificate was not rotated");
-    return { idle, ours, steps: await stack.steps() };
+    return { idle, ours: await rotating(scenario, () => stack.up()) };
   });
   const last = await processes();
   lab.record(rotateRow(turns, first.filter((each) => !last.includes(each)).length));
-  for (const [what, pattern] of Object.entries(STEPS)) {
-    const times = turns.map(({ steps }) =>
-      steps.reduce((ms, each) => ms + (pattern.test(each.step) ? each.durationMs : 0), 0),
-    );
-    lab.record({ what: `rotate: ${what}`, stepMs: median(times) });
-  }
+}
+
+/** Throws unless the update reissues every certificate. */
+export async function rotating<T>(scenario: Scenario, update: () => Promise<T>): Promise<T> {
+  const before = await readSerials(scenario);
+  const result = await update();
+  const after = await readSerials(scenario);
+  if (ALIASES.some((alias) => before[alias] === after[alias])) throw new Error("a certificate was not rotated");
+  return result;
 }

@@ -1,19 +1,17 @@
 import { makeIssuer } from "../../e2e/harness/certificates/issuers";
 import { NamespaceWatch } from "../../e2e/harness/evidence/pod-watch";
-import { passes, restarts } from "../../e2e/harness/evidence/timeline";
-import { type Observed, underLoad } from "../../e2e/harness/operations/under-load";
+import { type PodEvent, passes, restarts } from "../../e2e/harness/evidence/timeline";
+import { underLoad } from "../../e2e/harness/operations/under-load";
 import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } from "../changes";
-import { harmOf, type Seen, sum } from "../harm";
+import { sum } from "../harm";
 import { type Lab, repeat } from "../lab";
 import { applyPlainSet, restartPlainSet } from "../plain-set";
-import { profileRow } from "../profile";
 import { clusterArgs, etcdProgram } from "../programs";
 import { farChangeRow, medianMs, nearChangeRow, safeWritesRow } from "../report/goals";
-import type { ProfileRow, WritesRow } from "../report/results";
 import type { Sample, Stack } from "../stack";
+import { preview } from "./preview";
 
-type Timed = Sample & Omit<Seen, "writers">;
-type Changed = Sample & Observed & Seen;
+type Timed = Sample & { pods: PodEvent[] };
 
 export async function tls(lab: Lab): Promise<void> {
   const floor = await lab.floor();
@@ -23,37 +21,28 @@ export async function tls(lab: Lab): Promise<void> {
   await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
   const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
   const series = CHANGES.map((change) => ({ change, near: [] as Timed[], distant: [] as Timed[] }));
-  for (let round = 0; round < lab.settings.rounds; round++) {
+  for (let round = 0; round < lab.settings.runs; round++) {
     for (const { change, near } of series) {
       const changed = await timed(stack, change, 0);
       near.push(changed);
       lab.record(nearChangeRow(change.title, near, { passes: passes(restarts(changed.pods)).length, passMs, floorMs }));
-      lab.record(profileOf(change.title, 0, changed));
     }
     for (const { change, near, distant } of series) {
       distant.push(await timed(stack, change, 100));
       lab.record(farChangeRow(change.title, distant, near));
-      lab.record(profileOf(change.title, 100, distant.at(-1)!));
     }
   }
   await lab.close(scenario);
 }
 
-export async function writes(lab: Lab): Promise<void> {
-  const scenario = await lab.open("writes");
-  await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
-  const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
-  for (const change of CHANGES) lab.record(writesRow(change, 0, await besideClients(stack, change, 0)));
-  await lab.close(scenario);
-}
-
 export async function far(lab: Lab): Promise<void> {
+  await preview(lab, [300]);
   const stack = await lab.cluster();
   await makeIssuer(stack.scenario.kube, stack.scenario.namespace, SECOND_ISSUER);
-  const changed = await besideClients(stack, NEW_ISSUER, 300);
+  stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(NEW_ISSUER.after)));
+  const changed = await underLoad(stack.scenario, "far", NEW_ISSUER, () => stack.upBesideClients(300));
   const failed = sum(changed.writers.map((writer) => writer.failed));
   lab.record(safeWritesRow(NEW_ISSUER.title, changed, changed.lost.length, failed));
-  lab.record(writesRow(NEW_ISSUER, 300, changed));
 }
 
 async function plainPassMs(lab: Lab): Promise<number> {
@@ -73,24 +62,5 @@ async function timed(stack: Stack, change: Change, roundTripMs: number): Promise
   await watch.start();
   const sample = await stack.up(roundTripMs).finally(() => watch.stop());
   if (watch.gap) throw new Error(`events of pods may be missing: ${watch.gap}`);
-  return { ...sample, endedAt: Date.now(), pods: watch.pods };
-}
-
-async function besideClients(stack: Stack, change: Change, roundTripMs: number): Promise<Changed> {
-  stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(change.after)));
-  const changed = await underLoad(stack.scenario, `${change.name}-${roundTripMs}`, change, async () => ({
-    ...(await stack.upBesideClients(roundTripMs)),
-    endedAt: Date.now(),
-  }));
-  if (changed.gap) throw new Error(`events of pods may be missing: ${changed.gap}`);
-  return changed;
-}
-
-function writesRow({ title }: Change, roundTripMs: number, changed: Changed): WritesRow {
-  const outcome = `done, ${changed.lost.length} writes lost`;
-  return { what: `${title}: pulumi-etcd, ${roundTripMs} ms`, outcome, harm: harmOf([changed]) };
-}
-
-function profileOf(title: string, roundTripMs: number, changed: Timed): ProfileRow {
-  return profileRow(`${title} at ${roundTripMs} ms`, changed, restarts(changed.pods));
+  return { ...sample, pods: watch.pods };
 }

@@ -1,6 +1,7 @@
 import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
+import { sum } from "../harm";
 import type { Sample } from "../stack";
-import { type Count, median, seconds, type TimeRow } from "./results";
+import { type Count, type LoadFigures, median, type TimeRow } from "./results";
 
 /** Commands that ran in turns. */
 type Turns<Side extends string> = Record<Side | "ours", Sample>[];
@@ -9,25 +10,42 @@ export const medianMs = (samples: { ms: number }[]): number => median(samples.ma
 const side = <K extends string>(turns: Record<K, Sample>[], key: K): Sample[] => turns.map((turn) => turn[key]);
 const noDiff = (samples: Sample[]): Count => ["false diffs", samples.filter((each) => each.falseDiff).length, 0];
 
-function measured(what: string, samples: Sample[], ...counts: Count[]): TimeRow {
-  const connections = Math.max(...samples.map((each) => each.connections));
-  return { what, samplesMs: samples.map(({ ms }) => ms), connections, counts };
+function measured(what: string, samples: { ms: number }[], ...counts: Count[]): TimeRow {
+  return { what, samplesMs: samples.map(({ ms }) => ms), counts };
 }
 
-function within(factor: number, name: string, samples: Sample[]): Pick<TimeRow, "reference" | "goal"> {
+function within(factor: number, name: string, samples: Sample[]): Pick<TimeRow, "reference" | "limitMs"> {
   const ms = medianMs(samples);
-  return { reference: { name, ms }, goal: { text: `${factor} x`, limitMs: factor * ms } };
+  return { reference: { name, ms }, limitMs: factor * ms };
 }
 
-export function previewRows(roundTripMs: number, turns: Turns<"floor" | "dynamic">): TimeRow[] {
+export function previewRow(roundTripMs: number, turns: Turns<"floor">): TimeRow {
   const ours = side(turns, "ours");
   const row = measured(`preview, ${roundTripMs} ms`, ours, noDiff(ours));
-  if (roundTripMs > 0) row.counts.push(["connections", row.connections, 15]);
-  const reference = { name: "dynamic floor", ms: medianMs(side(turns, "dynamic")) };
-  return [
-    { ...row, ...within(roundTripMs > 0 ? 3 : 2, "floor", side(turns, "floor")) },
-    { ...measured(`${row.what}, second reference`, ours), reference },
-  ];
+  if (roundTripMs > 0) row.counts.push(["connections", Math.max(...ours.map((each) => each.connections)), 15]);
+  return { ...row, ...within(roundTripMs > 0 ? 3 : 2, "a program with seven ConfigMaps", side(turns, "floor")) };
+}
+
+/** One run while clients write. */
+export type Loaded = LoadFigures & { ms: number };
+
+export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: LoadFigures } {
+  const all = (key: keyof Loaded): number[] => samples.map((sample) => sample[key]);
+  const load = {
+    restarts: Math.max(...all("restarts")),
+    writes: sum(all("writes")),
+    failedOnce: sum(all("failedOnce")),
+    failedRetrying: sum(all("failedRetrying")),
+    longestMs: Math.max(...all("longestMs")),
+    lost: sum(all("lost")),
+  };
+  return { ...measured(title, samples), load };
+}
+
+export function changeRow(title: string, samples: Loaded[]): TimeRow {
+  const row = loadedRow(title, samples);
+  row.counts.push(["lost writes", row.load.lost, 0], ["failed writes", row.load.failedRetrying, 0]);
+  return row;
 }
 
 export function nearChangeRow(
@@ -36,14 +54,14 @@ export function nearChangeRow(
   { passes, passMs, floorMs }: Record<"passes" | "passMs" | "floorMs", number>,
 ): TimeRow {
   return {
-    ...measured(`${title}, 0 ms`, ours),
-    reference: { name: `${passes} plain passes`, ms: passes * passMs },
-    goal: { text: `1.25 x + floor of ${seconds(floorMs)}`, limitMs: 1.25 * passes * passMs + floorMs },
+    ...measured(`${title} without clients, 0 ms`, ours),
+    reference: { name: `${passes} ordinary rolling updates`, ms: passes * passMs },
+    limitMs: 1.25 * passes * passMs + floorMs,
   };
 }
 
 export function farChangeRow(title: string, ours: Sample[], near: Sample[]): TimeRow {
-  return { ...measured(`${title}, 100 ms`, ours), ...within(1.5, "at 0 ms", near) };
+  return { ...measured(`${title} without clients, 100 ms`, ours), ...within(1.5, "at 0 ms", near) };
 }
 
 export function safeWritesRow(title: string, ours: Sample, lost: number, failed: number): TimeRow {
@@ -53,9 +71,9 @@ export function safeWritesRow(title: string, ours: Sample, lost: number, failed:
 export function rotateRow(turns: Turns<"idle">, restarted: number): TimeRow {
   const ms = medianMs(side(turns, "idle"));
   return {
-    ...measured("rotate, 0 ms", side(turns, "ours"), ["restarted members", restarted, 0]),
+    ...measured("rotate certificates without clients, 0 ms", side(turns, "ours"), ["restarted members", restarted, 0]),
     reference: { name: "update without changes", ms },
-    goal: { text: "2 s more", limitMs: ms + 2000 },
+    limitMs: ms + 2000,
   };
 }
 
@@ -70,14 +88,14 @@ export function cachedPassRow(cacheSeconds: number, ours: ServedPass[], uncached
     ["longest request in ms", Math.round(Math.max(...ours.map(({ longestMs }) => longestMs))), 250],
     ["lost writes", total("lost"), 0],
     ["failed writes", total("failed"), 0],
-    ["dropped when the leadership moved", total("dropped"), DROPPED_PER_MOVE * ours.length],
+    ["writes dropped when the leadership moved", total("dropped"), DROPPED_PER_MOVE * ours.length],
   );
   if (cacheSeconds === 0) return row;
   const ms = medianMs(uncached);
   return {
     ...row,
     reference: { name: "no cache", ms },
-    goal: { text: "one TTL more", limitMs: ms + 1000 * cacheSeconds },
+    limitMs: ms + 1000 * cacheSeconds,
   };
 }
 

@@ -1,21 +1,27 @@
+import { seconds } from "../../e2e/harness/reports/rows";
+
 /** A count and the most that the goal allows. */
 export type Count = [name: string, found: number, limit: number];
 
 export interface TimeRow {
   what: string;
   samplesMs: number[];
-  connections: number;
   reference?: { name: string; ms: number };
-  goal?: { text: string; limitMs: number };
+  /** The goal for the median. */
+  limitMs?: number;
   counts: Count[];
+  load?: LoadFigures;
 }
 
 export interface Harm {
   writes: number;
-  failed: { go: number; node: number };
+  /** Of the client without retries, and of the one with them. */
+  failedOnce: number;
+  failedRetrying: number;
   longestMs: number;
-  withoutQuorumMs: number;
 }
+
+export type LoadFigures = Harm & { restarts: number; lost: number };
 
 export interface WritesRow {
   what: string;
@@ -23,21 +29,9 @@ export interface WritesRow {
   harm: Harm;
 }
 
-export interface ProfileRow {
-  what: string;
-  phasesMs: [before: number, restarting: number, between: number, after: number];
-}
+export type Row = TimeRow | WritesRow;
 
-/** A step of an update, as the update has timed it. */
-export interface StepRow {
-  what: string;
-  stepMs: number;
-}
-
-export type Row = TimeRow | WritesRow | ProfileRow | StepRow;
-
-/** A row, and when and where it was measured. */
-export type Result = Row & { run: string };
+export type Result = Row & { commit: string; machine: string };
 
 /** Replaces the result with the same name, and keeps all others. */
 export function merge(results: Result[], latest: Result): Result[] {
@@ -51,11 +45,12 @@ export function median(values: number[]): number {
   return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-export function verdict({ samplesMs, goal, counts }: TimeRow): string {
-  const checks: Count[] = goal ? [["time", median(samplesMs), goal.limitMs], ...counts] : counts;
-  if (checks.length === 0) return "no goal";
-  const missed = checks.filter(([, found, limit]) => !(found <= limit)).map(([name]) => name);
-  return missed.length > 0 ? `missed: ${missed.join(", ")}` : "met";
+/** A sentence for each. */
+export function missedGoals({ what, samplesMs, limitMs = Infinity, counts }: TimeRow): string[] {
+  const missed = counts
+    .filter(([, found, limit]) => !(found <= limit))
+    .map(([name, found, limit]) => `${name}, with ${found} instead of at most ${limit}`);
+  const ms = median(samplesMs);
+  if (!(ms <= limitMs)) missed.push(`time, with ${seconds(ms)} instead of at most ${seconds(limitMs)}`);
+  return missed.map((goal) => `The row "${what}" misses the goal for ${goal}.`);
 }
-
-export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

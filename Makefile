@@ -108,8 +108,8 @@ architecture: node_modules/.installed ## Update the diagram of modules in docs/i
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.
 	node dist/config/generate/write.js .
 
-docs: build ## Run the end-to-end tests of `make test`, and update the previews and the report in docs/.
-	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts e2e
+docs: build ## Run the end-to-end tests of `make test`, and update the previews and the reports in docs/.
+	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts e2e
 
 test-full: build ## All end-to-end tests of operations, including long ones; updates the previews and the report in docs/.
 	@PULUMI_ETCD_E2E_FULL=1 UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts hosts e2e
@@ -132,8 +132,8 @@ test-vault: build ## Certificates from a real Vault, with the role of docs/vault
 test-zones: build ## Faults on a cluster with three nodes in three zones; updates docs/reports/faults.md.
 	@PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts zones
 
-test-large: build ## Operations on 4 GB of data with the default timeouts; needs 40 GB of disk; writes docs/reports/large-data.md.
-	@PULUMI_ETCD_LARGE_REPORT=docs/reports/large-data.md node tools/test.ts large
+test-large: build ## Operations on 4 GB of data with the default timeouts; needs 40 GB of disk.
+	@node tools/test.ts large
 
 test-petsets: build ## End-to-end tests of members that a PetSet runs; the controller is a stand-in; one file with FILE=tests/e2e/NAME.test.ts.
 	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts petsets $(FILE)

@@ -190,12 +190,12 @@ async function endToEnd(paths: string[], alone: string[] = [], options: ClusterO
   }
 }
 
-/** Runs that are measured run one test file at a time. */
+/** The long suites run one test file at a time. */
 async function onCluster(paths: string[], alone: string[]): Promise<Tally> {
   const env = testEnvironment({ ...process.env, ...(await environment()) });
   await registerPlugins(env);
-  const measured = ["PULUMI_ETCD_E2E_FULL", "PULUMI_ETCD_E2E_REPORT", "PULUMI_ETCD_E2E_STATES"];
-  const workers = measured.some((variable) => process.env[variable]) ? "--runInBand" : filesAtOnce;
+  const long = ["PULUMI_ETCD_E2E_FULL", "PULUMI_ETCD_E2E_WORKLOAD", "PULUMI_ETCD_E2E_STATES"];
+  const workers = long.some((variable) => process.env[variable]) ? "--runInBand" : filesAtOnce;
   const together = await jest("end-to-end tests", [...endToEndArgs(paths), workers], env);
   if (alone.length === 0) return together;
   return sum(together, await jest("end-to-end tests, one by one", [...endToEndArgs(alone), "--runInBand"], env));

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { measuredCommit } from "../../tools/commit";
 import { seconds as inSeconds, tableHead, tableLine } from "../e2e/harness/reports/rows";
 import type { Tally } from "./config-maps";
 
@@ -25,6 +26,7 @@ const HEAD = [
   "failed without retries",
   "failed with retries",
   "longest write with retries",
+  "commit",
 ];
 
 /** Writes lines into the table of the report, instead of those for the same numbers of hosts. */
@@ -55,5 +57,6 @@ export function line({ hosts, step, restarts, seconds, once, retrying }: Row): s
     failed(once),
     failed(retrying),
     inSeconds(retrying.longestMs),
+    measuredCommit(__dirname),
   ]);
 }

@@ -6,12 +6,12 @@ const row: ReportRow = {
   passes: 2,
   restarts: 6,
   writers: [
-    { name: "go", acknowledged: 1200, failed: 0, longestMs: 210 },
-    { name: "node", acknowledged: 1180, failed: 1, longestMs: 1100 },
+    { name: "go", acknowledged: 1200, failed: 0 },
+    { name: "node", acknowledged: 1180, failed: 1 },
   ],
 };
 
-const LINE = "| three members | add TLS | 2 | 6 | go 1200, node 1180 | go 0, node 1 | go 0.2 s, node 1.1 s | abc1234 |";
+const LINE = "| three members | add TLS | 2 | 6 | go 1200, node 1180 | go 0, node 1 | abc1234 |";
 
 test("a row has the restarts of an operation, and what clients noticed", () => {
   expect(markdown([row], [], "abc1234").split("\n")[2]).toBe(LINE);
@@ -35,6 +35,6 @@ describe("a run of some of the cases", () => {
   });
 
   test("drops a table with other columns", () => {
-    expect(rowsOfOthers(earlier.replace("| passes ", "| turns "), [])).toEqual([]);
+    expect(rowsOfOthers(earlier.replace("| rolling restarts ", "| turns "), [])).toEqual([]);
   });
 });

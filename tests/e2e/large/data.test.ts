@@ -5,8 +5,14 @@ import { makeIssuer } from "../harness/certificates/issuers";
 import { etcdctl } from "../harness/load/etcdctl";
 import { backUpOnRequest, snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { runCommand } from "../harness/program/command";
-import { publish, type Row } from "./report";
 import { slowDown } from "./slow-disk";
+
+interface Row {
+  operation: string;
+  seconds: number;
+  /** A line that the update has printed while it waited. */
+  shown: string | undefined;
+}
 
 const BYTES = 4e9;
 const KEYS = Math.ceil(BYTES / 65_536);
@@ -124,7 +130,7 @@ describeOnCluster("4 GB of data, and the default timeouts", () => {
       const [snapshot = ""] = await snapshotsOf(scenario);
       await etcdctl(scenario, "https", "del", "large/1");
       await update("restore it into three members", { "etcd:backup.restore.snapshot": snapshot });
-      publish(rows, size);
+      process.stderr.write(`${JSON.stringify({ size, rows }, undefined, 1)}\n`);
     },
     LONG_MS,
   );

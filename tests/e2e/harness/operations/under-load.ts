@@ -95,6 +95,6 @@ export function reportUpdate(
     operation,
     passes: passes(replaced).length,
     restarts: replaced.length,
-    writers: writers.map(({ name, acknowledged, failed, longestMs }) => ({ name, acknowledged, failed, longestMs })),
+    writers: writers.map(({ name, acknowledged, failed }) => ({ name, acknowledged, failed })),
   });
 }

@@ -60,23 +60,16 @@ export function mergeFaults(document: string, rows: FaultRow[], introduction = I
 
 const INTRODUCTION = `# Faults
 
-Outcome of updates of three members during which something goes wrong. Made by \`make test-faults\` on the local Kubernetes.
-Two clients write 40 times a second each.
+Each row is one run of an end-to-end test in which something goes wrong during an update of three members. \`make docs\` updates the
+sample that \`make test\` runs, and \`make test-faults\` adds the long tests. Each table names its commit. A row that fails a check
+says so, and a test that breaks off earlier has no row.
 
-[Stand-ins](../reference/support.md#stand-ins): one machine, an external issuer that the test
-plays, folders as volumes, and local builds of Pulumi and the images. Tables up to 608230b1 had neither a DNS cache nor cert-manager's webhook.
+Two clients write 40 times a second each, and a write is lost if it was acknowledged and cannot be read back. The failed and the
+longest writes are those of the client that retries for ten seconds. The restarts stand beside the expected number, or its range
+if timing decides. The state of the config counts as reached when a preview finds no changes.
 
-- **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
-- *restarts*: pods that replaced others, and the expected number, or its range if timing decides.
-- *two not ready*: two members had no ready pod at the same moment. Members that have not joined yet or have left
-  count, too, so scaling and migration show this without a restart.
-- *lost*: acknowledged writes that could not be read back. Only a restore may lose any: those after its snapshot.
-- *failed*, *longest write*: of the client that retries, which tries for ten seconds in total. It may fail writes only
-  while the cluster cannot serve: with invalid or untrusted certificates, a full quota, no quorum, or during a restore.
-- *state reached*: which update reached the state of the config. Afterwards a preview found no changes.
-- *Code*: the commit that a table measures, or the release that it led to.
-  Tables of cb9b8f1 do not describe today's restore, recover, replace
-  and move to another StorageClass, which try the data or the volume first.`;
+Two test files run at once on one machine, which can delay a write, so take times from [Speed](speed.md). The local Kubernetes
+has a DNS cache, and [stand-ins](../reference/support.md#stand-ins): folders as volumes, and local builds of Pulumi and the images.`;
 
 const HEADINGS = ["during", "fault", "restarts", "writes", "lost", "failed", "longest write", "state reached"];
 

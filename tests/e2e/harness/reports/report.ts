@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { cpus } from "node:os";
 import { dirname } from "node:path";
 import { measuredCommit } from "../../../../tools/commit";
 import { repository } from "../cluster/environment";
 import { caseName, operationName } from "./case-names";
-import { seconds, tableHead, tableLine } from "./rows";
+import { tableHead, tableLine } from "./rows";
 import { type Judged, JudgedRows, marked } from "./verdicts";
 
 /** One operation, and what clients noticed. */
@@ -13,7 +12,7 @@ export interface ReportRow extends Judged {
   operation: string;
   passes: number;
   restarts: number;
-  writers: { name: string; acknowledged: number; failed: number; longestMs: number }[];
+  writers: { name: string; acknowledged: number; failed: number }[];
 }
 
 const rowFile = new JudgedRows<ReportRow>("report.jsonl");
@@ -30,7 +29,7 @@ export function publishReport(path = process.env.PULUMI_ETCD_E2E_REPORT): void {
   if (!path) return;
   mkdirSync(dirname(path), { recursive: true });
   const earlier = existsSync(path) ? readFileSync(path, "utf8") : "";
-  writeFileSync(path, `${introduction()}\n${markdown(rows, rowsOfOthers(earlier, rows))}`);
+  writeFileSync(path, `${INTRODUCTION}\n${markdown(rows, rowsOfOthers(earlier, rows))}`);
 }
 
 /** The lines of an earlier report for cases that did not run. */
@@ -42,30 +41,29 @@ export function rowsOfOthers(report: string, rows: ReportRow[]): string[] {
   return lines.slice(2).filter((line) => !cases.has(line.split(" | ")[0]?.slice(2) ?? ""));
 }
 
-function introduction(): string {
-  return `# What clients notice of operations
+const INTRODUCTION = `# What clients notice of operations
 
-Made by \`make test-full\` on the local Kubernetes, while two clients write 40 times a second each. Kubernetes, etcd,
-cert-manager, Pulumi and the clients share ${cpus().length} cores. Each row is one run. [Speed](speed.md) has the durations.
+Each row is one run of an end-to-end test on the local Kubernetes, at the commit in its last column. \`make docs\` updates the rows
+of the tests that \`make test\` runs, and \`make test-full\` adds the long ones. Two test files usually run at once on one machine, so
+this page has no times: [Speed](speed.md) has them.
 
-[Stand-ins](../reference/support.md#stand-ins): one node, folders as volumes that the test
-resizes itself, and local builds of Pulumi and the images. Rows up to 608230b1 had neither a DNS cache nor cert-manager's webhook.
+Two clients write 40 times a second each. \`go\` is Go's clientv3 without retries, which may fail writes while the leadership moves,
+a member is replaced or defragmented, or the only member restarts. \`node\` is etcd3 for Node, and retries for ten seconds. Only a
+restore may fail its writes or lose acknowledged ones. A row that fails a check says so, and a test that breaks off earlier has no row.
 
-- **FAILED**: the row missed a limit, in the quoted check. A case that breaks off before it is measured has no row.
-- *(PetSet)*: made by \`make test-petsets\`, with a stand-in for KubeDB's controller.
-- *through the Service*: only \`go\` writes, and signs in with a password. It fails only writes in flight when the leadership
-  moves. After it has reconnected, each waiting write may ask for a new token, which is slow on a busy machine.
-- *restarts*: pods that replaced others.
-- *writes*, *failed*, *longest write*: \`go\` is Go's clientv3 without retries, \`node\` is etcd3 and tries for ten
-  seconds in total. \`go\` may fail writes when leadership moves, a member is replaced or defragmented, or the only member
-  restarts. Only a restore may fail writes of \`node\`, or lose acknowledged ones.
-- *code*: the commit that the row measures, or the release that it led to.
-  Rows of cb9b8f1 do not describe today's restore and \`storage.class\`,
-  which try the data or the volume first.
+The cluster has one node, a DNS cache, folders as volumes, and local builds of Pulumi and the images. In the rows with "(PetSet)",
+KubeDB's controller is [a stand-in](../reference/support.md#stand-ins), too.
 `;
-}
 
-const HEADINGS = ["case", "operation", "passes", "restarts", "writes", "failed", "longest write", "code"];
+const HEADINGS = [
+  "case",
+  "operation",
+  "rolling restarts",
+  "pod restarts",
+  "acknowledged writes",
+  "failed writes",
+  "commit",
+];
 
 export function markdown(rows: ReportRow[], others: string[] = [], code: string = measuredCommit(repository)): string {
   const cells = rows.map((row) => [
@@ -75,7 +73,6 @@ export function markdown(rows: ReportRow[], others: string[] = [], code: string 
     String(row.restarts),
     perWriter(row, (writer) => String(writer.acknowledged)),
     perWriter(row, (writer) => String(writer.failed)),
-    perWriter(row, (writer) => seconds(writer.longestMs)),
     code,
   ]);
   const lines = [...others, ...cells.map(tableLine)].sort(byCase);

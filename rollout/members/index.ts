@@ -2,6 +2,6 @@ export { evaluateGate, evaluateGateFor, NO_SPACE, type Verdict } from "./gate";
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";
-export { awaitWayBack } from "./links";
+export { awaitNames, awaitWayBack } from "./links";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";

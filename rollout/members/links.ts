@@ -67,13 +67,37 @@ const DIAL_MS = 3000;
 export async function awaitWayBack(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
   const [member, other] = [voters.find(({ pod }) => pod.name === name), voters.find(({ pod }) => pod.name !== name)];
   if (voters.length !== 2 || !member || !other || !reportsPeers(member)) return;
-  const { clock } = cluster.ports;
-  let missedAt = clock.monotonic();
-  const look = async (): Promise<{ done: undefined } | string> => {
+  await awaitResolved(cluster, `${name} to reach ${other.pod.name}`, async () => {
     // Reading the pods renews the Lease.
     const [peers] = await Promise.all([cluster.peers(member.pod), cluster.pods()]);
-    if (!peers.includes(other.id)) missedAt = clock.monotonic();
-    return clock.monotonic() - missedAt >= DIAL_MS ? { done: undefined } : "DNS may still have its old address";
+    return peers.includes(other.id) ? undefined : "DNS may still have its old address";
+  });
+}
+
+/**
+ * Waits until each member is reached under its name. Its peers stand in for the clients, whose DNS caches cannot be asked.
+ * A member that is down is left to the health check.
+ */
+export async function awaitNames(cluster: Cluster): Promise<void> {
+  await awaitResolved(cluster, "clients to be able to reach every member", async () => {
+    const pods = await cluster.pods();
+    if (pods.length < 2 || !pods.every(({ ready }) => ready)) return undefined;
+    const [members, ...peers] = await Promise.all([cluster.members(pods), ...pods.map((pod) => cluster.peers(pod))]);
+    const hidden = members.find(({ id, name }) => pods.some((pod) => pod.name === name) && !peers.flat().includes(id));
+    return hidden && `DNS may still have the old address of ${hidden.name}`;
+  });
+}
+
+async function awaitResolved(
+  cluster: Cluster,
+  what: string,
+  problem: () => Promise<string | undefined>,
+): Promise<void> {
+  const look = async (): Promise<{ done: undefined } | string> => {
+    const found = await problem();
+    if (found) return found;
+    await cluster.ports.clock.sleep(DIAL_MS);
+    return (await problem()) ?? { done: undefined };
   };
-  await cluster.wait(`${name} to reach ${other.pod.name}`, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
+  await cluster.wait(what, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
 }

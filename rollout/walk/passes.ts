@@ -2,6 +2,7 @@ import { peerUrl } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { type Journal, type Observation, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
+import { awaitNames } from "../members";
 import { afterRestarts } from "./after-restarts";
 import { memberStates } from "./member-states";
 import { PassWalker } from "./pass";
@@ -51,6 +52,9 @@ export async function walk(
     const manifest = renderStage(rendering, pass.to, pass.intermediate || !final);
     await guardBootstrap(observation.cluster, pass.to.peer);
     await new PassWalker(observation.cluster, pass, manifest, journal).run();
+    // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
+    const endsScheme = pass.to.client === "bridge" && plan.passes.at(-1)?.to.client !== "bridge";
+    if (endsScheme) await awaitNames(observation.cluster);
   }
 }
 

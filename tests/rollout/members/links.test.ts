@@ -1,4 +1,4 @@
-import { plainSpec, Scenario } from "../../world";
+import { plainSpec, Scenario, tlsSpec } from "../../world";
 
 const HOUR_MS = 3_600_000;
 
@@ -70,3 +70,27 @@ test("two members do not pause writes for the TTL of DNS", async () => {
   await scenario.once(plainSpec(2, { rollout: { restart: "a" } }));
   expect(scenario.invariants).toMatchObject({ broken: [], evictions: { length: 2 } });
 });
+
+test.each([
+  ["adding", 5, plainSpec(), tlsSpec()],
+  ["adding", 30, plainSpec(), tlsSpec()],
+  ["removing", 30, tlsSpec(), plainSpec()],
+])(
+  "%s TLS under a DNS cache of %i s lets clients reach all members with both schemes",
+  async (_, ttl, from, to) => {
+    const scenario = await Scenario.settled(from);
+    const { world, invariants } = scenario;
+    world.network.dnsCacheMs = ttl * 1000;
+    const { onStep } = world;
+    const reachableAt = [];
+    world.onStep = () => {
+      onStep();
+      const isUp = world.pods.filter(({ ready, terminating }) => ready && !terminating).length === 3;
+      if (invariants.evictions.length === 3 && isUp && !world.network.isStale) reachableAt.push(world.now());
+    };
+    await scenario.once(to);
+    expect(reachableAt.at(-1) - reachableAt[0]).toBeGreaterThanOrEqual(2000);
+    expect(invariants).toMatchObject({ broken: [], evictions: { length: 6 } });
+  },
+  60_000,
+);

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import istanbul, { type CoverageMap, type CoverageMapData } from "istanbul-lib-coverage";
+import istanbul, { type CoverageMap, type CoverageMapData, type FileCoverageData } from "istanbul-lib-coverage";
 
 /** One run of Jest. */
 export interface Run {
@@ -64,7 +64,7 @@ export class SimulationResults {
     writeFileSync(this.#file, JSON.stringify(this.#state));
   }
 
-  /** A source file that has changed counts only with the runs since then. */
+  /** Of the branches. A source file in which they have moved counts only with the runs since then. */
   coverage(): CoverageMap {
     const all = this.runs.map(
       (_, index): CoverageMapData =>
@@ -72,9 +72,8 @@ export class SimulationResults {
     );
     const map = istanbul.createCoverageMap();
     for (const [file, last] of Object.entries(all.at(-1) ?? {})) {
-      const shape = JSON.stringify([last.statementMap, last.branchMap]);
       for (const { [file]: each } of all)
-        if (each && JSON.stringify([each.statementMap, each.branchMap]) === shape) map.addFileCoverage(each);
+        if (each && shapeOf(each) === shapeOf(last)) map.addFileCoverage({ ...last, b: each.b });
     }
     return map;
   }
@@ -82,4 +81,11 @@ export class SimulationResults {
   get #file(): string {
     return join(this.#folder, "state.json");
   }
+}
+
+/** Without statements and columns, which differ if no test has loaded the file: Jest then compiles it in another way. */
+function shapeOf({ branchMap }: FileCoverageData): string {
+  return JSON.stringify(
+    Object.values(branchMap).map(({ type, loc, locations }) => [type, loc.start.line, locations.length]),
+  );
 }

@@ -44,3 +44,11 @@ test("earlier runs cover only the source files that are as they were", () => {
   const shares = ["/same.ts", "/changed.ts"].map((file) => map.fileCoverageFor(file).toSummary().branches.pct);
   expect(shares).toEqual([100, 50]);
 });
+
+test("a piece that does not load a source file keeps its coverage, although Jest then finds other statements and columns", () => {
+  const loaded = covered("/a.ts", 1, [1, 1])["/a.ts"];
+  loaded.branchMap[0].loc.end.column = 7;
+  run({}, { "/a.ts": { ...loaded, statementMap: { 0: loaded.branchMap[0].loc }, s: { 0: 1 } } });
+  const map = run({}, covered("/a.ts", 1, [0, 0])).coverage();
+  expect(map.getCoverageSummary().branches.pct).toBe(100);
+});

@@ -32,7 +32,6 @@ import { onceThere } from "../resources/once-there";
 import { findOwner } from "../resources/own-state";
 import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
-import { withShortStacks } from "../resources/short-stacks";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { mountedSpec, type WalkedSpec } from "../state/walked-spec";
 import { declareAuthentication } from "./authentication";
@@ -142,8 +141,10 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       pulumi.log.warn(describeProblem(problem), this),
     );
     void pulumi.output(given.from((spec) => declareOnce(spec, providerOf(this))));
-    const { cluster, namespace, services, bundle, rollout, workload, membership } = withShortStacks(() =>
-      this.declareChildren(name, args, given),
+    const { cluster, namespace, services, bundle, rollout, workload, membership } = this.declareChildren(
+      name,
+      args,
+      given,
     );
     const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
     this.namespace = onceThere(spec.namespace, namespace);

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { provider } from "../../../../components/providers/base";
-import { DirectTransport, EtcdAdapter, Memory } from "../../../../rollout/adapters";
+import { EtcdAdapter, Memory } from "../../../../rollout/adapters";
 import { RoundTrip } from "../../../../rollout/adapters/round-trip";
 import { LineError, TransportError } from "../../../../rollout/adapters/transport";
 import { tolerate } from "../../../../rollout/ports";
+import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "./etcd-process";
 
 jest.setTimeout(60_000);

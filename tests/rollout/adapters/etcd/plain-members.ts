@@ -1,5 +1,6 @@
-import { DirectTransport, EtcdAdapter } from "../../../../rollout/adapters";
+import { EtcdAdapter } from "../../../../rollout/adapters";
 import type { MemberAddress } from "../../../../rollout/ports";
+import { DirectTransport } from "../direct-transport";
 import { type EtcdBinary, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 
 const ANSWER_MS = 2000;

@@ -1,7 +1,8 @@
 import { createServer, type Server } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { DirectTransport, EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
+import { EtcdAdapter, PodForward, TransportError } from "../../../../rollout/adapters";
 import { expected, type MemberAddress } from "../../../../rollout/ports";
+import { DirectTransport } from "../direct-transport";
 import { describeWithEtcd, eventually, TestCluster, testMembers } from "../etcd/etcd-process";
 import { freePort } from "../etcd/free-port";
 import { FakeApiServer } from "./fake-api-server";

@@ -1,0 +1,31 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+
+const ROOT = join(__dirname, "../..");
+const node = (...args: string[]) => execFileSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" });
+
+/** The libraries that a new process has loaded after this script. */
+function loadedBy(script: string): string[] {
+  const files: string[] = JSON.parse(node("-p", `${script}; JSON.stringify(Object.keys(require.cache))`));
+  return files.flatMap((file) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? []);
+}
+
+test.each([
+  ["pulumi-etcd", "EtcdCluster"],
+  ["pulumi-etcd/providers", "rollout"],
+])("%s has its names for import", (entry, exported) => {
+  const script = `import { ${exported} } from "${entry}"; console.log(Boolean(${exported}))`;
+  expect(node("--input-type=module", "-e", script)).toBe("true\n");
+});
+
+test("the components take their libraries from node_modules, where a user can override them", () => {
+  const libraries = loadedBy('require("pulumi-etcd"); require("./dist/config").parseSpec({})');
+  expect(libraries).toEqual(expect.arrayContaining(["cdk8s", "yaml", "zod"]));
+});
+
+test("the providers load no library that a preview may do without", () => {
+  const libraries = loadedBy('require("pulumi-etcd/providers")');
+  expect(libraries).toEqual(expect.arrayContaining(["ws", "yaml"]));
+  const onDemand = ["ssh2", "etcd3", "@peculiar/x509", "@peculiar/asn1-x509", "fflate", "zod"];
+  expect(onDemand.filter((name) => libraries.includes(name))).toEqual([]);
+});

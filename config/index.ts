@@ -6,9 +6,12 @@ export {
   classify,
   diffSpecs,
   droppedHosts,
+  type FieldChange,
   fixedProblems,
   hostChanges,
   isRestore,
+  type Operation,
+  type OperationKind,
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
@@ -29,7 +32,7 @@ export {
   samePem,
   unusableKey,
 } from "./pem";
-export { ConfigError, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
+export { ConfigError, type ConfigProblem, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export { isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";

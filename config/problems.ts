@@ -1,4 +1,16 @@
-import type { ConfigProblem } from "./types";
+/** A reason to refuse the config or the update, or to warn. */
+export interface ConfigProblem {
+  /** Config key as `pulumi config set --path` takes it: `etcd:tls.certificates[1].duration`. */
+  path: string;
+  /** The current value, if there is one. */
+  value?: unknown;
+  /** What is wrong, or what the value must be. */
+  rule: string;
+  /** What to do about it, as an imperative sentence. */
+  fix: string;
+  /** Set if an object does not exist yet. A program that creates the object itself may do so before the update needs it. */
+  missing?: true;
+}
 
 /** The config is refused. Carries every problem that was found, so that the user can fix all of them at once. */
 export class ConfigError extends Error {

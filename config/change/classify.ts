@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { refuse } from "../problems";
 import { chosenFlags } from "../setting-flags";
 import { leafPath } from "../source";
-import type { EtcdSpec, FieldChange, LeafAlias, Operation, OperationKind } from "../types";
+import type { EtcdSpec, LeafAlias } from "../types";
 import { configKey, diffSpecs } from "./diff";
 import { followsHosts, hostChanges } from "./hosts";
 import {
@@ -21,6 +21,7 @@ import {
 import { removesOld } from "./migration";
 import { refusals } from "./refusals";
 import { isSizeChange } from "./size";
+import type { FieldChange, Operation, OperationKind } from "./types";
 
 /**
  * The kind of update that leads from one spec to the next. `old` is undefined if there is no cluster yet.

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { DEFAULT_CLIENT, DEFAULT_RESTART } from "../input";
 import { joinPath } from "../problems";
-import type { EtcdSpec, FieldChange } from "../types";
+import type { EtcdSpec } from "../types";
+import type { FieldChange } from "./types";
 
 /**
  * Every field in which two specs differ, down to the single value. Lists of plain values are compared as a whole.

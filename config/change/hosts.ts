@@ -1,8 +1,9 @@
 import { withoutToken } from "../names";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec, FieldChange, HostSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec, HostSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 import { isRestore } from "./kinds";
+import type { FieldChange } from "./types";
 
 /** How the list of hosts differs between two specs. */
 export interface HostChanges {

@@ -6,3 +6,4 @@ export { changedCaProblems } from "./issuer";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";
 export { fixedProblems } from "./refusals";
+export type * from "./types";

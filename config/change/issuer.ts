@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { joinPath, problem } from "../problems";
-import type { ConfigProblem, IssuerSpec } from "../types";
+import { type ConfigProblem, joinPath, problem } from "../problems";
+import type { IssuerSpec } from "../types";
 
 /**
  * cert-manager would change such a CA in place, before any member trusts it, or wait for ever for a key that it must keep.

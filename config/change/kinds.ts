@@ -1,5 +1,6 @@
 import { dataSource } from "../names";
-import type { EtcdSpec, FieldChange } from "../types";
+import type { EtcdSpec } from "../types";
+import type { FieldChange } from "./types";
 
 /**
  * Fields that by themselves change no pod template and no certificate. `version` changes pods only through `image` and

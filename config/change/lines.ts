@@ -1,7 +1,8 @@
 import { applicationOf, certificateOf, certificateSource, ownCertificates } from "../source";
-import type { EtcdSpec, FieldChange, LeafAlias, TlsSpec } from "../types";
+import type { EtcdSpec, LeafAlias, TlsSpec } from "../types";
 import { configKey, diffSpecs } from "./diff";
 import { followsHosts, hostChanges, hostLines } from "./hosts";
+import type { FieldChange } from "./types";
 
 /** Limits for a readable preview: characters of a value, and number of lines. */
 const MAX_LENGTH = 60;

@@ -1,5 +1,5 @@
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 
 /** Whether the members of another StatefulSet are to leave the cluster. */
 export function removesOld({ migrate: old }: EtcdSpec, { migrate: next }: EtcdSpec): boolean {

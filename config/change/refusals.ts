@@ -1,13 +1,14 @@
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { allowedNameProblems, electionKey, electionTimes } from "../rules";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
-import type { ConfigProblem, EtcdSpec, FieldChange } from "../types";
+import type { EtcdSpec } from "../types";
 import { jumpProblem, minorOf } from "../versions";
 import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
 import { isCertificateChange, isProtocolChange, isRotation } from "./kinds";
 import { migrationProblems } from "./migration";
 import { changesWithoutSize, sizeProblems } from "./size";
+import type { FieldChange } from "./types";
 import { backupVolumeProblems, memberVolumeProblems } from "./volumes";
 
 /** Fields of the spec that cannot be changed once the cluster runs, and why. */

@@ -1,9 +1,10 @@
 import { memberDnsNames } from "../names";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec, FieldChange } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 import { configKey, diffSpecs } from "./diff";
 import { isRotation } from "./kinds";
+import type { FieldChange } from "./types";
 
 /** Whether members are added or removed. */
 export function isSizeChange(old: EtcdSpec, next: EtcdSpec): boolean {

@@ -1,6 +1,6 @@
 import { quantityValue } from "../formats";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 
 /** Kubernetes can make volumes larger only, and members move only to a StorageClass that has a name. */
 export function* memberVolumeProblems(

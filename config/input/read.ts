@@ -1,9 +1,8 @@
 import type * as z from "zod";
 import { fromJson } from "../fields";
 import { containsPrivateKey } from "../pem";
-import { ConfigError, keyPath, problem } from "../problems";
+import { ConfigError, type ConfigProblem, keyPath, problem } from "../problems";
 import { suggestion } from "../suggestion";
-import type { ConfigProblem } from "../types";
 import { type SchemaNode, schemaOf } from "./json-schema";
 
 const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use one that exists, write etcd:tls.issuerRef instead";

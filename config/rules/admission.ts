@@ -1,7 +1,7 @@
 import { ownMemberName } from "../names";
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { certificateOf, leafPath, ownCertificates, roleOf } from "../source";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import type { EtcdSpec } from "../types";
 import { isAtLeast } from "../versions";
 import { flagsBeside } from "./flags-beside";
 import { matches } from "./risky-flags";

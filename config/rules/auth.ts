@@ -1,5 +1,5 @@
-import { joinPath, problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, joinPath, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 import { flagsBeside } from "./flags-beside";
 import { repeated } from "./repeated";
 

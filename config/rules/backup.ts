@@ -1,6 +1,6 @@
 import type { ClusterConfig } from "../input";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec, StorageCa } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec, StorageCa } from "../types";
 
 /** Keys of `backup` that exclude each other, and a volume that is no place for snapshots. */
 export function* backupProblems(

@@ -1,6 +1,6 @@
 import { durationSeconds } from "../formats";
-import { problem } from "../problems";
-import type { ConfigProblem, KeySpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { KeySpec } from "../types";
 
 /** Problems with the key of a certificate or CA. */
 export function* keyProblems(

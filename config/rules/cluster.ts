@@ -1,8 +1,8 @@
 import { quantityValue } from "../formats";
 import type { ClusterConfig } from "../input";
 import { memberHost } from "../names";
-import { joinPath, problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, joinPath, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 import { minorOf } from "../versions";
 import { admissionProblems, admissionWarnings } from "./admission";
 import { authProblems } from "./auth";

@@ -1,6 +1,6 @@
-import { joinPath, problem, type RuleAndFix } from "../problems";
+import { type ConfigProblem, joinPath, problem, type RuleAndFix } from "../problems";
 import { suggestion } from "../suggestion";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import type { EtcdSpec } from "../types";
 import { isNewerMinor, type Minor, minorOf } from "../versions";
 
 /** The newest minor release whose flags are known here; the oldest is 3.5. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE } from "../input";
-import { problem } from "../problems";
-import type { ConfigProblem, ServiceSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { ServiceSpec } from "../types";
 
 /** Fields that the API server accepts only with some types of Services. */
 const NEEDS_TYPE: [field: keyof ServiceSpec, types: NonNullable<ServiceSpec["type"]>[]][] = [

@@ -1,5 +1,5 @@
-import { joinPath, problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, joinPath, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 
 /** Refuses these flags in `extraArgs`, because the config key `key` decides the same. */
 export function* flagsBeside(

@@ -1,6 +1,6 @@
 import { DEFAULT_RESTART, type HostsConfig } from "../input";
-import { problem } from "../problems";
-import type { Alias, ConfigProblem, EtcdSpec, TlsSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { Alias, EtcdSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
 import { retentionProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";

@@ -1,8 +1,8 @@
 import { durationSeconds } from "../formats";
 import { CERT_MANAGER_GROUP, type IssuerInput, type IssuerRefInput, listedLeaves, type TlsInput } from "../input";
-import { joinPath, problem } from "../problems";
+import { type ConfigProblem, joinPath, problem } from "../problems";
 import { ownCertificates } from "../source";
-import type { ConfigProblem, TlsSpec } from "../types";
+import type { TlsSpec } from "../types";
 import { keyProblems } from "./certificate";
 
 /** cert-manager's default lifetime of a certificate. */

@@ -1,5 +1,5 @@
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 
 /** What does not fit a cluster whose members join those of another StatefulSet. */

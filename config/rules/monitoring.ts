@@ -1,6 +1,6 @@
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { certificateOf } from "../source";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import type { EtcdSpec } from "../types";
 
 /** Settings of `monitoring` with which Prometheus could not read the metrics, or would alert about nothing. */
 export function* monitoringProblems({ monitoring, tls }: EtcdSpec): Iterable<ConfigProblem> {

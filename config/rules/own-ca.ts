@@ -1,8 +1,8 @@
 import { durationSeconds } from "../formats";
 import { type CaInput, type ListedLeaf, listedLeaves, type TlsInput } from "../input";
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { ownCertificates } from "../source";
-import type { CaSpec, ConfigProblem, LeafSpec, TlsSpec } from "../types";
+import type { CaSpec, LeafSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 
 /** Limits of @pulumi/tls, and certificates that would not verify with the cluster's own CA. */

@@ -1,6 +1,6 @@
 import { CLIENT_PORT, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT } from "../names";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec, PodSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec, PodSpec } from "../types";
 
 interface Container {
   name?: unknown;

@@ -1,5 +1,4 @@
-import { problem } from "../problems";
-import type { ConfigProblem } from "../types";
+import { type ConfigProblem, problem } from "../problems";
 
 /** Items of a config list that have the same value of a field as an item before them. */
 export function* repeated<K extends string>(

@@ -1,6 +1,6 @@
 import { memberName, withoutToken } from "../names";
-import { problem } from "../problems";
-import type { ConfigProblem, EtcdSpec } from "../types";
+import { type ConfigProblem, problem } from "../problems";
+import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
 
 /** The rules for `rollout.replace`, `rollout.recover` and `backup.restore`. */

@@ -1,7 +1,7 @@
 import { memberHost } from "../names";
-import { joinPath, problem } from "../problems";
+import { type ConfigProblem, joinPath, problem } from "../problems";
 import { certificateOf } from "../source";
-import type { Alias, ConfigProblem, EtcdSpec } from "../types";
+import type { Alias, EtcdSpec } from "../types";
 
 /** Where members in Kubernetes can write: the mount point of their volume. The rest of their file system is read-only. */
 const WRITABLE = /^(\/var\/lib\/etcd\/|\/dev\/)/;

@@ -1,8 +1,8 @@
 import { durationSeconds, quantityValue } from "../formats";
 import type { ClusterConfig } from "../input";
-import { joinPath, problem } from "../problems";
+import { type ConfigProblem, joinPath, problem } from "../problems";
 import { chosenFlags, settingFlags } from "../setting-flags";
-import type { ConfigProblem, EtcdSpec, SettingsSpec } from "../types";
+import type { EtcdSpec, SettingsSpec } from "../types";
 import { optionsOf } from "./etcd-flags";
 
 /** From etcd's documentation ("System limits") and its source: etcd warns at its start about larger values. */

@@ -1,6 +1,6 @@
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { certificateSource } from "../source";
-import type { CertificateSpec, ConfigProblem, EtcdSpec, KeySpec } from "../types";
+import type { CertificateSpec, EtcdSpec, KeySpec } from "../types";
 
 type Algorithm = KeySpec["algorithm"];
 

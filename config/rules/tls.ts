@@ -7,9 +7,9 @@ import {
   type TlsInput,
 } from "../input";
 import { heldSecretName, leafSecretName } from "../names";
-import { problem } from "../problems";
+import { type ConfigProblem, problem } from "../problems";
 import { ALIASES, certificateOf, certificateSource } from "../source";
-import type { ConfigProblem, EtcdSpec, TlsSpec } from "../types";
+import type { EtcdSpec, TlsSpec } from "../types";
 import { keyProblems, lifetimeProblems } from "./certificate";
 import { issuerRefProblems, LEAF_DURATION, ownIssuerProblems } from "./issuer";
 import { ownCaProblems } from "./own-ca";

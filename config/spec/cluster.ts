@@ -1,6 +1,6 @@
 import { durationSeconds } from "../formats";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE, DEFAULT_VERSION, schemas } from "../input";
-import { refuse } from "../problems";
+import { type ConfigProblem, refuse } from "../problems";
 import {
   clusterProblems,
   exposureWarnings,
@@ -11,7 +11,6 @@ import {
 } from "../rules";
 import type {
   ClaimsSpec,
-  ConfigProblem,
   EtcdSpec,
   JobsSpec,
   MaintenanceSpec,

@@ -1,19 +1,9 @@
 import { canonicalIp } from "../formats";
 import { DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
-import { refuse } from "../problems";
+import { type ConfigProblem, refuse } from "../problems";
 import { hostsProblems, warnings } from "../rules";
 import { ownCertificates, roleOf } from "../source";
-import type {
-  Alias,
-  ConfigProblem,
-  EtcdSpec,
-  HostAccess,
-  HostSpec,
-  HostsAccess,
-  HostsSpec,
-  SshAccess,
-  TlsSpec,
-} from "../types";
+import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, SshAccess, TlsSpec } from "../types";
 import { backupOnHosts } from "./backup";
 import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";

@@ -1,9 +1,9 @@
 import { isDnsLabel } from "../formats";
 import { CERT_MANAGER_GROUP, type IssuerInput, schemas } from "../input";
 import { issuerName } from "../names";
-import { problem, refuse } from "../problems";
+import { type ConfigProblem, problem, refuse } from "../problems";
 import { issuerSettingsProblems } from "../rules";
-import type { ConfigProblem, EtcdSpec, IssuerRef, IssuerSettings, IssuerSpec } from "../types";
+import type { EtcdSpec, IssuerRef, IssuerSettings, IssuerSpec } from "../types";
 import { keySpec, subjectSpec } from "./fields";
 import { plainJson } from "./finish";
 

@@ -1,5 +1,4 @@
 import { bootstrapName, type EtcdSpec, memberName } from "../../config";
-import { versionInTag } from "../../config/rules";
 import { type KubeObject, PLAIN, stageOf } from "../../manifests";
 import type { WorkloadEvent } from "../../rollout/ports";
 import { SimulatedAccounts } from "./accounts";
@@ -8,6 +7,7 @@ import { Clients } from "./clients";
 import { LiveData } from "./data/live";
 import { Snapshots } from "./data/snapshots";
 import { Databases } from "./databases";
+import { probe, refusesToStart, runEtcd } from "./etcd-container";
 import { frozen } from "./frozen";
 import { nextGivenRenewal, renewGiven } from "./given";
 import { Jobs } from "./jobs";
@@ -16,23 +16,16 @@ import { accepts, nextTurnOf } from "./leaves";
 import { Network } from "./network";
 import { OldSet } from "./old-set";
 import { People } from "./people";
-import { type Pod, secretsOf, variablesOf, Workload } from "./pods";
+import { type Pod, secretsOf, Workload } from "./pods";
 import { Raft, type RaftMember } from "./raft";
 import { BEGINNING, Durations, Timeline } from "./timeline";
 import { Volumes } from "./volumes";
-
-/** A failed readiness probe counts after three times two seconds. */
-const UNREADY_AFTER_MS = 6000;
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
 /** Longer than anything that goes wrong by itself, or is on its way. */
 const COME_TO_REST_MS = 5 * 60_000;
-
-/** What etcd ends of if it is to join a cluster and reaches none. */
-const NOBODY_REACHED =
-  "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs";
 
 export interface WorldOptions {
   /** Shares in percent that decide how long everything takes, and who is elected. */
@@ -226,7 +219,7 @@ export class World {
     this.raft.tick(this.now());
     for (const pod of this.pods) {
       if (pod.phase === "running" && this.now() - pod.filesAt >= KUBELET_SYNC_MS) this.kubelet.refreshFiles(pod);
-      this.probe(pod);
+      probe(this, pod);
     }
     for (const application of this.clients.applications) application.tick();
     this.onStep();
@@ -272,68 +265,13 @@ export class World {
     if (pod.phase !== "waiting") return;
     const missing = this.kubelet.missingVolumes(pod.template);
     const member = this.member(pod);
-    const trouble = missing ? `ContainerCreating: ${missing} not found` : this.refusesToStart(pod, member);
+    const trouble = missing ? `ContainerCreating: ${missing} not found` : refusesToStart(this, pod, member);
     if (trouble !== undefined || !member) {
       if (trouble !== undefined) pod.trouble = trouble;
       this.timeline.after(1000, () => this.start(pod));
       return;
     }
-    if (pod.trouble?.startsWith("Error")) pod.lastExit = pod.trouble;
-    delete pod.trouble;
-    this.kubelet.refreshFiles(pod);
-    const now = this.now();
-    pod.phase = "running";
-    pod.readyFrom = now + this.durations.between(100, 4000) + this.extraReadinessMs;
-    this.extraReadinessMs = 0;
-    delete pod.failingSince;
-    const version = this.versionOf(pod);
-    const refusal = this.raft.versions.refuses(member, version);
-    if (refusal) this.onWrongStart(refusal);
-    this.raft.versions.started(version, this.raft.members);
-    member.process = {
-      version,
-      snapshots: 0,
-      stage: stageOf(pod.template.metadata.annotations) ?? PLAIN,
-      trust: pod.files.trust ?? "",
-      flags: pod.template.spec.containers?.[0]?.args,
-      peerLeaf: () => pod.files.peer,
-      serverLeaf: () => pod.files.server,
-      startedAt: now,
-      servingFrom: now + this.durations.between(100, 6000),
-      caughtUpAt: now + this.durations.between(0, 5000),
-    };
-    this.raft.changed();
-  }
-
-  private versionOf({ template }: Pod): string {
-    return versionInTag(template.spec.containers?.[0]?.image) ?? this.spec.version;
-  }
-
-  /** Why etcd ends at its start. A member with data ignores what it would begin with. */
-  private refusesToStart(pod: Pod, member: RaftMember | undefined): string | undefined {
-    const variables = variablesOf(pod.template, this.kubelet.view.configMaps);
-    if (!variables) return `CreateContainerConfigError: configmap "${bootstrapName(this.spec)}" not found`;
-    const data = this.volumes.dataOn(pod.ordinal);
-    if (data !== undefined && data !== member?.id) {
-      if (member) this.onEmptyStart(`${member.name} is to start on the data of a member that has left`);
-      return "Error: the member has been permanently removed from the cluster";
-    }
-    if (member?.begun) return this.volumes.troubleOf(pod.ordinal);
-    const { ETCD_INITIAL_CLUSTER: list = "", ETCD_INITIAL_CLUSTER_STATE: state } = variables;
-    if (!list.split(",").some((entry) => entry.startsWith(`${pod.name}=`)))
-      return `Error: couldn't find local name "${pod.name}" in the initial cluster configuration`;
-    if (!member) return `Error: ${NOBODY_REACHED}`;
-    if (state === "existing") {
-      if (member.lost || list.includes("//127.0.0.1:")) return `Error: ${NOBODY_REACHED}`;
-      if (urlsIn(list) !== urlsIn(this.raft.initialCluster()))
-        return "Error: error validating peerURLs: unmatched member";
-      const refusal = this.raft.versions.refusesToJoin(this.versionOf(pod));
-      if (refusal) return refusal;
-      if (this.network.refusedJoins-- > 0) return `Error: ${NOBODY_REACHED}`;
-    } else if (member.lost) this.onEmptyStart(`${member.name} begins anew with an empty volume`);
-    this.volumes.write(pod.ordinal, member.id);
-    this.raft.begin(member, (stageOf(pod.template.metadata.annotations) ?? PLAIN).client === "tls" ? "https" : "http");
-    return undefined;
+    runEtcd(this, pod, member);
   }
 
   /** A node and its volume are gone, unless that could cost acknowledged writes. */
@@ -385,31 +323,4 @@ export class World {
     this.raft.lastCommitAt += Math.max(0, moment - this.now());
     this.timeline.skipTo(moment);
   }
-
-  /** Readiness asks etcd's /readyz, which wants a leader. */
-  private probe(pod: Pod): void {
-    if (pod.phase !== "running") return;
-    const now = this.now();
-    const member = this.member(pod);
-    // A new member is not ready before its promotion.
-    if (member?.joins) {
-      const earlier = pod.lastExit ? `; last exit: ${pod.lastExit}` : "";
-      pod.trouble = `ContainersNotReady: container etcd runs, its startup probe has not succeeded yet${earlier}`;
-      return;
-    }
-    if (member && this.raft.leaderSeenBy(member)) {
-      delete pod.trouble;
-      delete pod.failingSince;
-      if (now >= pod.readyFrom) pod.ready = true;
-      return;
-    }
-    pod.failingSince ??= now;
-    if (now - pod.failingSince >= UNREADY_AFTER_MS) pod.ready = false;
-  }
-}
-
-/** The URLs in a list of members, whatever the members are called in it. */
-function urlsIn(list: string): string {
-  const urls = list.split(",").map((entry) => entry.slice(entry.indexOf("=") + 1));
-  return urls.sort().join();
 }

@@ -15,7 +15,7 @@ export {
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
-export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema } from "./input";
+export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema, KUBERNETES_TYPE } from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export * from "./names";
 export {

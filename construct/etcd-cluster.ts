@@ -2,6 +2,7 @@ import type { Unwrap } from "@pulumi/pulumi";
 import type { Construct } from "constructs";
 import type { EtcdClusterArgs } from "../components/arguments/args";
 import { ConfigError, type ConfigProblem, orFault, PemError, parseSpec, problem, readCas } from "../config";
+import { validateKubernetesFields } from "./kubernetes-fields";
 import { foreignDataKey, trustOf } from "./objects";
 import { type Settled, SettledCluster } from "./settled-cluster";
 
@@ -14,6 +15,8 @@ export interface EtcdClusterProps extends Unwrap<Omit<EtcdClusterArgs, "protect"
    * data begin empty. Default: false.
    */
   new?: boolean | undefined;
+  /** Whether affinities, sidecars and other Kubernetes objects are checked against the schema of Kubernetes. Default: true. */
+  validate?: boolean | undefined;
 }
 
 /**
@@ -25,8 +28,9 @@ export class EtcdCluster extends SettledCluster {
   readonly warnings: ConfigProblem[];
 
   /** @throws ConfigError with every invalid key. */
-  constructor(scope: Construct, id: string, { ca, new: isNew = false, ...config }: EtcdClusterProps = {}) {
+  constructor(scope: Construct, id: string, { ca, new: isNew = false, validate, ...config }: EtcdClusterProps = {}) {
     const { spec, warnings } = parseSpec(config);
+    if (validate !== false) validateKubernetesFields(spec);
     super(scope, id, settled(spec, ca, isNew));
     this.warnings = warnings;
   }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { App, Chart } from "cdk8s";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../command";
 import { bootstrapName, classify, type EtcdSpec } from "../config";
+import { validateKubernetesFields } from "../construct/kubernetes-fields";
 import { foreignDataKey, missingObjects } from "../construct/objects";
 import { SettledCluster } from "../construct/settled-cluster";
 import type { KubeObject } from "../manifests";
@@ -23,6 +24,8 @@ Writes the Kubernetes objects of a stack config as YAML, to the standard output 
   --ca       CA certificates that members and clients trust, PEM
   --old-ca   with --walk: those that they trust now. Default: --ca
   -o         folder for one file per object; with --walk, for one folder per stage
+  --no-validate
+             do not check sidecars, affinities and the like against the schema of Kubernetes
 `;
 
 /** Runs the command, and returns its exit code. */
@@ -39,6 +42,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
     if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
     const [from, to] = [readStackFile(first), readStackFile(second)];
+    if (!values["no-validate"]) validateKubernetesFields(to);
     // Another issuer may have another CA.
     const oldCa = values["old-ca"] ?? (classify(from, to).issuerChanged ? undefined : ca);
     const cas = { from: trustedCas(from, oldCa), to: trustedCas(to, ca) };
@@ -47,6 +51,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
   const spec = readStackFile(first);
+  if (!values["no-validate"]) validateKubernetesFields(spec);
   if (values.new) demandOwnData(spec);
   const trusted = trustedCas(spec, ca);
   writeSettled(spec, trusted, { isNew: values.new === true, folder: output }, streams);
@@ -63,6 +68,7 @@ function demandOwnData(spec: EtcdSpec): void {
 const OPTIONS = {
   help: { type: "boolean", short: "h" },
   new: { type: "boolean" },
+  "no-validate": { type: "boolean" },
   walk: { type: "boolean" },
   ca: { type: "string" },
   "old-ca": { type: "string" },

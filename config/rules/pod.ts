@@ -5,7 +5,7 @@ import type { EtcdSpec, PodSpec } from "../types";
 interface Container {
   name?: unknown;
   image?: unknown;
-  ports?: { containerPort?: unknown }[];
+  ports?: unknown;
 }
 
 /** What the pod has before a container is added. */
@@ -30,11 +30,7 @@ export function* podProblems(pod: PodSpec, { monitoring }: Pick<EtcdSpec, "monit
   }
 }
 
-function* containerProblems(
-  path: string,
-  { name, image, ports = [] }: Container,
-  taken: Taken,
-): Iterable<ConfigProblem> {
+function* containerProblems(path: string, { name, image, ports }: Container, taken: Taken): Iterable<ConfigProblem> {
   if (typeof name !== "string" || taken.names.has(name)) {
     const rule = "must be a name that no other container of the pod has, and etcd's own container is `etcd`";
     yield problem(`${path}.name`, name, rule, "Choose another name");
@@ -42,7 +38,8 @@ function* containerProblems(
   taken.names.add(name);
   if (typeof image !== "string")
     yield problem(`${path}.image`, image, "is required", "Write the image of the container");
-  for (const [index, { containerPort }] of ports.entries()) {
+  for (const [index, port] of (Array.isArray(ports) ? ports : []).entries()) {
+    const containerPort: unknown = port?.containerPort;
     if (!taken.ports.includes(containerPort)) continue;
     const rule = "is a port of etcd, and all containers of a pod share their ports";
     yield problem(`${path}.ports[${index}].containerPort`, containerPort, rule, "Choose another port");

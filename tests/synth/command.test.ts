@@ -175,3 +175,13 @@ test("--walk writes a folder for each stage, and the steps between them", async 
     named(objectsIn(out)).sort(),
   );
 });
+
+test("what Kubernetes would refuse is not written, but a walk may lead away from it", async () => {
+  const bad = stackFile("bad.yaml", { pod: { tolerations: [{ operator: "exists" }] } });
+  const good = stackFile("good.yaml", { pod: { tolerations: [{ operator: "Exists" }] } });
+  const refused = { code: 1, out: "", error: expect.stringContaining('etcd:pod.tolerations[0].operator = "exists"') };
+  expect(await synth(bad)).toEqual(refused);
+  expect(await synth("--walk", good, bad)).toEqual(refused);
+  expect((await synth("--walk", bad, good)).code).toBe(0);
+  expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
+});

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const ROOT = join(__dirname, "../..");
@@ -28,4 +29,20 @@ test("the providers load no library that a preview may do without", () => {
   expect(libraries).toEqual(expect.arrayContaining(["ws", "yaml"]));
   const onDemand = ["ssh2", "etcd3", "@peculiar/x509", "@peculiar/asn1-x509", "fflate", "zod"];
   expect(onDemand.filter((name) => libraries.includes(name))).toEqual([]);
+});
+
+test("the provider code in the states of all releases finds today's providers, as a refresh or destroy needs", () => {
+  const stored = globSync(join(__dirname, "states/**/*.json")).flatMap(
+    (file) => readFileSync(file, "utf8").match(/(?<="__provider": )"exports.*"/g) ?? [],
+  );
+  const codes = [...new Set(stored)];
+  expect(codes.length).toBeGreaterThan(20);
+  const input = `
+    for (const provider of Object.values(require("pulumi-etcd/providers"))) provider.delete = () => console.log("found");
+    for (const code of [${codes}]) {
+      const loaded = {};
+      new Function("exports", "require", code)(loaded, require);
+      loaded.handler().delete();
+    }`;
+  expect(execFileSync(process.execPath, { cwd: ROOT, encoding: "utf8", input })).toBe("found\n".repeat(codes.length));
 });

@@ -105,6 +105,10 @@ build: node_modules/.installed ## Compile the package.
 architecture: node_modules/.installed ## Update the diagram of modules in docs/internals/architecture.md.
 	@node tools/architecture.ts
 
+.PHONY: kubernetes-schema
+kubernetes-schema: cluster ## Take the schema that synth validates with from the local Kubernetes.
+	node tools/kubernetes-schema.ts
+
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.
 	node dist/config/generate/write.js .
 

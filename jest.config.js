@@ -18,8 +18,9 @@ const PROJECTS = {
   adapters: ["rollout/adapters/"],
   // Downloads the sources of all tools.
   fetch: ["tools/empty-machine"],
-  // Linux, or programs such as OpenSSL, etcd, rclone and systemd-analyze.
+  // Linux, the end-to-end harness, or programs such as OpenSSL, etcd, rclone and systemd-analyze.
   programs: [
+    "bench/",
     "components/outage",
     "config/pem/",
     "e2e-unit/",
@@ -34,6 +35,7 @@ const PROJECTS = {
     "components/outputs/every-key",
     "rollout/checks/replacement",
     "rollout/members/links",
+    "rollout/operations/restore/restore-phases",
     "rollout/requests/(annotations|ledger)",
     "rollout/update/(clock|failed-reads|hiccups|out-of-time)",
   ],

@@ -1,3 +1,5 @@
+const { transform, transformIgnorePatterns } = require("../jest-common");
+
 // `make test` runs the files without "-full" in their names: one case of each kind. `make test-full` runs all
 // operations, `make test-faults` all faults. A file that is named on the command line always runs.
 const isNamed = process.argv.some((word) => word.endsWith(".test.ts"));
@@ -21,12 +23,8 @@ module.exports = {
     .concat(recording),
   testPathIgnorePatterns: ["/node_modules/", ...skipped],
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
-  transform: {
-    "^.+\\.ts$": [
-      "@swc/jest",
-      { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } },
-    ],
-  },
+  transform,
+  transformIgnorePatterns,
   globalSetup: "<rootDir>/tests/e2e/harness/cluster/global-setup.ts",
   globalTeardown: "<rootDir>/tests/e2e/harness/cluster/global-teardown.ts",
   testEnvironment: "<rootDir>/tests/e2e/harness/reports/verdict-environment.ts",

@@ -93,5 +93,5 @@ if (folder) process.stdout.write(`${picture(roomsOf(resolve(folder))).join("\n")
 else {
   const text = readFileSync(DOCUMENT, "utf8");
   writeFileSync(DOCUMENT, fill(text, "rooms", picture(roomsOf(repository))));
-  report("docs/internals/architecture.md has the rooms as they are in the code");
+  report("docs/internals/architecture.md has the modules as they are in the code");
 }

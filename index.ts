@@ -2,12 +2,7 @@ import { EtcdCluster, readStackConfig } from "pulumi-etcd";
 
 const config = readStackConfig();
 const cluster = new EtcdCluster("etcd", config);
-const { members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
-
-// With a new scheme, Pulumi would print every URL twice, and push the plan off the screen.
-const endpoints = cluster.operation.apply((kind) =>
-  kind === "add" || kind === "remove" ? members.apply(() => cluster.endpoints) : cluster.endpoints,
-);
+const { endpoints, members, clientSecretName, caBundle, trustHoldsUntil, trust, conditions, lastOperation } = cluster;
 
 // Pulumi warns of every stack output that is undefined.
 export = {

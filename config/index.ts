@@ -1,6 +1,7 @@
 export { mostData, newBackupSize, quotaOf } from "./capacity";
 export {
   accessAfter,
+  certificateLines,
   changedCaProblems,
   changeLines,
   classify,
@@ -10,8 +11,10 @@ export {
   fixedProblems,
   hostChanges,
   isRestore,
+  lostServerNames,
   type Operation,
   type OperationKind,
+  restartingKeys,
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";

@@ -33,7 +33,18 @@ export {
   trustOutputs,
 } from "./checks";
 export type { Effect, KubeCluster, PlanStep, RestartRecord, Timeline } from "./cluster";
-export { Cluster, DeadlineError, early, leaseName, markInstance, Refusal, readBundle, textsOf } from "./cluster";
+export {
+  Cluster,
+  DeadlineError,
+  early,
+  leaseName,
+  markInstance,
+  plainText,
+  Refusal,
+  readBundle,
+  rollingLabel,
+  textsOf,
+} from "./cluster";
 export {
   bootstrapDrift,
   checkVolumes,

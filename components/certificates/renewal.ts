@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type CaSpec, hoursOf } from "../../config";
+import { wrapWarning } from "../state/wrap";
 
 const HOUR_MS = 3_600_000;
 
@@ -31,6 +32,6 @@ export function announceRenewal(
 ): void {
   pulumi.all([resource.validityEndTime, lifetime]).apply(([endsAt, known]) => {
     const notice = endsAt && renewalNotice(what, endsAt, known, Date.now());
-    if (notice) void pulumi.log.warn(notice, resource);
+    if (notice) void pulumi.log.warn(wrapWarning(notice), resource);
   });
 }

@@ -34,6 +34,7 @@ import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { mountedSpec, type WalkedSpec } from "../state/walked-spec";
+import { wrapWarning } from "../state/wrap";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
@@ -138,7 +139,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     super("etcd:index:EtcdCluster", name, {}, withChildAliases("etcd:index:EtcdCluster", name, opts));
     const { protect = opts?.protect, ...others } = args;
     const given = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
-      pulumi.log.warn(describeProblem(problem), this),
+      pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
     );
     void pulumi.output(given.from((spec) => declareOnce(spec, providerOf(this))));
     const { cluster, namespace, services, bundle, rollout, workload, membership } = this.declareChildren(

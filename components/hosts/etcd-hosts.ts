@@ -25,6 +25,7 @@ import { onceThere } from "../resources/once-there";
 import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
+import { wrapWarning } from "../state/wrap";
 import { handedCa, handedLeaves } from "./handed-pem";
 import { casOfHosts } from "./stored-cas";
 
@@ -75,7 +76,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     super("etcd:index:EtcdHosts", name, {}, { ...opts, aliases });
     const { certificates, ca: _, ...keys } = args;
     const hosts = readHosts(name, keys, certificates, opts, (problem) =>
-      pulumi.log.warn(describeProblem(problem), this),
+      pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
     );
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);

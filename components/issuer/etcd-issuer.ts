@@ -15,6 +15,7 @@ import { connectionOf, providerRef } from "../resources/connection";
 import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
+import { wrapWarning } from "../state/wrap";
 import { declareIssuer, issuerKeeper } from "./issuer";
 import { noteSharedIssuer } from "./shared";
 
@@ -38,7 +39,7 @@ export class EtcdIssuer extends pulumi.ComponentResource {
       decidingOnly,
       isDeciding: isDecidingForIssuer,
       secretRule: IN_KUBERNETES,
-      warn: (problem) => pulumi.log.warn(describeProblem(problem), this),
+      warn: (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
     };
     const { shape, real, awaits } = readArgs({ ...args }, opts, reader);
     const place = { name, parent: this, connection: connectionOf(this, name) };

@@ -8,6 +8,7 @@ import {
   settleAccounts,
 } from "../../rollout";
 import type { AwaitingInputs, Methods } from "./base";
+import { trustOf } from "./page";
 import type { ProviderPorts } from "./ports";
 
 interface AuthenticationInputs extends AwaitingInputs {
@@ -29,7 +30,9 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_STEPS] };
     const plan = found.steps.map(accountStepText);
-    if (news.dryRun) ports.report.plan([...plan, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
+    // The users of qualified names are added before the certificates change, so the plan of the members lists them.
+    const own = plan.filter((line) => !trustOf(news)?.steps.some(({ text }) => text === line));
+    if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
     const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
     if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);

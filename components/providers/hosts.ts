@@ -23,7 +23,8 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
-import { pageLines, warnOf, withAccess } from "./page";
+import { warnOf, withAccess } from "./page";
+import { pageLines } from "./plan-text";
 import { EngineReport } from "./report";
 
 interface HostsInputs extends AwaitingInputs, VersionInputs {

@@ -39,7 +39,7 @@ const opened = new Map<string, Promise<Opened>>();
 export interface ProviderPorts extends KubePorts, Viewing {
   /** The address of the API server. Checks and refreshes know it. */
   server?: string;
-  report: Pick<EngineReport, keyof EngineReport>;
+  report: Omit<EngineReport, "restarting">;
 }
 
 interface Resource {

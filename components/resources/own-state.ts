@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
+import { wrapWarning } from "../state/wrap";
 import { ifPresent } from "./known";
 import { stackName } from "./rollout-outputs";
 
@@ -69,7 +70,9 @@ async function readState(): Promise<State> {
 
 async function warnOfRenames(failure: unknown): Promise<State> {
   await pulumi.log.warn(
-    `the stack's state could not be read, so a component that was renamed without aliases goes unnoticed (${failure}). Check that the preview deletes nothing`,
+    wrapWarning(
+      `the stack's state could not be read, so a component that was renamed without aliases goes unnoticed (${failure}). Check that the preview deletes nothing`,
+    ),
   );
   return {};
 }

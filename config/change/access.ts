@@ -11,15 +11,21 @@ export interface Access {
   warnings: string[];
 }
 
-/** Empty unless the update adds TLS, or changes its issuer or whom it admits: the preview of a settled stack stays quiet. */
+/** Empty unless the update adds or removes TLS, or changes its issuer or whom it admits: the preview of a settled stack stays quiet. */
 export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
   const { tls } = next;
-  if (!tls) return { notes: [], warnings: [] };
+  if (!tls)
+    return {
+      notes: old?.tls ? ["afterwards, ports 2379 and 2380 need no certificate and encrypt nothing"] : [],
+      warnings: [],
+    };
   const changes = old?.tls && diffSpecs(old, next);
   const isDue = changes?.some((change) => isIssuerChange(change) || isAdmissionChange(change)) ?? true;
   const known = old ? [...gatewayWarnings(old), ...metricsWarnings(old), ...withoutUser(old)] : [];
   return {
-    notes: isDue ? [`access: port 2379 admits ${clientsOf(next, tls)}; port 2380 admits ${peersOf(tls)}`] : [],
+    notes: isDue
+      ? [`afterwards, port 2379 admits ${clientsOf(next, tls)}`, `afterwards, port 2380 admits ${peersOf(tls)}`]
+      : [],
     warnings: [
       ...(isDue ? sharedIssuerWarnings(next, tls) : []),
       ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old.tls, tls)] : []),

@@ -67,6 +67,24 @@ function changesTemplate(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]):
   );
 }
 
+/** The changed keys of the config that members need a restart for, two levels deep. */
+export function restartingKeys(old: EtcdSpec, next: EtcdSpec): string[] {
+  const hosts = hostChanges(old, next);
+  const restartsAlways = [old, next].some(({ tls }) => tls?.restartPolicy === "Always");
+  const restartsForTls = (change: FieldChange): boolean =>
+    isProtocolChange(change) ||
+    isAdmissionChange(change) ||
+    /^tls\.certificates.*secretName$/.test(change.path) ||
+    (restartsAlways && /^tls\.(rotate|certificates|restartPolicy)\b/.test(change.path));
+  const changes = diffSpecs(old, next).filter(
+    (change) =>
+      (isTemplateChange(change) && !followsHosts(hosts, change)) ||
+      /^(settings|extraArgs|rollout\.restart)\b/.test(change.path) ||
+      (old.tls && next.tls && restartsForTls(change)),
+  );
+  return [...new Set(changes.map(({ path }) => /^\w+(\.[\w-]+)?/.exec(configKey(path))![0]))];
+}
+
 function aliasesOf(spec: EtcdSpec): LeafAlias[] {
   return [...(spec.tls?.certificates ?? []), ...(spec.tls?.clients ?? [])].map(({ alias }) => alias);
 }

@@ -1,5 +1,6 @@
 export { type Access, accessAfter } from "./access";
-export { classify } from "./classify";
+export { certificateLines, lostServerNames } from "./certificate-lines";
+export { classify, restartingKeys } from "./classify";
 export { diffSpecs } from "./diff";
 export { droppedHosts, hostChanges } from "./hosts";
 export { changedCaProblems } from "./issuer";

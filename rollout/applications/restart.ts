@@ -6,7 +6,12 @@ import { outdatedPods, stampName, stampText } from "./loaded";
 import { type Application, type ApplicationPod, type Declared, notRolledOut, readApplications } from "./workloads";
 
 export function restartStep({ application }: { application: Declared }): PlanStep {
-  return { kind: "restart-application", effect: "none", text: `restart the application ${application.ref}` };
+  return {
+    kind: "restart-application",
+    application: application.ref,
+    effect: "none",
+    text: `restart the application ${application.ref}`,
+  };
 }
 
 /** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */

@@ -19,7 +19,7 @@ export { Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
-export { type Effect, needsEveryVoter, type PlanStep, textsOf, votersOf } from "./step";
+export { type Effect, needsEveryVoter, type PlanStep, plainText, rollingLabel, textsOf, votersOf } from "./step";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export {
   type NamedCluster,

@@ -89,6 +89,7 @@ export class Journal {
   /** Called before these members are restarted. */
   restarting(pass: string, members: string[]): void {
     if (members.length === 0) return;
+    this.ports.report.restarting?.(pass);
     const order = members.length > 1 ? ", one at a time" : "";
     this.tell("RollingRestartStarted", `${pass}: restart ${members.join(", ")}${order}`);
   }

@@ -19,8 +19,14 @@ export interface PlanStep {
   members?: string[];
   /** The Certificate that it reissues. */
   certificate?: string;
+  /** The workload of a client that it restarts. */
+  application?: string;
+  /** The member that takes over the leadership. */
+  heir?: string;
+  /** What a restart achieves, for people. */
+  purposes?: string[];
   effect: Effect;
-  /** For people only: a preview prints it, and an update records it. */
+  /** As outputs and Events have it. Released programs read these, so people get `plainText` of it. */
   text: string;
   /** Label of the steps that belong together, such as `pass 1/2` or `restore`. A member restarts once in each. */
   pass?: string;
@@ -34,6 +40,23 @@ export interface PlanStep {
 
 export function textsOf(steps: PlanStep[]): string[] {
   return steps.map(({ text }) => text);
+}
+
+const ROLLING = /^(pass \d+\/\d+|widen|settle|move|repair): /;
+
+/** The label in the text of a step, if it is one of a rolling restart. */
+export function rollingLabel(text: string): string | undefined {
+  return ROLLING.exec(text)?.[1];
+}
+
+/** The text of a step in the words of the guides. */
+export function plainText(text: string): string {
+  return text
+    .replace(ROLLING, "")
+    .replace(/^set the member template to .*/, "prepare the members' new settings")
+    .replace(/^grow: /, "scale up: ")
+    .replace(/^shrink: /, "scale down: ")
+    .replace(/: call off (.*), and delete its trial/, ": cancel the request for $1, and delete its test copy");
 }
 
 /** Whether writes pause as soon as one of so many voters is away. */

@@ -1,6 +1,7 @@
 import type { ConditionType } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Journal } from "./journal";
+import { plainText } from "./step";
 import { followingMembers } from "./work";
 
 /** A change of the members that is done one step at a time. `Seen`: the members at one moment. */
@@ -49,6 +50,6 @@ async function perform<Seen, Step>(
     if (!next || change.textOf(next) !== text) return { done: false };
     return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
   };
-  const isDone = await cluster.wait(`this step: ${text}`, look, followingMembers(cluster));
+  const isDone = await cluster.wait(`this step: ${plainText(text)}`, look, followingMembers(cluster));
   if (isDone) journal.note(text, "", change.conditionOf(step));
 }

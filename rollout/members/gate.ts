@@ -89,7 +89,7 @@ async function judge(
     return shut([`${workloadName(cluster)} does not exist`]);
   }
   if (workload.observedGeneration < workload.generation) {
-    return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest template yet`]);
+    return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest settings yet`]);
   }
   return { ...(await check()), seen: { workload, pods } };
 }

@@ -149,6 +149,8 @@ export interface StepReport {
 
 export interface ReportPort {
   step(report: StepReport): void;
+  /** A rolling restart begins, whose steps have this label. */
+  restarting?(label: string): void;
   /** Shows the present activity, such as `restarting etcd-1 (2 of 3)`, until the next call. It is not recorded. */
   progress?(line: string): void;
   /** For a line that the user must not miss. */

@@ -20,6 +20,7 @@ export async function planRepair(
   const restart = (member: string): PlanStep => ({
     ...steps.of({ kind: "restart", member }),
     voters,
+    purposes: ["repair members that do not trust their own certificates"],
     ...(repair.pauses && { effect: "pause" }),
   });
   return {

@@ -57,7 +57,7 @@ export function usedWarning(entry: Entry, ledger: Ledger, found?: Case): string 
 function usedReason({ declined }: Entry): string {
   return declined === undefined
     ? "this value was used before, and each value counts once"
-    : `an earlier update has declined this value (at that time: ${declined})`;
+    : `an earlier update has declined this value (at that time: ${declined.replace("called off", "cancelled")})`;
 }
 
 /** Says why a request is not carried out, and what to write. */

@@ -21,6 +21,7 @@ import { restoreHeld } from "./deleted-held";
 import { holdServer, isHeld, mustHold } from "./held-server";
 import { copyLeaves } from "./leaves";
 import { mountsFor, mountsWanted, runsTemplate, trustsAlready } from "./mounts";
+import { withPurposes } from "./purposes";
 import { afterVersion, beforeVersion } from "./version";
 
 interface Walk {
@@ -34,10 +35,10 @@ interface Walk {
 const restartMembers: Action<Walk> = {
   async plan(planning, { plan, rendering }) {
     const { observation, hasOtherLeader } = await planning.look();
-    const { steps, notes, leaderNote } = plan;
+    const { notes, leaderNote } = plan;
     const after = { observation: afterWalk(observation, plan, rendering) };
     return {
-      steps,
+      steps: withPurposes(plan, { observation, rendering, previous: planning.previous }),
       place: "pass",
       ...(hasOtherLeader ? { notes: notesWithoutLeader(plan) } : { notes, leaderNote }),
       ...(restarts(plan)

@@ -52,12 +52,12 @@ export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
 
 /** A line for people; undefined if the plan costs nothing. */
 export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | undefined {
-  const { restarts, passes, deletedVolumes } = costOf(steps);
+  const { restarts, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const order = steps.some(stopsCluster) ? "" : ", one at a time";
   const { volume, volumes } = volumeWords(areOnHosts(steps));
   const parts = [
-    ...counted(restarts, "restart", `restarts of members${order}${passes > 1 ? `, in ${passes} passes` : ""}`),
+    ...counted(restarts, "restart", `restarts of members${order}`),
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
     ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
@@ -69,7 +69,7 @@ export function lossWarnings(steps: PlanStep[]): string[] {
   const members = [...new Set(having(steps, "delete-volume").flatMap(membersOf))].sort();
   const volumes = volumeWords(areOnHosts(steps))[members.length === 1 ? "volume" : "volumes"];
   const isCopied = areOnHosts(having(steps, "replace-data"));
-  const when = isCopied ? ", once a copy of the data to go on with has passed its trial" : "";
+  const when = isCopied ? ", after a test restore has succeeded" : "";
   return [
     ...having(steps, "replace-data").map(
       ({ text }) => `this update replaces the data of the cluster, which loses all newer writes (${text})`,
@@ -85,7 +85,7 @@ function areOnHosts(steps: PlanStep[]): boolean {
 function writesText(steps: PlanStep[], locksOut: boolean): string {
   if (steps.some(stopsCluster)) return "reads and writes pause until a member serves again";
   const reasons = steps.filter(pauses).map(({ effect }) => (effect === "unresponsive" ? "holds requests" : "restarts"));
-  if (reasons.length === 0) return `reads and writes go on${locksOut ? " for clients that keep their access" : ""}`;
+  if (reasons.length === 0) return `reads and writes go on${locksOut ? " for clients with access" : ""}`;
   return `writes pause while a member ${[...new Set(reasons)].join(" or ")}`;
 }
 

@@ -27,6 +27,8 @@ export interface Cause {
   hits(client: VisibleClient): boolean | Promise<boolean>;
   /** Whether a pod that it hits may keep its access. */
   isUncertain?: boolean;
+  /** What it would take, if nothing suggests that it will happen. */
+  onlyIf?: string | undefined;
   /** Whether it concerns no client that the preview cannot see. */
   isOnlyForPods?: true;
 }
@@ -102,7 +104,7 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
 async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]> {
   const { cluster, previous } = planning;
   const { observation, bundle } = await planning.live();
-  if (!trust) return [{ ...newCa(planning), change: "the CA may change", isUncertain: true }];
+  if (!trust) return [unknownCa(planning)];
   const [added, dropped] = [beyond(trust, bundle), beyond(bundle, trust)];
   const isIdle = added.length + dropped.length === 0 && !planning.parts.some(({ steps }) => steps?.length);
   if (isIdle && !isHeld(observation)) return [];
@@ -118,6 +120,17 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
         keepsOldFiles(client) && !(isOnKubernetes(cluster) && (await startedWithNewFiles(cluster, client))),
     },
   ];
+}
+
+/** An issuer such as Vault shows its CA only when it signs. That alone is no reason to warn of a rotation or another name. */
+function unknownCa(planning: Planning): Cause {
+  const { spec } = planning.request;
+  const { kind, caMayChange, changes } = classify(planning.previous, spec);
+  const keepsIssuer = spec.tls?.issuerRef && !spec.tls.issuer && !caMayChange;
+  const endsPause = changes.some(({ path }) => path === "tls.pauseCAChange");
+  const isRoutine = keepsIssuer && !endsPause && (kind === "rotate" || kind === "reissue");
+  const onlyIf = isRoutine ? "the issuer now signs with another CA" : undefined;
+  return { ...newCa(planning), change: "the CA may change", isUncertain: true, onlyIf };
 }
 
 function newCa({ previous, request: { spec } }: Planning): Cause {

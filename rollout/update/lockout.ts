@@ -8,7 +8,10 @@ export interface Lockout {
   kind: Cause["kind"];
   /** Those of the namespace that lose access, or may. */
   workloads: string[];
-  warning: string;
+  /** Who is affected, in one line. */
+  summary: string;
+  /** Absent if nothing suggests that it will happen. */
+  warning?: string;
 }
 
 const MAX_NAMES = 8;
@@ -24,9 +27,15 @@ export async function findLockouts(planning: Planning, trust: ComingTrust): Prom
     const areHit = await Promise.all(clients.map(cause.hits));
     const workloads = [...new Set(clients.filter((_, index) => areHit[index]).map(({ ref }) => ref))].sort();
     if (workloads.length === 0 && cause.isOnlyForPods) continue;
-    lockouts.push({ kind: cause.kind, workloads, warning: warningOf(cause, workloads, isOnKubernetes(cluster)) });
+    const warning = cause.onlyIf ? undefined : warningOf(cause, workloads, isOnKubernetes(cluster));
+    lockouts.push({ kind: cause.kind, workloads, summary: summaryOf(cause, workloads), ...(warning && { warning }) });
   }
   return lockouts.length > 0 ? { lockouts } : {};
+}
+
+function summaryOf({ victims, isUncertain, onlyIf }: Cause, workloads: string[]): string {
+  if (onlyIf) return `no client loses access, unless ${onlyIf}`;
+  return `${victims} ${isUncertain ? "may " : ""}lose access${workloads.length > 0 ? `, including ${workloads.join(", ")}` : ""}`;
 }
 
 function warningOf(

@@ -125,7 +125,7 @@ const EFFECTS: Record<Action["kind"], Effect> = {
   restart: "restart",
 };
 
-/** Makes the steps of a pass. A preview prints their text, and a walk records it. */
+/** Makes the steps of a pass. A walk records their text. */
 export class StepWording {
   constructor(
     private readonly label: string,
@@ -138,6 +138,7 @@ export class StepWording {
       kind: step.kind,
       pass: this.label,
       ...member,
+      ...(step.kind === "move-leader" && { heir: step.heir }),
       effect: EFFECTS[step.kind],
       text: `${this.label}: ${this.text(step)}`,
     };
@@ -167,7 +168,7 @@ function notesFor(
   const pause = needsEveryVoter(voters) ? [pauseNote(voters)] : [];
   if (replicas === 1) return { notes: pause };
   if (!leader) return { notes: ["the leader is not known now; it is restarted last", ...pause] };
-  const leaderNote = `${leader} leads now and is restarted last; the leader is checked again before every restart, so the order may change`;
+  const leaderNote = `${leader} leads now and is restarted last; the order changes if another member takes over`;
   return { notes: [leaderNote, ...pause], leaderNote };
 }
 

@@ -8,7 +8,7 @@ export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
     if (!now) throw new FatalError(`${workloadName(cluster)} is gone`);
     return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
   };
-  return cluster.wait("the workload's controller to see the new template", look, { soon: true });
+  return cluster.wait("the workload's controller to see the new settings", look, { soon: true });
 }
 
 /**

@@ -1,10 +1,10 @@
 import { identity, rollout, trustBundle } from "../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../components/providers/connection";
-import { lastRun, pageLines, pageOf, planLines, rememberTrust } from "../../components/providers/page";
+import { lastRun, pageOf, rememberTrust } from "../../components/providers/page";
+import { pageLines } from "../../components/providers/plan-text";
 import { toWire } from "../../components/state/wire";
 import { finalStage } from "../../manifests";
-import type { PlanStep, Ports } from "../../rollout";
-import { askStep, SERVE_STEP } from "../../rollout/tls/steps";
+import type { Ports } from "../../rollout";
 import { StepWording } from "../../rollout/walk";
 import type { Action } from "../../rollout/walk/next-step";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
@@ -181,40 +181,7 @@ describe("the preview", () => {
       cutsOff: { workloads: [], unseenClients: false },
     });
     expect(page.notes).toEqual(["db-0 leads now and is restarted last; ..."]);
-    expect(pageLines(page, plainSpec(3), spec).map((line) => line.slice(0, 6))).toEqual([
-      "tls: a",
-      "widen:",
-      "settle",
-      "costs:",
-    ]);
     rememberTrust({ spec }, { steps: [], notes: [] });
-  });
-
-  test("has a line for each pass, or for every two members if peer URLs change", () => {
-    const both = (member: string): Action => ({ kind: "register-both", member });
-    const final = (member: string): Action => ({ kind: "register-final", member });
-    const move: Action = { kind: "move-leader", member: "db-0", heir: "db-1" };
-    const plan: PlanStep[] = [
-      askStep({ kind: "Issuer", name: "a" }),
-      { kind: "trust-bundle", effect: "none", text: "trust bundle: add CN=a" },
-      ...pass("widen", { kind: "template" }, restart("db-1"), move, restart("db-0")),
-      ...pass("pass 2/2", both("db-1"), { kind: "template" }, restart("db-1"), final("db-1")),
-      ...pass("pass 2/2", both("db-2"), restart("db-2"), final("db-2")),
-      ...pass("pass 2/2", both("db-0"), move, restart("db-0"), final("db-0")),
-      { kind: "reissue", effect: "none", text: "reissue Certificate db-peer-cert" },
-      SERVE_STEP,
-      { kind: "trust-bundle", effect: "none", text: "trust bundle: drop CN=b" },
-      ...pass("settle", restart("db-1")),
-    ];
-    expect(planLines(plan)).toEqual([
-      "ask Issuer a for its CA; trust bundle: add CN=a",
-      "widen: set the member template to tls; restart db-1; move leadership from db-0 to db-1; restart db-0",
-      "pass 2/2: register the peer URLs of db-1: http and https; set the member template to tls; restart db-1; register the peer URL of db-1: https; register the peer URLs of db-2: http and https; restart db-2; register the peer URL of db-2: https",
-      "pass 2/2: register the peer URLs of db-0: http and https; move leadership from db-0 to db-1; restart db-0; register the peer URL of db-0: https",
-      "reissue Certificate db-peer-cert",
-      "wait until every member serves its new certificates; trust bundle: drop CN=b",
-      "settle: restart db-1",
-    ]);
   });
 
   test("is empty without changes", () => {

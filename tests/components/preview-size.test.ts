@@ -2,18 +2,9 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { toWire } from "../../components/state/wire";
-import { plainSpec, Scenario, tlsSpec } from "../world";
-import { provideSecrets } from "../world/given";
-import { preview } from "../world/program";
 
 /** The end-to-end tests hold the same limit for real previews of three members. */
-const PAGE = 45;
-
-/**
- * Lines that Pulumi prints besides the changed resources and this package's messages: headings, stack, component, blank
- * lines and the total. Another line counts the resources of each kind of change.
- */
-const FRAME = 10;
+const MAX_ROWS = 25;
 
 type Tls = EtcdClusterArgs["tls"];
 
@@ -107,33 +98,7 @@ function changes(from: Tls, to: Tls): string[] {
   });
 }
 
-/** The messages of this package in the preview. */
-async function messages(from: Tls, to: Tls): Promise<string[]> {
-  const [before, after] = [from, to].map((tls) => (tls ? tlsSpec(3, { tls }) : plainSpec(3)));
-  const { faults, state, world } = await Scenario.settled(before!);
-  provideSecrets(world, after!);
-  const { notes } = await faults.run((ports) => preview(ports, after!, state));
-  return notes.join("\n").split("\n");
-}
-
-test.each(CHANGES)(
-  "the plain preview fits on one page: %s",
-  async (_, from, to) => {
-    const resources = changes(from, to);
-    const kinds = new Set(resources);
-    expect([...kinds]).toContain("update");
-    // A preview with restarts also says how long the last operation took.
-    const printed = (await messages(from, to)).length + 1;
-    expect(FRAME + kinds.size + resources.length + printed).toBeLessThanOrEqual(PAGE);
-  },
-  60_000,
-);
-
-test.each(MOVES.filter(isBetweenOwnCas))(
-  "the package's own lines are as few as in the move from tls.issuer to tls.secrets: %s",
-  async (_, from, to) => {
-    const other = await messages(SOURCES["tls.issuer"], SOURCES["tls.secrets"]);
-    expect((await messages(from, to)).length).toBeLessThanOrEqual(other.length);
-  },
-  60_000,
-);
+test.each(CHANGES)("few resources change, so that the plan begins on the first screen: %s", (_, from, to) => {
+  expect(changes(from, to)).toContain("update");
+  expect(changes(from, to).length).toBeLessThanOrEqual(MAX_ROWS);
+});

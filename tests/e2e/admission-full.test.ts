@@ -24,7 +24,7 @@ describeOnCluster("whom the ports admit", () => {
       stack.set({ "etcd:tls.peer.membersOnly": "true", "etcd:tls.client.allowedNames[0]": "web.example.org" }),
     passes: 1,
     renewed: ["client"],
-    says: ["those for web.example.org; port 2380 admits only members", "HTTP gateway"],
+    says: ["those for web.example.org", "port 2380 admits only members", "HTTP gateway"],
   });
 
   step("only the listed name opens the client port, and neither opens the peer port", async () => {

@@ -80,7 +80,11 @@ describeOnCluster("every operation with the CA of tls.ca", () => {
     // With the same key: members accept what it signs.
     passes: 1,
     renewed: [...ALIASES],
-    says: [/SelfSignedCert etcd-ca-1 replace/, /CN=etcd CA \(new certificate\)/, /settle: restart etcd-0/],
+    says: [
+      /SelfSignedCert etcd-ca-1 replace/,
+      /CN=etcd CA \(new certificate\)/,
+      /Rolling restart \d of \d: members stop trusting/,
+    ],
   });
 
   describeChange("from tls.ca to an issuer", step, current, {
@@ -89,7 +93,11 @@ describeOnCluster("every operation with the CA of tls.ca", () => {
     edit: (each) => each.addTls(),
     passes: 2,
     renewed: ["server", "peer", "client"],
-    says: [/ask Issuer etcd-ca for its CA/, /widen: restart etcd-0/, /settle: restart etcd-0/],
+    says: [
+      /ask Issuer etcd-ca for its CA/,
+      /Rolling restart 1 of \d: members trust both/,
+      /Rolling restart \d of \d: members stop trusting/,
+    ],
   });
 
   describeChange("removing TLS", step, current, {

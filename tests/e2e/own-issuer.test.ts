@@ -64,8 +64,11 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     renewed: ["server", "peer", "client"],
     trusts: trusts(2),
     furtherObjects: ownIssuerObjects(2, "orders"),
-    says: ["trust bundle: add CN=etcd-issuer CA 2", /widen: restart etcd-0/, /settle: restart etcd-0/],
-    document: "previews/ca-generation.txt",
+    says: [
+      "trust bundle: add CN=etcd-issuer CA 2",
+      /Rolling restart 1 of \d: members trust both/,
+      /Rolling restart \d of \d: members stop trusting/,
+    ],
   });
 
   test("the listed proxy is restarted once for the new CA, and none of its handshakes is refused", () => {

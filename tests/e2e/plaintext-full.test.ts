@@ -2,7 +2,7 @@ import { describeCreation, describeOnCluster, onScenario, type Scenario } from "
 import { updateUnderLoad } from "./harness/operations/recorded-update";
 import { makeStorageClass } from "./harness/operations/storage-class";
 import { toVersion, V3_6, V3_7, withoutImages } from "./harness/operations/versions";
-import { planLines } from "./harness/program/plan-lines";
+import { asPlanned, planLines } from "./harness/program/plan-lines";
 
 interface Operation {
   name: string;
@@ -79,7 +79,7 @@ async function change(scenario: Scenario, { name, edit, says, replicas = 3 }: Op
     scenario.resize(replicas);
     return result;
   });
-  expect(independent(seen.recorded.steps)).toEqual(independent(planned));
+  expect(independent(asPlanned(seen.recorded.steps))).toEqual(independent(planned));
   expect(seen.lost).toEqual([]);
   // The other client does not retry.
   expect(seen.writers.find((writer) => writer.name === "node")?.failures).toEqual([]);

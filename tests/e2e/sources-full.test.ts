@@ -35,7 +35,12 @@ describeOnCluster("certificates from another source", () => {
       edit: (each) => move(each, to),
       passes: 2,
       renewed: ["server", "peer", "client"],
-      says: [/trust bundle: add /, /widen: restart etcd-0/, /trust bundle: drop /, /settle: restart etcd-0/],
+      says: [
+        /trust bundle: add /,
+        /Rolling restart 1 of \d: members trust both/,
+        /trust bundle: drop /,
+        /Rolling restart \d of \d: members stop trusting/,
+      ],
     });
   }
 });

@@ -1,5 +1,6 @@
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
+import { documentPreview } from "./harness/reports/previews";
 
 describeOnCluster("three members", () => {
   let issuerB: string;
@@ -22,15 +23,16 @@ describeOnCluster("three members", () => {
     name: "issuer",
     edit: ({ stack }) => stack.set(issuerSettings("ClusterIssuer", issuerB)),
     passes: 2,
+    document: "previews/change-issuer.txt",
     renewed: ["server", "peer", "client"],
     trusts: ({ kube }) => caOf(kube, issuerB),
     says: [
       /ask ClusterIssuer \S+-b for its CA/,
       /trust bundle: add CN=cert-manager \S+-b/,
-      /widen: restart etcd-0/,
+      /Rolling restart 1 of \d: members trust both/,
       "wait until every member serves its new certificates",
       /trust bundle: drop CN=\S+ etcd-ca/,
-      /settle: restart etcd-0/,
+      /Rolling restart \d of \d: members stop trusting/,
       "port 2380 admits every certificate of ClusterIssuer",
       "can read and change the data",
     ],
@@ -41,9 +43,25 @@ describeOnCluster("three members", () => {
     name: "rotate",
     edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
     passes: 0,
+    document: "previews/rotate.txt",
     renewed: ["server", "peer", "client"],
     // The same token again does nothing: further updates are part of every change.
   });
+
+  // Only the preview: tls-settings-full.test.ts carries such a change out.
+  if (process.env.UPDATE_DOCS)
+    step("the preview of another certificate spec is recorded", async () => {
+      const { stack } = current();
+      await stack.set({
+        "etcd:tls.certificates[0].alias": "server",
+        "etcd:tls.certificates[0].dnsNames[0]": "etcd.example.org",
+        "etcd:tls.certificates[0].duration": "720h",
+        "etcd:tls.certificates[0].privateKey.algorithm": "ECDSA",
+      });
+      const { asPrinted = "" } = await stack.preview();
+      expect(asPrinted).toContain("Plan: no member restarts");
+      documentPreview(current(), "previews/change-certificate.txt", asPrinted);
+    });
 
   describeChange("removing TLS", step, current, {
     name: "remove",

@@ -83,7 +83,9 @@ test("full names have their users' roles before certificates have them, and go w
     if (object.metadata.name === "db-client-cert") then ??= structuredClone(accounts.known.users);
     apply(object);
   };
-  await scenario.once(from("ca-a", ON, orders));
+  const { notes } = (await scenario.once(from("ca-a", ON, orders))).preview;
+  const listed = notes.flatMap((line) => /users: .*/.exec(line) ?? []);
+  expect([listed.length, new Set(listed).size]).toEqual([4, 4]);
   expect(then).toEqual({
     root: ["root"],
     orders: ["orders"],

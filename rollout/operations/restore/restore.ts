@@ -80,7 +80,7 @@ export class DataRestore {
     const { token, saved } = this.restore;
     if (this.goal === saved && token !== saved)
       this.cluster.ports.report.warn?.(
-        `the interrupted restore of ${token} is called off: the cluster returns to the data that was saved before it, ${saved}`,
+        `the interrupted restore of ${token} is cancelled: the cluster returns to the data that was saved before it, ${saved}`,
       );
     for (const step of restoreSteps(state, spec)) {
       journal.progress(step.text);

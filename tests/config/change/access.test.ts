@@ -23,7 +23,8 @@ test.each([
   ],
 ])("adding %j says who can connect", (tls, clients, peers) => {
   expect(accessAfter(plain, specOf(tls)).notes).toEqual([
-    `access: port 2379 admits ${clients}; port 2380 admits ${peers}`,
+    `afterwards, port 2379 admits ${clients}`,
+    `afterwards, port 2380 admits ${peers}`,
   ]);
 });
 

@@ -23,7 +23,9 @@ function run(script: string): BackgroundCommand {
 const row = (text: string) => ` ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (1s) [diff: ~plan]; ${text}`;
 
 test("waits for a message of an update, and kills its CLI", async () => {
-  const update = new Update(run(`echo '${row("pass 1/1: restart etcd-2: serving again after 1.0 s")}'; sleep 63`));
+  const update = new Update(
+    run(`echo '${row("rolling restart 1: restart etcd-2: serving again after 1.0 s")}'; sleep 63`),
+  );
   expect(await update.said(/restart etcd-2/)).toContain("serving again");
   update.killCli();
   expect(await update.end()).toBe(137);
@@ -36,7 +38,7 @@ test("an update that ends without the message is an error, with its output", asy
 });
 
 test("an update that succeeds with fewer steps has no such step", async () => {
-  const update = new Update(run(`echo '${row("pass 1/1: restart etcd-2: serving again after 1.0 s")}'`));
+  const update = new Update(run(`echo '${row("rolling restart 1: restart etcd-2: serving again after 1.0 s")}'`));
   expect(await update.stepsDone(1)).toContain("restart etcd-2");
   expect(await update.stepsDone(2)).toBeUndefined();
 });

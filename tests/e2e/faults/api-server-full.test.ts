@@ -18,7 +18,7 @@ function describeApiServer(): void {
     edit: (each) => each.addTls(),
     happens: async (run) => {
       const update = run.start();
-      await run.scenario.memberDown(restarting(await update.said(/^pass 2\/2: restarting/)));
+      await run.scenario.memberDown(restarting(await update.said(/^rolling restart 2: restarting/)));
       const resume = pauseProcess(run.scenario.environment, "kube-apiserver");
       try {
         await sleep(60_000);

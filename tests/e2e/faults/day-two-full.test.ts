@@ -21,7 +21,7 @@ describeOnCluster("faults: other operations than TLS", () => {
     fault: "the provider is killed while the first new member joins",
     edit: ({ stack }) => stack.set({ "etcd:replicas": "5" }),
     happens: async (run) => {
-      await killed("provider", /^grow: promote etcd-3/)(run);
+      await killed("provider", /^scale up: promote etcd-3/)(run);
       run.scenario.resize(5);
     },
     restarts: 0,
@@ -36,7 +36,7 @@ describeOnCluster("faults: other operations than TLS", () => {
       scenario.resize(3);
       await scenario.stack.set({ "etcd:replicas": "3" });
     },
-    happens: killed("CLI", /^shrink: (remove|move leadership from) etcd-3/),
+    happens: killed("CLI", /^scale down: (remove|move leadership from) etcd-3/),
     restarts: 0,
   });
 
@@ -140,7 +140,7 @@ function describeVersions() {
     during: "an upgrade from etcd 3.6 to 3.7",
     fault: "the CLI is killed after the first member runs the new release",
     edit: (scenario) => toVersion(scenario, V3_7),
-    happens: killed("CLI", /^pass 1\/1: restart \S+: serving again/),
+    happens: killed("CLI", /^rolling restart 1: restart \S+: serving again/),
     restarts: 3,
   });
 
@@ -149,7 +149,7 @@ function describeVersions() {
     during: "a downgrade from etcd 3.7 to 3.6",
     fault: "the provider is killed after the first member runs the old release",
     edit: (scenario) => toVersion(scenario, V3_6),
-    happens: killed("provider", /^pass 1\/1: restart \S+: serving again/),
+    happens: killed("provider", /^rolling restart 1: restart \S+: serving again/),
     restarts: 3,
   });
 }

@@ -41,7 +41,7 @@ function describeIssuers(): void {
     happens: async (run) => {
       const { kube, namespace, stack } = run.scenario;
       const update = run.start();
-      await update.said(/^widen: restart /);
+      await update.said(/^rolling restart 1: restart /);
       await kube.delete(API, "Issuer", "etcd-ca", namespace);
       const printed = await update.fail();
       expect(printed).toMatch(/"?etcd-ca"?.*not found|etcd-ca does not exist/);

@@ -24,7 +24,7 @@ describeOnCluster("faults: a migration", () => {
       useMembers(scenario, oldMembers(scenario));
     },
     happens: async (run) => {
-      await killed("provider", /^grow: promote etcd-0/)(run);
+      await killed("provider", /^scale up: promote etcd-0/)(run);
       useMembers(run.scenario, [...own, ...oldMembers(run.scenario)]);
     },
     restarts: 0,

@@ -49,7 +49,7 @@ describeOnCluster("faults: other people change the cluster", () => {
       const others = run.scenario.members.map(({ name }) => name).filter((name) => name !== predicted);
       await moveLeader(run.scenario, "http", others[0] ?? "");
       const update = run.start();
-      await update.said(/^pass 2\/2: set the member template/);
+      await update.said(/^rolling restart 2: prepare the members' new settings/);
       // The bridge still serves plaintext.
       await eventually("leadership to be moved", 30_000, async () => {
         const leader = await leaderOf(run.scenario, "http");
@@ -58,7 +58,7 @@ describeOnCluster("faults: other people change the cluster", () => {
         return true;
       });
       await update.succeed();
-      const restarted = update.steps.flatMap((line) => /^pass 1\/2: restart (\S+):/.exec(line)?.[1] ?? []);
+      const restarted = update.steps.flatMap((line) => /^rolling restart 1: restart (\S+):/.exec(line)?.[1] ?? []);
       expect(restarted.at(-1)).toBe(others[0]);
     },
     restarts: 6,
@@ -71,7 +71,7 @@ describeOnCluster("faults: other people change the cluster", () => {
     edit: restart("edited"),
     happens: async (run) => {
       const update = run.start();
-      await update.said(/^pass 1\/1: restarting \S+ \(2 of 3\)/);
+      await update.said(/^rolling restart 1: restarting \S+ \(2 of 3\)/);
       await editMemberArgs(run.scenario, (args) =>
         args.filter((arg) => !/^--(trusted-ca-file|client-cert-auth)=/.test(arg)),
       );

@@ -23,10 +23,10 @@ describeOnCluster("faults, one of each kind", () => {
     edit: (each) => each.addTls(),
     happens: async (run) => {
       const first = run.start();
-      await first.said(/^pass 1\/2: restarting/);
+      await first.said(/^rolling restart 1: restarting/);
       await run.killCli(first);
       const second = run.start();
-      await second.said(/^pass 2\/2: register the peer URLs of/);
+      await second.said(/^rolling restart 2: register the peer URLs of/);
       await run.killProvider(second);
     },
     restarts: 6,
@@ -39,7 +39,7 @@ describeOnCluster("faults, one of each kind", () => {
     edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
     happens: async (run) => {
       const first = run.start();
-      await first.said(/^widen: restart /);
+      await first.said(/^rolling restart 1: restart /);
       await run.interrupt(first);
       const second = run.start();
       await second.said(/^(wait until every member serves|trust bundle: drop)/);
@@ -59,7 +59,7 @@ describeOnCluster("faults, one of each kind", () => {
       const before = stack.saveConfig();
       await run.scenario.removeTls();
       const update = run.start();
-      await update.said(/^pass 1\/2: set the member template to bridge/);
+      await update.said(/^rolling restart 1: prepare the members' new settings/);
       await run.killCli(update);
       stack.restoreConfig(before);
     },
@@ -75,7 +75,7 @@ describeOnCluster("faults, one of each kind", () => {
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "now" }),
     happens: async (run) => {
       const update = run.start();
-      await deleteRestarting(run.scenario, await update.said(/^pass 1\/1: restarting \S+ \(2 of 3\)/));
+      await deleteRestarting(run.scenario, await update.said(/^rolling restart 1: restarting \S+ \(2 of 3\)/));
       await update.succeed();
     },
     restarts: 4,

@@ -17,16 +17,21 @@ interface TurningPoint {
 
 const POINTS: Record<Operation, TurningPoint[]> = {
   add: [
-    { at: "after the first member serves both schemes", message: /^pass 1\/2: restart /, how: "ctrlC", restarts: 12 },
+    {
+      at: "after the first member serves both schemes",
+      message: /^rolling restart 1: restart /,
+      how: "ctrlC",
+      restarts: 12,
+    },
     {
       at: "while a member is registered with both peer URLs",
-      message: /^pass 2\/2: register the peer URLs of/,
+      message: /^rolling restart 2: register the peer URLs of/,
       how: "cli",
       restarts: [6, 10],
     },
     {
       at: "after the first member has TLS",
-      message: /^pass 2\/2: restart /,
+      message: /^rolling restart 2: restart /,
       how: "provider",
       restarts: [8, 9],
     },
@@ -34,14 +39,14 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   remove: [
     {
       at: "while the second member restarts",
-      message: /^pass 1\/2: restarting \S+ \(2 of 3\)/,
+      message: /^rolling restart 1: restarting \S+ \(2 of 3\)/,
       how: "provider",
       // The update may be killed a moment before this restart.
       restarts: [2, 4],
     },
     {
       at: "after the first member has no TLS",
-      message: /^pass 2\/2: restart /,
+      message: /^rolling restart 2: restart /,
       how: "cli",
       restarts: [8, 10],
     },
@@ -53,7 +58,12 @@ const POINTS: Record<Operation, TurningPoint[]> = {
       how: "provider",
       restarts: [0, 2],
     },
-    { at: "after the first member trusts both CAs", message: /^widen: restart /, how: "ctrlC", restarts: 6 },
+    {
+      at: "after the first member trusts both CAs",
+      message: /^rolling restart 1: restart /,
+      how: "ctrlC",
+      restarts: 6,
+    },
     {
       at: "after every member serves the new certificates",
       message: /^wait until every member serves/,

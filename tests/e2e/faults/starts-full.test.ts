@@ -62,7 +62,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "no-node", "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {
       const update = run.start();
-      await update.said(/^pass 1\/1: restart /);
+      await update.said(/^rolling restart 1: restart /);
       const uncordon = await cordon(run.scenario);
       try {
         expect(await update.fail()).toMatch(/etcd-\d to be ready: Unschedulable/);
@@ -109,7 +109,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
       expect(refused).toContain("Set etcd:maintenance.defragment to a new value");
       await disarm(run.scenario);
       const update = run.start();
-      await update.said(/^pass 1\/1: restart /);
+      await update.said(/^rolling restart 1: restart /);
       await raiseNoSpace(run.scenario);
       const printed = await update.fail();
       expect(printed).toContain("alarm NOSPACE is raised");

@@ -43,7 +43,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
       await endedWithoutData(run.scenario, ["etcd-1"]);
       const update = run.start();
       const printed = await update.fail();
-      expect(update.steps.filter((line) => /: (restart|move leadership|register)/.test(line))).toEqual([]);
+      expect(update.steps.filter((line) => /(^|: )(restart|move leadership|register)/.test(line))).toEqual([]);
       expect(printed).toMatch(/etcd-1: is not ready \(.*its data is gone/);
       await replace(run, "http", "etcd-1");
     },
@@ -58,7 +58,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "the member that restarts to trust both CAs loses its volume",
     happens: async (run) => {
       const update = run.start();
-      const member = restarting(await update.said(/^widen: restarting \S+ \(1 of 3\)/));
+      const member = restarting(await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/));
       await loseVolume(run.scenario, member);
       expect(await update.fail()).toMatch(
         new RegExp(`${member}: .*its data is gone|${member} to be ready: .*its data is gone`),
@@ -75,7 +75,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "the member that restarts in the first pass loses its volume",
     happens: async (run) => {
       const update = run.start();
-      const member = restarting(await update.said(/^pass 1\/2: restarting \S+ \(1 of 3\)/));
+      const member = restarting(await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/));
       await loseVolume(run.scenario, member);
       // The member must not join under its old ID without its log. It cannot: it does not find the other members.
       expect(await update.fail()).toMatch(
@@ -93,8 +93,8 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "a member that has not been restarted yet loses its volume in the second pass",
     happens: async (run) => {
       const update = run.start();
-      const done = restarting(await update.said(/^pass 2\/2: restarting \S+ \(1 of 3\)/));
-      await update.said(/^pass 2\/2: restart /);
+      const done = restarting(await update.said(/^rolling restart 2: restarting \S+ \(1 of 3\)/));
+      await update.said(/^rolling restart 2: restart /);
       const member = ["etcd-0", "etcd-1", "etcd-2"].find((name) => name !== done) ?? "";
       await current().membersUp();
       await loseVolume(run.scenario, member);

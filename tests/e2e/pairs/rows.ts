@@ -53,9 +53,9 @@ function describeRow(row: Row, title: string): void {
         renewed: [...ALIASES],
         says: [
           ...source.says,
-          /widen: restart etcd-0/,
+          /Rolling restart 1 of \d: members trust both/,
           "wait until every member serves its new certificates",
-          /settle: restart etcd-0/,
+          /Rolling restart \d of \d: members stop trusting/,
         ],
       });
     } else describeOperation(operation, step, current, goal, { scale, replace, restore, recover }[operation]);

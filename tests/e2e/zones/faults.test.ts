@@ -52,7 +52,7 @@ function describeZones() {
     happens: async (run) => {
       const { scenario } = run;
       const update = run.start();
-      await update.said(/^widen: restart etcd-\d: /);
+      await update.said(/^rolling restart 1: restart etcd-\d: /);
       await kubectl(scenario, "drain", "node-3", "--timeout=200s");
       await sleep(20_000);
       await kubectl(scenario, "uncordon", "node-3");

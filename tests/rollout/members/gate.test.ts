@@ -66,7 +66,7 @@ test.each<[string, (scenario: Scenario) => void, string]>([
   [
     "a controller that has not seen the template",
     ({ world }) => void Object.assign(world.workload!, { generation: 99 }),
-    "StatefulSet db: its controller has not seen the newest template yet",
+    "StatefulSet db: its controller has not seen the newest settings yet",
   ],
   ["a missing pod", ({ world }) => void world.pods.splice(1, 1), "db-1: has no pod"],
   [

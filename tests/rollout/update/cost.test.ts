@@ -80,7 +80,7 @@ describe.each([
     expect(preview.cost).toEqual(RESTORE);
     expect(preview.notes.slice(0, 2)).toEqual(LOSS);
     expect(preview.notes).toContain(
-      "costs: 3 restarts of members; 3 volumes are deleted; reads and writes pause until a member serves again",
+      "  costs: 3 restarts of members; 3 volumes are deleted; reads and writes pause until a member serves again",
     );
     for (const each of [preview.warnings, warnings])
       expect(each.filter((line) => line.startsWith("this update"))).toEqual(LOSS);

@@ -104,3 +104,13 @@ test("a new CA behind the same issuer names a workload unless the update restart
   expect((await shown(story, listed, [])).cost?.cutsOff.workloads).toEqual([]);
   expect((await shown(story, unlisted, [])).cost?.cutsOff.workloads).toEqual(["deployment/app0"]);
 });
+
+test("an issuer that hides its CA is a reason to warn of the move to it, but not of a rotation", async () => {
+  const scenario = await Scenario.settled(tls());
+  scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
+  expect((await scenario.once(tls({}, "vault"))).preview.warnings.join()).toContain("the CA may change");
+  const { notes, cost } = await shown(scenario, tls({ rotate: "1" }, "vault"), []);
+  expect(notes.join()).not.toContain("the CA may change");
+  expect(notes).toContain("  no client loses access, unless the issuer now signs with another CA");
+  expect(cost).toMatchObject({ mayBeMore: true, cutsOff: { unseenClients: true } });
+});

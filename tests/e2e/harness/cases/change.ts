@@ -2,7 +2,7 @@ import type { Scheme } from "../../writer/config";
 import { type Aftermath, inspect, lookAfterwards } from "../evidence/aftermath";
 import type { Inspection } from "../load/etcd-writer";
 import { type Change, carryOut, type Evidence } from "../operations/change";
-import { terminalLines } from "../program/terminal-lines";
+import { resourceRows } from "../program/terminal-lines";
 import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
 import { expectCertificates } from "./certificates";
@@ -11,8 +11,8 @@ import { expectSettled, type Goal } from "./settled";
 import { notTried, type Step } from "./suite";
 import { expectWalk } from "./walk";
 
-/** Lines that one sees at a glance. */
-const PAGE = 45;
+/** With more changed resources, the plan would not begin on the first screen. */
+const MAX_ROWS = 25;
 
 /** Ends an operation that hangs. It includes the wait for the clients of another file. */
 const OPERATION_TIMEOUT_MS = 20 * 60_000;
@@ -29,8 +29,11 @@ export function describeChange(title: string, step: Step, scenario: () => Scenar
       OPERATION_TIMEOUT_MS,
     );
     const evidence = () => carriedOut(seen);
-    test("its preview fits on one page", () => {
-      expect(terminalLines(evidence().preview).length).toBeLessThanOrEqual(PAGE);
+    test("its preview has short lines, and few resources before the plan", () => {
+      const { messages, preview } = evidence();
+      expect(messages).toContainEqual(expect.stringMatching(/^ +Plan: /));
+      expect(messages.filter((line) => line.length > 100)).toEqual([]);
+      expect(resourceRows(preview).length).toBeLessThanOrEqual(MAX_ROWS);
     });
     expectClients(scenario, change, evidence);
     expectWalk(scenario, change, evidence);

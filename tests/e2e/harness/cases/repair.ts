@@ -23,8 +23,7 @@ export function describeRepair(step: Step, current: () => Scenario, what: string
         return deleted.every((name) => pods.some((pod) => pod.name === name && pod.uid !== before.get(name)));
       });
       const { stdout } = await scenario.stack.preview();
-      expect(stdout).toContain("repair: set the member template to tls");
-      expect(stdout).toMatch(/repair: set .*; restart etcd-\d; restart etcd-\d; restart etcd-\d$/m);
+      expect(stdout).toMatch(/Rolling restart 1 of \d: repair .*\n +etcd-\d, etcd-\d, then etcd-\d$/m);
       expect(stdout).toContain("repair: writes pause for about one restart");
       await run.start().succeed();
     },

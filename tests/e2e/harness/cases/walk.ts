@@ -1,7 +1,7 @@
 import { deletedUnderPods, outages, passes, restarts } from "../evidence/timeline";
 import { electionsBetween, leaderAt } from "../load/leadership";
 import type { Change, Evidence } from "../operations/change";
-import { planDifference } from "../program/plan-lines";
+import { asPlanned, planDifference } from "../program/plan-lines";
 import type { Scenario } from "../scenario";
 
 /** Tests how the members were restarted, and that the preview announced it. */
@@ -35,6 +35,13 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
     expect(planned).not.toEqual([]);
     const foreseeable = recorded.steps.filter((step) => !change.unforeseen?.test(step) || planned.includes(step));
     expect(planDifference(planned, foreseeable, leaderChanged)).toBeUndefined();
+  });
+
+  test("numbers its rolling restarts over the whole update while it runs", () => {
+    const { recorded, progress } = evidence();
+    const restartsIn = (steps: string[]) =>
+      steps.flatMap((step) => /^rolling restart \d+: restart [^:]+/.exec(step) ?? []);
+    expect(restartsIn(progress)).toEqual(restartsIn(asPlanned(recorded.steps)));
   });
 
   const { says = [] } = change;

@@ -1,7 +1,7 @@
 import { eventually } from "../eventually";
 import type { Scenario } from "../scenario";
 
-/** The member in a progress line such as `pass 1/2: restarting etcd-2 (1 of 3)`. */
+/** The member in a progress line such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
 export function restarting(message: string): string {
   return /restarting (\S+)/.exec(message)?.[1] ?? "";
 }

@@ -1,11 +1,12 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Alias, fingerprints, readSerials, readTrust, type Serials } from "../certificates/certificates";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
 import { type Recorded, recordedBetween, recordsIn } from "../evidence/record";
 import type { Admission } from "../load/etcd-writer";
-import { planLines, predictedLeader } from "../program/plan-lines";
+import { doneSteps, planLines, predictedLeader } from "../program/plan-lines";
+import { messageLines } from "../program/terminal-lines";
 import { documentPreview } from "../reports/previews";
 import type { Scenario } from "../scenario";
 import { type Load, type Observed, reportUpdate, underLoad } from "./under-load";
@@ -21,7 +22,7 @@ export interface Change extends Pick<Load, "onlyGo"> {
   /** Runs the update, for a case that observes more. */
   around?: (scenario: Scenario, update: () => Promise<void>) => Promise<void>;
   retry?: Partial<RetryPolicy>;
-  /** File below docs/ for the preview with its differences, written if UPDATE_DOCS is set. */
+  /** File below docs/ for the preview, written if UPDATE_DOCS is set. */
   document?: string;
   /** How often every member restarts. Default: twice; once if there is only one member. */
   passes?: number;
@@ -56,9 +57,13 @@ const IDLE_UPDATES = process.env.PULUMI_ETCD_E2E_FULL ? 3 : 0;
 export interface Evidence extends Observed {
   startedAt: number;
   preview: string;
+  /** The lines of its messages, as they were wrapped. */
+  messages: string[];
   /** Output of `pulumi preview --diff`; undefined unless the change has `differs`. */
   differences: string | undefined;
   planned: string[];
+  /** The steps that the update printed. */
+  progress: string[];
   predictedLeader: string | undefined;
   recorded: Recorded;
   /** Serial numbers of the leaves in the certificate Secrets. */
@@ -74,9 +79,9 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
   await scenario.secrets();
   const before = { serials: await readSerials(scenario), records: recordsIn(await stack.exportState()) };
   await change.edit(scenario);
-  const preview = (await stack.preview()).stdout;
+  const { stdout: preview, asPrinted = "" } = await stack.preview();
   const differences = change.differs && (await stack.preview({ diff: true })).stdout;
-  if (change.document && process.env.UPDATE_DOCS) await documentPreview(scenario, change.document);
+  if (change.document && process.env.UPDATE_DOCS) documentPreview(scenario, change.document, asPrinted);
 
   const observed = await underLoad(scenario, change.name, change, async (folder) => {
     writeFileSync(join(folder, "preview.txt"), preview);
@@ -87,11 +92,12 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
     // The clients keep writing: the next preview and idle updates must not disturb them.
     const aftermath = await lookAfterwards(scenario, IDLE_UPDATES);
     const recorded = recordedBetween(before.records, recordsIn(aftermath.state));
-    return { startedAt, recorded, aftermath };
+    return { startedAt, recorded, aftermath, progress: doneSteps(readFileSync(join(folder, "up.txt"), "utf8")) };
   });
   const evidence = {
     ...observed,
     preview,
+    messages: messageLines(asPrinted),
     differences,
     planned: planLines(preview),
     predictedLeader: predictedLeader(preview),

@@ -7,6 +7,8 @@ export interface CommandResult {
   /** 128 or more if a signal ended the command. */
   code: number;
   stdout: string;
+  /** Only of Pulumi, whose wrapped messages are joined in `stdout`. */
+  asPrinted?: string;
   stderr: string;
   durationMs: number;
 }

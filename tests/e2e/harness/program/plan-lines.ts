@@ -1,7 +1,9 @@
-/** A step as previews print it and updates record it: `pass 1/2: restart etcd-0`, `ask Issuer etcd-ca for its CA`. */
+/** A step as previews and updates print it: `rolling restart 1: restart etcd-0`, `ask Issuer etcd-ca for its CA`. */
 const STEP = new RegExp(
   [
-    String.raw`(?:pass \d+/\d+|widen|settle|move|grow|shrink|maintenance|replace|restore|recover|migrate|users): .*`,
+    String.raw`(?:rolling restart \d+|scale up|scale down|maintenance|replace|restore|recover|migrate|users): .*`,
+    "prepare the members' new settings",
+    "register the peer URLs? of .*",
     String.raw`ask \S+ \S+ for its CA`,
     String.raw`ask \S+ \S+ whether it has renewed .*`,
     "trust bundle: (?:add|drop) .*",
@@ -20,36 +22,47 @@ const STEP = new RegExp(
     .join("|"),
 );
 
-/** All steps of a pass, as previews print them: `widen: restart etcd-1; move leadership from etcd-0 to etcd-1; ...`. */
-const PASS = /^(pass \d+\/\d+|widen|settle|move|grow|shrink|maintenance|replace|restore|recover|migrate|users): (.*)$/;
+const ROLLING = /^ *Rolling restart (\d+) of \d+: .*\n *(.*)(?:\n *the peer URL of each changes to (\w+))?/gm;
+const TURN = /^(?:then )?(\S+)(?: \(the leader; hands over to (\S+)\))?$/;
 
-/** The steps on a line; none if the line has anything else, like the row of a resource with its last message. */
-function stepsOf(line: string): string[] {
-  const [, label, inPass] = PASS.exec(line) ?? [];
-  const steps =
-    inPass === undefined ? line.split(/; (?!if so)/) : inPass.split("; ").map((step) => `${label}: ${step}`);
-  return steps.every((step) => STEP.test(step)) ? steps : [];
+function stepsOfRestart(_: string, number: string, order: string, scheme: string | undefined): string {
+  const steps = order.split(", ").flatMap((turn) => {
+    const [, member, heir] = TURN.exec(turn) ?? [];
+    return [
+      ...(heir ? [`move leadership from ${member} to ${heir}`] : []),
+      `restart ${member}`,
+      ...(scheme ? [`register the peer URL of ${member}: ${scheme}`] : []),
+    ];
+  });
+  return steps.map((step) => `rolling restart ${number}: ${step}`).join("\n");
 }
 
-/** Steps of the resource TrustBundle, which comes before Rollout. */
-const WIDENING = /^(?:ask |trust bundle: add |copy the old server |widen: )/;
-
-/**
- * The steps that a preview printed, without duplicates, in the order in which an update carries them out. Pulumi groups
- * the messages by resource, and prints the groups in any order.
- */
+/** The steps that a preview printed, without duplicates, in the words of `asPlanned`. */
 export function planLines(printed: string): string[] {
-  const lines = printed.split("\n").flatMap((line) => stepsOf(line.trim()));
-  const unique = [...new Set(lines)];
-  return [...unique.filter((line) => WIDENING.test(line)), ...unique.filter((line) => !WIDENING.test(line))];
+  const lines = printed.replace(ROLLING, stepsOfRestart).split("\n");
+  const steps = lines.map((line) => line.trim()).filter((line) => STEP.test(line));
+  return [...new Set(steps)].map((step) => step.replace(/^scale up:/, "grow:").replace(/^scale down:/, "shrink:"));
+}
+
+/** Recorded steps with numbered rolling restarts, and without the preparations for a restart, which no preview lists. */
+export function asPlanned(recorded: string[]): string[] {
+  const labels: string[] = [];
+  return recorded.flatMap((step) => {
+    const [, label, text = ""] = /^(pass \d+\/\d+|widen|settle|move|repair): (.*)/.exec(step) ?? [];
+    if (!label) return step;
+    if (labels.at(-1) !== label) labels.push(label);
+    return /^set the member template|^register the peer URLs/.test(text)
+      ? []
+      : `rolling restart ${labels.length}: ${text}`;
+  });
 }
 
 /** The row of a resource during an update: its status, the changed fields, and its last message. */
 const ROW = /^ .*? (?:creat|updat)(?:ing|ed) \([\dhms.]+\) (?:\[diff: [^\]]*\];? ?)?(.*)$/;
 
 /**
- * The progress messages of an update so far: one for each completed step (`pass 1/2: restart etcd-0: serving again
- * after 1.2 s`), and one when a restart begins (`pass 1/2: restarting etcd-0 (1 of 3)`).
+ * The progress messages of an update so far: one for each completed step (`rolling restart 1: restart etcd-0: serving again
+ * after 1.2 s`), and one when a restart begins (`rolling restart 1: restarting etcd-0 (1 of 3)`).
  */
 export function progressMessages(printed: string): string[] {
   const complete = printed.slice(0, printed.lastIndexOf("\n") + 1);
@@ -70,7 +83,8 @@ export function doneSteps(printed: string): string[] {
  * leader changed in between, the order of members and the moves of leadership may differ.
  */
 export function planDifference(printed: string[], recorded: string[], leaderChanged: boolean): string | undefined {
-  const [expected, actual] = leaderChanged ? [withoutOrder(printed), withoutOrder(recorded)] : [printed, recorded];
+  const done = asPlanned(recorded);
+  const [expected, actual] = leaderChanged ? [withoutOrder(printed), withoutOrder(done)] : [printed, done];
   const length = Math.max(expected.length, actual.length);
   for (let index = 0; index < length; index++) {
     if (expected[index] === actual[index]) continue;

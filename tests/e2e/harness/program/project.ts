@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
+import { withUnwrapped } from "./terminal-lines";
 
 const INSTALL_MS = 300_000;
 const UPDATE_MS = 300_000;
@@ -142,7 +143,7 @@ export class Project {
   }
 
   #run(command: string[], timeoutMs: number): Promise<CommandResult> {
-    return runCommand(yielding(command), { cwd: this.folder, env: this.variables, timeoutMs });
+    return runCommand(yielding(command), { cwd: this.folder, env: this.variables, timeoutMs }).then(withUnwrapped);
   }
 }
 

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from "node:path";
 import { type Environment, repository } from "../cluster/environment";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
+import { withUnwrapped } from "./terminal-lines";
 import { Update } from "./update";
 
 /** Time limit of `pulumi up` and `destroy`. */
@@ -235,7 +236,9 @@ export class PulumiStack {
 
   async #exec(command: string[], timeoutMs: number, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
     const variables = { ...this.environment.variables, ...env };
-    const result = await runCommand(yielding(command), { cwd: repository, env: variables, timeoutMs });
+    const result = await runCommand(yielding(command), { cwd: repository, env: variables, timeoutMs }).then(
+      withUnwrapped,
+    );
     if (command.some((word) => UPDATES.includes(word))) this.#printed += `${result.stdout}\n${result.stderr}\n`;
     return result;
   }

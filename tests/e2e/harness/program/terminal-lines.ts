@@ -1,24 +1,25 @@
-/** Rows that only a terminal shows: the heading of the table, and the component. */
-const ONLY_IN_TERMINALS = ["Type Name Plan Info", "etcd:index:EtcdCluster etcd"];
+import type { CommandResult } from "./command";
 
-/** Warnings about the plugins of the tests. If the stack has no other messages, their heading does not count either. */
-const OWN_WARNINGS = [/^ *warning: using pulumi-.*\n/gm, /^ *pulumi:pulumi:Stack \(.*\):\n\n/gm];
+const DIAGNOSTICS = /^Diagnostics:\n(?: .*\n|\n)*/gm;
 
-/**
- * The lines of a preview as a terminal shows it: one for each resource. A log has a line for each message and each state
- * of a resource.
- */
-export function terminalLines(preview: string): string[] {
-  const seen = new Set<string>();
-  const lines = OWN_WARNINGS.reduce((text, warnings) => text.replace(warnings, ""), preview)
-    .trimEnd()
-    .split("\n")
-    .filter((line) => {
-      const [, resource] = /^ (?:[ +~-] |\+\+|\+-|--) {1,2}(\S+:\S+ \S+) /.exec(line) ?? [];
-      if (resource === undefined) return true;
-      const isNew = !seen.has(resource);
-      seen.add(resource);
-      return isNew;
-    });
-  return [...lines, ...ONLY_IN_TERMINALS];
+/** The resources that change, once each. A log has a row for each message and each state of a resource. */
+export function resourceRows(preview: string): string[] {
+  const rows = preview.matchAll(/^ (?:[+~-] |\+-) (\S+:\S+ \S+) (?:create|update|replace|delete)\b/gm);
+  return [...new Map([...rows].map(([row, resource]) => [resource, row])).values()];
+}
+
+/** The messages of this package, below the names of their resources. */
+export function messageLines(preview: string): string[] {
+  const blocks = (preview.match(DIAGNOSTICS)?.[0] ?? "").match(/^ {2}\S*\betcd:\S+ \(.*\):\n(?: {4}.*\n)*/gm);
+  return blocks?.join("\n").trimEnd().split("\n") ?? [];
+}
+
+/** Joins the lines of wrapped messages, so that tests find a phrase wherever it was broken. */
+export function unwrapped(printed: string): string {
+  const join = (message: string): string => message.replace(/\n +/g, " ");
+  return printed.replace(DIAGNOSTICS, (all) => all.replace(/^( {4,})\S.*(?:\n\1 {4}.*)+/gm, join));
+}
+
+export function withUnwrapped(result: CommandResult): CommandResult {
+  return { ...result, stdout: unwrapped(result.stdout), asPrinted: result.stdout };
 }

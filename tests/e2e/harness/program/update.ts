@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type BackgroundCommand, tail } from "./command";
 import { doneSteps, progressMessages } from "./plan-lines";
 import { descendants, exists, identify, type RunningProcess, signal } from "./processes";
+import { unwrapped } from "./terminal-lines";
 
 /** Time limits for one message of an update, and for the whole update. */
 const MOMENT_DEADLINE_MS = 180_000;
@@ -17,7 +18,7 @@ export class Update {
   constructor(private readonly command: BackgroundCommand) {}
 
   get printed(): string {
-    return this.command.output;
+    return unwrapped(this.command.output);
   }
 
   /** Exit code; undefined while the update runs. */

@@ -1,22 +1,26 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { repository } from "../cluster/environment";
+import { messageLines, resourceRows } from "../program/terminal-lines";
 import type { Scenario } from "../scenario";
 
 /**
- * Writes the preview below docs/. Everything that differs from run to run is replaced, so that diffs show changes of
- * the product only.
+ * Writes a plain preview below docs/, with one row for each resource, as in a terminal. What differs from run to run is
+ * replaced, so that diffs show changes of the product only.
  */
-export async function documentPreview({ stack, namespace }: Scenario, name: string): Promise<void> {
-  const { stdout } = await stack.preview({ diff: true, asOnTerminal: true });
-  const path = join(repository, "docs", name);
-  mkdirSync(dirname(path), { recursive: true });
-  const stable = stdout
-    .replaceAll(namespace, "etcd-example")
-    .replace(/^Duration: .*\n?/m, "")
-    // Only the tests use plugins from a local path.
-    .replace(/^warning: using pulumi-resource-.*\n/gm, "")
-    .replace(/^(the last operation \()(\w+), \S+ took \d+ s/gm, "$1$2, 2026-01-01) took 60 s")
-    .replace(/^ *\[provider=.*\]\n/gm, "");
-  writeFileSync(path, stable);
+export function documentPreview({ namespace }: Scenario, name: string, printed: string): void {
+  const end = printed.slice(printed.search(/^(Outputs|Resources):$/m)).trimEnd();
+  const lines = [
+    printed.split("\n")[0],
+    ...resourceRows(printed),
+    "",
+    "Diagnostics:",
+    ...messageLines(printed),
+    "",
+    end,
+  ];
+  const stable = `${lines.join("\n")}\n`
+    .replaceAll(namespace, "example")
+    .replace(/(the last operation \(\w+), \S+ took \d+ s/, "$1, 2026-01-01) took 60 s");
+  writeFileSync(join(repository, "docs", name), stable);
 }

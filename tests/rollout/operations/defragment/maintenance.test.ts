@@ -25,7 +25,7 @@ test("the preview shows every step, and the update does them in this order", asy
     `maintenance: defragment ${leader}`,
   ]);
   expect(recorded).toEqual(planned);
-  expect(shown.notes).toContain(
+  expect(shown.notes.join("\n")).toContain(
     "a member holds the requests of its clients while it is defragmented (measured: 5.9 s for 1.2 GB); the other members answer meanwhile",
   );
   expect(scenario.world.databases.revision - scenario.world.databases.compacted).toBe(1000n);

@@ -35,6 +35,7 @@ export {
 export type { Effect, KubeCluster, PlanStep, RestartRecord, Timeline } from "./cluster";
 export {
   Cluster,
+  codeOf,
   DeadlineError,
   early,
   leaseName,

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, withCode } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { runError } from "../arguments/run-error";
 import { issuedFor } from "../state/issued-for";
@@ -17,6 +17,9 @@ export function onlyTrusted(certificate: KubeObject, trusted: pulumi.Output<Etcd
 export function demandTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
   if (same(issuedFor(trusted), issuedFor(spec))) return;
   throw runError(
-    `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude`,
+    withCode(
+      "ETCD_PARTIAL_UPDATE",
+      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude`,
+    ),
   );
 }

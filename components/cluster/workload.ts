@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, withCode } from "../../config";
 import { DEFAULT_CONTAINER, type KubeObject, OWNER, POD_DEFAULTS, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
@@ -77,6 +77,9 @@ export function onlyAfterWalk(workload: KubeObject, walked: pulumi.Output<EtcdSp
 export function demandWalked(walked: EtcdSpec, spec: EtcdSpec): void {
   if (same(declaredSpec(walked), spec)) return;
   throw runError(
-    `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude`,
+    withCode(
+      "ETCD_PARTIAL_UPDATE",
+      `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude`,
+    ),
   );
 }

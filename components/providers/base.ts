@@ -12,6 +12,7 @@ import {
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
+import { failureText, failWithCode } from "./failure-text";
 import { isGivenUp, isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
 
@@ -119,7 +120,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
     async create(inputs: object) {
       const news = parse(inputs);
-      return { id: methods.id(news), outs: await apply({}, news) };
+      return { id: methods.id(news), outs: await apply({}, news).catch(failWithCode) };
     },
 
     async read(id: string, outputs: object) {
@@ -129,7 +130,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
         if (!read) return before;
         return (await isGivenUp(before, () => open(before))) ? undefined : read(viewOf(await open(before)), before);
       };
-      const after = await refresh().catch(plainly);
+      const after = await refresh().catch(failWithCode);
       if (after) refreshed.set(before.resourceUrn, methods.drifted?.(before, after as I) ?? false);
       return after ? { id, props: write(after) } : { id: "", props: {} };
     },
@@ -138,7 +139,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const [before, after] = [parse(olds), parse(news)];
       return {
         outs: methods.diff(before, after)
-          ? await apply(before, after)
+          ? await apply(before, after).catch(failWithCode)
           : write(isOldForm(olds) ? { ...before, ...after } : { ...before, connection: after.connection }),
       };
     },
@@ -148,7 +149,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const remove = async (): Promise<void> => {
         if (methods.delete && !(await isGivenUp(last, () => open(last)))) await methods.delete(await open(last), last);
       };
-      await remove().catch(plainly);
+      await remove().catch(failWithCode);
     },
   };
 }
@@ -157,12 +158,6 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
-
-/** Pulumi prints the stack trace of a failed read or deletion, which helps only with a fault of this package. */
-function plainly(error: Error): never {
-  if (!(error instanceof TypeError || error instanceof RangeError)) error.stack = "";
-  throw error;
-}
 
 /** Whether this is the resource whose row shows the plan. */
 function isRollout({ resourceUrn }: CommonInputs): boolean {
@@ -198,8 +193,8 @@ function notKnownYet(unknown: string[]): string {
 }
 
 function reasons(error: unknown): string[] {
-  if (error instanceof Refusal || error instanceof ConfigError) return error.message.split("\n");
-  return [error instanceof Error ? error.message : String(error)];
+  const text = failureText(error);
+  return error instanceof Refusal || error instanceof ConfigError ? text.split("\n") : [text];
 }
 
 /** Pulumi's placeholder for a value that a preview does not know. */

@@ -1,3 +1,4 @@
+import { CodedError } from "../../config";
 import { OWNER } from "../../manifests";
 import { type LiveWorkload, otherOwners, type WorkloadPlace } from "../../rollout";
 import { same } from "../state/same";
@@ -38,7 +39,7 @@ export async function checkRoute(olds: Inputs, news: Inputs, existsHere: () => P
   if (!news.dryRun && !isRenamed) return { route, stop: STOPPED };
   // Later checks tell a wrong context from a cluster that is created anew.
   if (news.dryRun && !(await existsHere())) return { route };
-  throw new Error(reroutedText(route));
+  throw new CodedError("ETCD_PROVIDER_CHANGED", reroutedText(route));
 }
 
 export function reviewWorkload(
@@ -71,7 +72,8 @@ export function claimPlace({ server }: ProviderPorts, { namespace, name }: Workl
       each.kubeSystem && own.kubeSystem ? each.kubeSystem === own.kubeSystem : each.server === server,
     )
   )
-    throw new Error(
+    throw new CodedError(
+      "ETCD_NAME_IN_USE",
       `etcd:name = "${name}": this program declares two clusters with this name in namespace ${namespace}, and their providers lead to the same Kubernetes cluster. Correct the context of one provider, or change a name`,
     );
   claimed.push(own);

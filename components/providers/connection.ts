@@ -35,6 +35,7 @@ export async function demandSameCluster(
   if (guessed) throw new WrongGuess();
   throw new Refusal([
     {
+      code: "ETCD_WRONG_CONTEXT",
       path: "provider",
       rule: "this provider of @pulumi/kubernetes connects to another Kubernetes cluster than its kubeconfig and context name (the namespace kube-system has another uid)",
       fix: "Give the provider a context, and the kubeconfig as text or as a path that is valid wherever the program runs",

@@ -1,4 +1,4 @@
-import { droppedHosts, problem } from "../../config";
+import { codedProblem, droppedHosts } from "../../config";
 import {
   Cluster,
   type Cost,
@@ -129,7 +129,9 @@ function checkGivenUp({ report }: Ports, olds: Partial<HostsInputs>, news: Hosts
   const gone = goneHosts(news);
   if (!same([olds.spec, olds.ca], [news.spec, news.ca])) {
     const rule = "is only for pulumi destroy: no cluster is created or changed without one of its hosts";
-    throw new Refusal([problem(`hosts[${gone[0]}].gone`, true, rule, "Leave it out, or revert the other changes")]);
+    throw new Refusal([
+      codedProblem(null, `hosts[${gone[0]}].gone`, true, rule, "Leave it out, or revert the other changes"),
+    ]);
   }
   report.warn(
     `${gone.join(", ")}: given up for pulumi destroy. As long as \`gone\` is set, no host is checked or changed, and none gets renewed certificates`,

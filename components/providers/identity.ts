@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { EtcdSpec, Liveness } from "../../config";
+import { CodedError, type EtcdSpec, type Liveness } from "../../config";
 import { ownerText } from "../../manifests";
 import {
   claimCluster,
@@ -56,7 +56,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   async check(ports, olds, news) {
     const { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun } = news;
     const knownAs = ifKnown(news.knownAs);
-    if (knownAs && olds.ownerId === undefined) throw new Error(renamedText(knownAs, news.resourceUrn));
+    if (knownAs && olds.ownerId === undefined)
+      throw new CodedError("ETCD_NAME_IN_USE", renamedText(knownAs, news.resourceUrn));
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };

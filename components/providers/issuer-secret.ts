@@ -1,4 +1,4 @@
-import { changedCaProblems, type IssuerSpec } from "../../config";
+import { CodedError, changedCaProblems, type IssuerSpec } from "../../config";
 import { renderIssuer } from "../../manifests";
 import { deletedObjects, foreignIssuerProblems, ownIssuerProblems, Refusal, releaseIssuedSecret } from "../../rollout";
 import { renamedText } from "../state/renamed";
@@ -30,7 +30,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (!issuer) return {};
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.secretName === undefined)
-      throw new Error(renamedText(knownAs, news.resourceUrn, `-${issuer.generation}`));
+      throw new CodedError("ETCD_NAME_IN_USE", renamedText(knownAs, news.resourceUrn, `-${issuer.generation}`));
     const key = (): Promise<unknown> => ports.kube.get("v1", "Secret", news.namespace, news.secretName);
     const route = stack === undefined ? {} : await checkRoute(olds, { ...news, dryRun }, key);
     if (route.stop) return route;

@@ -1,3 +1,4 @@
+import { CodedError } from "../../config";
 import { differs, type LeafSecret, writeOwnLeaf } from "../../rollout";
 import { UNKNOWN } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
@@ -26,7 +27,8 @@ export const leafSecret = secretMethods<LeafInputs>({
   },
 
   async apply(ports, _olds, news) {
-    if ([news.certificate, news.key, news.ca].includes(UNKNOWN)) throw new Error("the certificate is not known yet");
+    if ([news.certificate, news.key, news.ca].includes(UNKNOWN))
+      throw new CodedError("ETCD_PARTIAL_UPDATE", "the certificate is not known yet");
     await writeOwnLeaf({ ports, spec: clusterOf(news) }, leafOf(news));
     return { intact: true };
   },

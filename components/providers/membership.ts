@@ -1,4 +1,4 @@
-import { type EtcdSpec, problem } from "../../config";
+import { CodedError, codedProblem, type EtcdSpec } from "../../config";
 import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupNote,
@@ -79,7 +79,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     const missing = await deleted;
-    if (missing.length > 0) throw new Error(missing.join("\n"));
+    if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
     const outputs = { drift: [], ...facts, ...(await dated) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
@@ -93,7 +93,15 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (marks?.membership !== undefined && marks.membership !== instance) return;
     // In the state of earlier releases, nothing protected comes before this resource.
     if (!marks && configProtectsMigration())
-      throw new Refusal([problem("protect", true, "the migration is protected", "To give it up, set this to false")]);
+      throw new Refusal([
+        codedProblem(
+          "ETCD_MIGRATION_BLOCKED",
+          "protect",
+          true,
+          "the migration is protected",
+          "To give it up, set this to false",
+        ),
+      ]);
     await leaveMigration(ports, spec, holder);
   },
 

@@ -1,4 +1,4 @@
-import { headlessServiceName } from "../../config";
+import { CodedError, headlessServiceName } from "../../config";
 import { renderServices } from "../../manifests";
 import { Cluster, deletedObjects, demandRightContext, early, tolerate } from "../../rollout";
 import type { AwaitingInputs, Methods } from "./base";
@@ -34,5 +34,5 @@ async function demandSurroundings(
     demandRightContext(new Cluster(ports, spec)),
     deletedObjects(ports, needed).catch(tolerate("forbidden")),
   ]);
-  if (missing?.length) throw new Error(missing.join("\n"));
+  if (missing?.length) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
 }

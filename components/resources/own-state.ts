@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { withCode } from "../../config";
 import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
 import { wrapWarning } from "../state/wrap";
@@ -41,7 +42,10 @@ export async function readLastUpdate(
 ): Promise<LastUpdate | undefined> {
   const state = await readState().catch((failure) => {
     throw runError(
-      `etcd:tls.pauseCAChange = true: needs the stack's state to keep the old CA, but it could not be read (${failure}). Check the access to the backend, and run the command again`,
+      withCode(
+        "ETCD_STATE_UNREADABLE",
+        `etcd:tls.pauseCAChange = true: needs the stack's state to keep the old CA, but it could not be read (${failure}). Check the access to the backend, and run the command again`,
+      ),
     );
   });
   const type = `pulumi-nodejs:dynamic/etcd:${kind}`;

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec, OperationKind } from "../../config";
+import type { CodedProblem, ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { type Cluster, isOnKubernetes, type Journal, type Observation, type PlanStep } from "../cluster";
 import type { HostsPorts, KubePorts, Ports } from "../ports";
@@ -12,7 +12,7 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   /** The same for what only hosts have. */
   needsHosts?: true;
   /** What speaks against it. */
-  problems?(planning: Planning<P>, input: In): Promise<ConfigProblem[]>;
+  problems?(planning: Planning<P>, input: In): Promise<CodedProblem[]>;
   /** Its steps, and the state after them. Changes nothing. */
   plan(planning: Planning<P>, input: In): Promise<Planned<Out>>;
   run(running: Running<P>, input: In): Promise<Out>;
@@ -35,7 +35,7 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
   /** The one-time requests that ask for it. */
   requests?: RequestRule<P>[];
   /** What speaks against any update of the cluster, whether it is due or not. */
-  guard?(planning: Planning<P>): Promise<ConfigProblem[]>;
+  guard?(planning: Planning<P>): Promise<CodedProblem[]>;
   /** Continues first of all, if the workload is gone. `settle` runs the second half of an update to a spec. */
   resume?(running: Running<P>, settle: (spec: EtcdSpec) => Promise<void>): Promise<void>;
   /** What it knows about a lost quorum, and what helps. */

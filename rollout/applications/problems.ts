@@ -1,10 +1,10 @@
 import {
-  type ConfigProblem,
+  type CodedProblem,
   certificateOf,
+  codedProblem,
   type EtcdSpec,
   leafPath,
   leafSecretName,
-  problem,
   suggestion,
   trustBundleName,
 } from "../../config";
@@ -23,7 +23,7 @@ import {
 
 /** Something wrong with an entry of `tls.clients[].restart`. */
 export interface Obstacle {
-  problem: ConfigProblem;
+  problem: CodedProblem;
   /** Whether completing a change of the CA would cut the application off. */
   cutsOff: boolean;
 }
@@ -38,7 +38,10 @@ export async function findObstacles(cluster: KubeCluster, previous: EtcdSpec | u
     const found = application ? obstacleOf(application, spec, previous) : absent(entry, spec, pods);
     if (!found) return [];
     const { rule, fix, cutsOff = false } = found;
-    return { problem: problem(`${leafPath(entry.alias)}.restart`, entry.ref, rule, fix), cutsOff };
+    return {
+      problem: codedProblem("ETCD_CLIENT_RESTART_FAILED", `${leafPath(entry.alias)}.restart`, entry.ref, rule, fix),
+      cutsOff,
+    };
   });
 }
 

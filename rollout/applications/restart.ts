@@ -25,7 +25,8 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
     while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left);
   } catch (error) {
     const { message } = overdue(error);
-    if (!(await canGoOn(cluster, restart, stakes))) throw new FatalError(`${message}. ${wayOn(restart)}`);
+    if (!(await canGoOn(cluster, restart, stakes)))
+      throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(restart)}`);
     cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update goes on`);
   }
 }
@@ -72,9 +73,14 @@ function awaitProgress(
     if (outdated.length < before) return { done: outdated.length };
     return reason ?? `pod ${awaited!.name} still runs with the old files`;
   };
-  return cluster.wait(`${restart.application.ref} to be available with its new certificates`, look, {
-    intervalMs: 500,
-  });
+  return cluster.wait(
+    "ETCD_CLIENT_RESTART_FAILED",
+    `${restart.application.ref} to be available with its new certificates`,
+    look,
+    {
+      intervalMs: 500,
+    },
+  );
 }
 
 /** A StatefulSet replaces no pod while one is not ready, not even that one. */

@@ -1,4 +1,4 @@
-import type { ConfigProblem } from "../../config";
+import type { CodedProblem } from "../../config";
 import type { SecretMaterial, TlsPort } from "../ports";
 import {
   anchorsOf,
@@ -29,14 +29,14 @@ export interface TrustChange {
  * Why the engine could not connect to the members during or after a change. A fault that the cluster has already is no
  * reason to refuse the change that ends it.
  */
-export async function connectionProblems(tls: TlsPort | undefined, change: TrustChange): Promise<ConfigProblem[]> {
+export async function connectionProblems(tls: TlsPort | undefined, change: TrustChange): Promise<CodedProblem[]> {
   const { casPath, settled, leaves, live } = change;
   const adds = certificatesBeyond(settled, live?.bundle).length > 0;
   const mixed = union(settled, live?.bundle);
   const bytes = adds && oversizedCaNames(mixed);
   if (bytes) return [tooManyCas(casPath, mixed, bytes)];
   if (!tls) return [];
-  const tryWith = (caBundle: string, tried: ComingLeaves, which: string): Promise<ConfigProblem[]> =>
+  const tryWith = (caBundle: string, tried: ComingLeaves, which: string): Promise<CodedProblem[]> =>
     handshakeProblems(tls, caBundle, tried, which);
   const atEnd = await tryWith(union(settled), leaves, "");
   if (atEnd.length > 0 || !live || (!adds && mixed === union(settled))) return atEnd;
@@ -56,7 +56,7 @@ async function handshakeProblems(
   caBundle: string,
   leaves: ComingLeaves,
   which: string,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const { server, client } = leaves;
   if (!server && !client) return [];
   const fault = await tls.tryHandshake(server?.material, { ...client?.material, caBundle });
@@ -68,11 +68,12 @@ async function handshakeProblems(
     ? `Two CAs have the subject ${inOneLine(namesake.subject)}, and no key identifier tells them apart. Use a CA with another subject, at least for one update in between`
     : "Reissue it or its CA, so that `openssl verify -partial_chain -auth_level 2 -purpose " +
       `ssl${fault.of}\` accepts the chain with the trusted CAs`;
-  return [{ path, rule, fix }];
+  return [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, rule, fix }];
 }
 
-function tooManyCas(path: string, bundle: string, bytes: number): ConfigProblem {
+function tooManyCas(path: string, bundle: string, bytes: number): CodedProblem {
   return {
+    code: "ETCD_CERTIFICATE_UNUSABLE",
     path,
     rule: `members would trust ${certificatesOf(bundle).length} CAs, whose subjects take ${bytes} bytes, but a TLS handshake has room for ${MAX_CA_NAMES_BYTES}`,
     fix: "List only the CAs that sign certificates of members and clients",

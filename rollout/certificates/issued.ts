@@ -46,6 +46,7 @@ export async function demandCertificates(cluster: KubeCluster, settled: string |
       : "it does not exist, or has no tls.crt and tls.key";
     if (!wrong) continue;
     throw new FatalError(
+      "ETCD_CERTIFICATE_UNUSABLE",
       `Secret ${spec.namespace}/${certificate.secretName}: ${wrong}. Run the update again; add --refresh if somebody changed a Secret that the stack had created`,
     );
   }
@@ -90,7 +91,7 @@ export async function awaitCertificate(
     const wrong = wrongIssuer(secret, issuerRef) ?? check(material);
     return wrong ? `Secret ${secretName}: ${wrong}` : { done: material };
   };
-  return cluster.wait(`Certificate ${namespace}/${name} to be issued`, look, {
+  return cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", `Certificate ${namespace}/${name} to be issued`, look, {
     deadlineMs: issueDeadlineMs(spec),
     soon: true,
   });

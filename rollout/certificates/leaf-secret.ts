@@ -15,7 +15,10 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
     const why = fault.unknown
       ? "the members do not trust the certificate's CA yet. Run the update of the whole stack, without --target or --exclude"
       : `the members would refuse it: ${fault.why}`;
-    throw new FatalError(`Secret ${cluster.spec.namespace}/${leaf.secretName} was not written: ${why}`);
+    throw new FatalError(
+      "ETCD_PARTIAL_UPDATE",
+      `Secret ${cluster.spec.namespace}/${leaf.secretName} was not written: ${why}`,
+    );
   }
   await platformOf(cluster.ports).certificates.writeLeaf(cluster.spec, leaf);
 }

@@ -1,4 +1,4 @@
-import { bundleCopyName, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
+import { bundleCopyName, CodedError, type EtcdSpec, heldSecretName, trustBundleName } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { isFinished, type PodSpec, type References, referencesOf } from "../applications";
 import { belongsToOtherInstance, instanceOf, MADE_FOR, waitFor } from "../cluster";
@@ -21,7 +21,8 @@ export interface CertificateSecret {
 export async function claimSecret(ports: KubePorts, { namespace, secretName, certificateName }: CertificateSecret) {
   const secret = await ports.kube.get("v1", "Secret", namespace, secretName);
   if (!secret || madeFor(secret) === certificateName) return;
-  throw new Error(
+  throw new CodedError(
+    "ETCD_NAME_IN_USE",
     `Secret ${namespace}/${secretName} exists already and was not made for the certificate ${certificateName}; the update would overwrite it. Name another Secret in tls.certificates[].secretName or tls.clients[].secretName, or delete this one`,
   );
 }
@@ -111,7 +112,8 @@ async function untilUnmounted(
   what: string,
   mounts: (references: References) => boolean,
 ): Promise<void> {
-  await waitFor({ clock: ports.clock, deadlineMs: RELEASE_DEADLINE_MS, what: `${what} to be unused` }, async () => {
+  const wait = { clock: ports.clock, deadlineMs: RELEASE_DEADLINE_MS, what: `${what} to be unused` };
+  await waitFor({ ...wait, code: "ETCD_DELETION_BLOCKED" }, async () => {
     const pods = await ports.kube.list("v1", "Pod", namespace);
     const users = pods.filter(
       (pod) => !isTerminating(pod) && !isFinished(pod) && mounts(referencesOf(pod.spec as PodSpec)),

@@ -12,7 +12,7 @@ import { podsMounting } from "./release";
  */
 export async function awaitServing(cluster: Cluster): Promise<void> {
   let refreshed = false;
-  await cluster.wait("every member to serve its new certificates", async () => {
+  await cluster.wait("ETCD_CERTIFICATE_UNUSABLE", "every member to serve its new certificates", async () => {
     // Pods that are created later start with the new content.
     if (!refreshed) await refreshMounts(cluster, await cluster.pods());
     refreshed = true;

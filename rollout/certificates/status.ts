@@ -68,6 +68,7 @@ export function throwIfFailed(
   const ref = probeOf?.issuerRef;
   const trial = ref ? `${ref.kind} ${ref.name} did not sign a trial of etcd:${leafPath(probeOf.alias)}: ` : "";
   throw new FatalError(
+    "ETCD_CERTIFICATE_NOT_ISSUED",
     `${trial}Certificate ${namespace}/${name} ${why}. If the issuer restricts names, ${namesAdvice(spec)}`,
   );
 }

@@ -1,4 +1,4 @@
-import { type AuthSpec, type ConfigProblem, certificateOf, type EtcdSpec } from "../../config";
+import { type AuthSpec, type CodedProblem, certificateOf, type EtcdSpec } from "../../config";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
@@ -27,7 +27,7 @@ export async function demandAuthentication(cluster: Cluster, pods: LivePod[]): P
 }
 
 /** What the members in these pods have against the update's user. */
-export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<CodedProblem[]> {
   if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
     .askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS))
@@ -36,7 +36,7 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
   return problem ? [problem] : [];
 }
 
-function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): ConfigProblem | undefined {
+function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): CodedProblem | undefined {
   const { auth, namespace } = spec;
   if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, denied, lacksRole);
   const isNameless = !spec.hosts && spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
@@ -47,14 +47,16 @@ function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): Con
       ? "the client certificate names no user, because its full name is too long for a common name"
       : "the client certificate names a user, but connections without TLS have no certificate");
   return {
+    code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     rule: `is required, because etcd's authentication is on (${why})`,
     fix: `Name a Secret in namespace ${namespace} with a user of the role root: ${MAKE_SECRET}`,
   };
 }
 
-function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string, lacksRole = false): ConfigProblem {
+function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string, lacksRole = false): CodedProblem {
   return {
+    code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     value: secretName,
     rule: `etcd refuses the user in Secret ${namespace}/${secretName}: ${denied}`,

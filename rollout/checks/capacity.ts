@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, problem, quantityValue, quotaOf } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, quantityValue, quotaOf } from "../../config";
 import { bytes, type Cluster, FULL, type Observation } from "../cluster";
 import { type LivePod, tolerate } from "../ports";
 
@@ -17,7 +17,7 @@ export async function lowerQuotaProblems(
   { cluster, pods, size }: Observation,
   spec: EtcdSpec,
   previous?: EtcdSpec,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   if (!size?.members) return [];
   const wanted = quotaOf(spec);
   const asked = pods
@@ -35,7 +35,7 @@ export async function lowerQuotaProblems(
 }
 
 /** Why new members cannot take the data of these pods. They copy the whole file, with its free space. */
-export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const databases = await Promise.all(
     pods.map(async (pod) => ({ member: pod.name, size: await sizeOf(cluster, pod) })),
@@ -45,7 +45,10 @@ export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<C
   const full = tooLarge(databases, quantityValue(spec.storage.size)!);
   if (!full) return problems;
   const rule = `${tooLittle(full)}: a new member would fill its volume`;
-  return [...problems, problem("storage.size", spec.storage.size, rule, fixFor(full, shrink))];
+  return [
+    ...problems,
+    codedProblem("ETCD_VOLUME_UNAVAILABLE", "storage.size", spec.storage.size, rule, fixFor(full, shrink)),
+  ];
 }
 
 /** The status comes first: `storage` needs the metrics port, which members of somebody else may lack. */
@@ -54,7 +57,7 @@ async function sizeOf(cluster: Cluster, pod: LivePod): Promise<number> {
   return status.size ?? (await cluster.storage(pod).catch(tolerate("no-answer")))?.size ?? 0;
 }
 
-function overQuota(spec: EtcdSpec, databases: Database[], shrink: string): ConfigProblem[] {
+function overQuota(spec: EtcdSpec, databases: Database[], shrink: string): CodedProblem[] {
   const full = tooLarge(databases, quotaOf(spec));
   if (!full) return [];
   const rule = `a quota of ${bytes(quotaOf(spec))} ${tooLittle(full)}: when one member reaches its quota, all refuse writes`;
@@ -63,10 +66,10 @@ function overQuota(spec: EtcdSpec, databases: Database[], shrink: string): Confi
 
 const QUOTA_FLAG = "quota-backend-bytes";
 
-function quotaProblem({ extraArgs, settings }: EtcdSpec, rule: string, fix: string): ConfigProblem {
+function quotaProblem({ extraArgs, settings }: EtcdSpec, rule: string, fix: string): CodedProblem {
   return QUOTA_FLAG in extraArgs
-    ? problem(`extraArgs.${QUOTA_FLAG}`, extraArgs[QUOTA_FLAG], rule, fix)
-    : problem("settings.quota", settings?.quota ?? "absent", rule, fix);
+    ? codedProblem("ETCD_DATABASE_FULL", `extraArgs.${QUOTA_FLAG}`, extraArgs[QUOTA_FLAG], rule, fix)
+    : codedProblem("ETCD_DATABASE_FULL", "settings.quota", settings?.quota ?? "absent", rule, fix);
 }
 
 function tooLarge(databases: Database[], limit: number): Database | undefined {

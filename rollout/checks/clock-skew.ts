@@ -1,4 +1,4 @@
-import type { ConfigProblem } from "../../config";
+import type { CodedProblem } from "../../config";
 import { platformOf } from "../cluster";
 import { ANY_FAILURE, type Ports, tolerate } from "../ports";
 
@@ -45,9 +45,10 @@ export async function withClockSkew<T>(ports: Ports, run: () => Promise<T>): Pro
  * the moment of its issue. Until this machine's clock reaches that moment, it cannot ask the members that serve the
  * certificate.
  */
-export function lateClockProblem({ aheadMs }: ClockSkew): ConfigProblem | undefined {
+export function lateClockProblem({ aheadMs }: ClockSkew): CodedProblem | undefined {
   if (aheadMs > 0) return undefined;
   return {
+    code: "ETCD_CLOCK_SKEW",
     path: "etcd:tls",
     rule: `the update issues certificates, but the clock of this machine is ${difference(aheadMs)} the cluster's: this machine would consider the new certificates not valid yet, and the update would stop half-way`,
     fix: "Correct the clock of this machine, then run the update again",

@@ -1,11 +1,11 @@
 import { createPrivateKey } from "node:crypto";
-import { type ConfigProblem, type JwtSpec, problem } from "../../config";
+import { type CodedProblem, codedProblem, type JwtSpec } from "../../config";
 import type { KubeCluster } from "../cluster";
 
 const CURVES: Record<string, string> = { ES256: "prime256v1", ES384: "secp384r1", ES512: "secp521r1" };
 
 /** A member does not start with a key that it cannot use. The messages never quote it. */
-export async function jwtProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function jwtProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, namespace } = cluster.spec;
   if (!auth?.jwt) return [];
   const { secretName, key, signMethod } = auth.jwt;
@@ -13,17 +13,22 @@ export async function jwtProblems(cluster: KubeCluster): Promise<ConfigProblem[]
   const secret = await cluster.get("v1", "Secret", secretName);
   if (!secret) {
     const fix = `Create it (kubectl -n ${namespace} create secret generic ${secretName} --from-file=${key}=FILE)`;
-    return [{ ...problem("auth.jwt.secretName", secretName, `${name} does not exist`, fix), missing: true }];
+    return [
+      {
+        ...codedProblem("ETCD_AUTH_FAILED", "auth.jwt.secretName", secretName, `${name} does not exist`, fix),
+        missing: true,
+      },
+    ];
   }
   const entries = new Map(Object.entries((secret.data ?? {}) as Record<string, string>));
   const content = entries.get(key);
   if (!content) {
     const fix = `Choose from its entries: ${[...entries.keys()].join(", ") || "it has none"}`;
-    return [problem("auth.jwt.key", key, `${name} has nothing under this name`, fix)];
+    return [codedProblem("ETCD_AUTH_FAILED", "auth.jwt.key", key, `${name} has nothing under this name`, fix)];
   }
   const fault = keyFault(Buffer.from(content, "base64").toString(), signMethod);
   const fix = "Correct the entry, or etcd:auth.jwt.signMethod. `openssl pkey -in FILE` writes a key as etcd reads it";
-  return fault ? [problem("auth.jwt.key", key, `this entry of ${name} ${fault}`, fix)] : [];
+  return fault ? [codedProblem("ETCD_AUTH_FAILED", "auth.jwt.key", key, `this entry of ${name} ${fault}`, fix)] : [];
 }
 
 function keyFault(text: string, method: JwtSpec["signMethod"]): string | undefined {

@@ -1,4 +1,4 @@
-import { type ConfigProblem, problem } from "../../config";
+import { type CodedProblem, codedProblem } from "../../config";
 import { DEFAULT_USER, type KubeObject, podSecurity } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import type { Objection } from "../ports";
@@ -13,13 +13,12 @@ export const OPENSHIFT_ADVICE =
   "Set runAsUser, runAsGroup and fsGroup to null in etcd:pod.securityContext, or first let the pods' ServiceAccount use the SCC nonroot-v2: see docs/namespaces.md (OpenShift)";
 
 /** `refusal`: that of a member's pod in a dry run. */
-export async function openShiftProblems(
-  cluster: KubeCluster,
-  refusal: Objection | undefined,
-): Promise<ConfigProblem[]> {
+export async function openShiftProblems(cluster: KubeCluster, refusal: Objection | undefined): Promise<CodedProblem[]> {
   if (refusal?.rule !== "openshift-scc" || (await runsWithSameIds(cluster))) return [];
   const rule = `OpenShift would refuse the members' pods: ${refusal.text}`;
-  return [problem("pod.securityContext", cluster.spec.pod?.securityContext, rule, OPENSHIFT_ADVICE)];
+  return [
+    codedProblem("ETCD_POD_REJECTED", "pod.securityContext", cluster.spec.pod?.securityContext, rule, OPENSHIFT_ADVICE),
+  ];
 }
 
 /** An administrator's dry run passes by the administrator's own SCCs, so it proves nothing. `admitted`: its pod. */

@@ -1,4 +1,4 @@
-import { type ConfigProblem, type IssuerSpec, issuerName, joinPath, ownIssuerOf, problem } from "../../config";
+import { type CodedProblem, codedProblem, type IssuerSpec, issuerName, joinPath, ownIssuerOf } from "../../config";
 import { CERT_MANAGER, OWNER } from "../../manifests";
 import { issueDeadlineMs, notReady } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
@@ -11,7 +11,7 @@ export async function ownIssuerProblems(
   { kube }: KubePorts,
   issuer: IssuerSpec,
   path: string,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const { namespace, issuerRef: parent } = issuer;
   const [isServed, missing] = await Promise.all([
     kube.serves(CERT_MANAGER, "Certificate"),
@@ -24,7 +24,18 @@ export async function ownIssuerProblems(
   if (await kube.issuer(parent.kind, namespace, parent.name, parent.apiGroup)) return [];
   const rule = `${parent.kind} ${parent.kind === "Issuer" ? `${namespace}/` : ""}${parent.name} does not exist`;
   const fix = "Create it first, correct its name or kind, or leave issuerRef out for a CA that signs itself";
-  return [{ ...problem(joinPath(joinPath(path, "issuerRef"), "name"), parent.name, rule, fix), missing: true }];
+  return [
+    {
+      ...codedProblem(
+        "ETCD_PREREQUISITE_MISSING",
+        joinPath(joinPath(path, "issuerRef"), "name"),
+        parent.name,
+        rule,
+        fix,
+      ),
+      missing: true,
+    },
+  ];
 }
 
 /** Two stacks with the same issuer would delete each other's CA. `stack`: the one that is about to create it. */
@@ -32,7 +43,7 @@ export async function foreignIssuerProblems(
   { kube }: KubePorts,
   issuer: IssuerSpec,
   stack: string,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const { kind, namespace } = issuer;
   const name = issuerName(issuer);
   const live = await kube.get(CERT_MANAGER, kind, kind === "Issuer" ? namespace : undefined, name);
@@ -40,7 +51,13 @@ export async function foreignIssuerProblems(
   if (!live || owner === stack) return [];
   const rule = `${kind} ${name} exists already and belongs to ${owner ?? "somebody else"}`;
   return [
-    problem("name", issuer.name, rule, "Choose another name, or use that issuer as tls.issuerRef of the cluster"),
+    codedProblem(
+      "ETCD_NAME_IN_USE",
+      "name",
+      issuer.name,
+      rule,
+      "Choose another name, or use that issuer as tls.issuerRef of the cluster",
+    ),
   ];
 }
 
@@ -57,9 +74,11 @@ export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
   const name = issuerName(issuer);
   const look = async (): Promise<string | { done: undefined }> => {
     const live = await cluster.ports.kube.issuer(kind, namespace, name, "cert-manager.io");
-    if (!live) throw new FatalError(deletedIssuerText(issuer, name));
+    if (!live) throw new FatalError("ETCD_CHANGED_EXTERNALLY", deletedIssuerText(issuer, name));
     if (live.ready) return { done: undefined };
     return `${notReady(`Issuer ${namespace}/${name}`, live)}. See kubectl -n ${namespace} describe certificate ${name}`;
   };
-  await cluster.wait("the CA of etcd:tls.issuer", look, { deadlineMs: issueDeadlineMs(cluster.spec) });
+  await cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", "the CA of etcd:tls.issuer", look, {
+    deadlineMs: issueDeadlineMs(cluster.spec),
+  });
 }

@@ -1,4 +1,4 @@
-import { type ConfigProblem, dataSource, type EtcdSpec } from "../../config";
+import { type CodedProblem, dataSource, type EtcdSpec } from "../../config";
 import { OWNER } from "../../manifests";
 import { isBeingDeleted, isMigrated, type KubeCluster, Refusal, refuse } from "../cluster";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
@@ -20,7 +20,7 @@ export interface Claim {
 /** The workload belongs to this owner. */
 export class ForeignOwner extends Refusal {
   constructor(
-    problem: ConfigProblem,
+    problem: CodedProblem,
     readonly owner: string,
   ) {
     super([problem]);
@@ -67,6 +67,7 @@ export async function demandOwnNamespace(ports: KubePorts, { namespace, name }: 
   if (!live || (by === "pulumi-etcd" && instance === name)) return;
   throw new Refusal([
     {
+      code: "ETCD_NAME_IN_USE",
       path: "etcd:createNamespace",
       value: true,
       rule: `the namespace ${namespace} exists already, and this cluster's stack did not create it`,
@@ -79,9 +80,9 @@ export async function demandOwnNamespace(ports: KubePorts, { namespace, name }: 
  * Problems if this stack does not own the existing workload, or if it knows neither the cluster nor its number of
  * members.
  */
-export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload, previous?: EtcdSpec): ConfigProblem[] {
+export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload, previous?: EtcdSpec): CodedProblem[] {
   const owner = live.annotations[OWNER];
-  const problems: ConfigProblem[] = [];
+  const problems: CodedProblem[] = [];
   if (owner === undefined && previous) problems.push(recreatedByOthers(spec, live));
   else if (owner === undefined || !(isOurs(owner, claim) || isHandedOver(owner, claim)))
     problems.push(foreign(spec, claim, live, owner));
@@ -89,6 +90,7 @@ export function checkOwnership(spec: EtcdSpec, claim: Claim, live: LiveWorkload,
   const isGrowing = mayBeRestoring(spec, live) || !isMigrated(live, spec);
   if (live.replicas !== spec.replicas && !isGrowing && !previous) {
     problems.push({
+      code: "ETCD_WORKLOAD_MISMATCH",
       path: "etcd:replicas",
       value: spec.replicas,
       rule: `the running cluster has ${live.replicas} members`,
@@ -103,11 +105,12 @@ function mayBeRestoring(spec: EtcdSpec, { replicas }: LiveWorkload): boolean {
   return replicas === 0 || (dataSource(spec) !== undefined && replicas < spec.replicas);
 }
 
-function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owner: string | undefined): ConfigProblem {
+function foreign(spec: WorkloadPlace, claim: Claim, { kind }: LiveWorkload, owner: string | undefined): CodedProblem {
   const namesake = owner !== undefined && stackOf(owner) === stackOf(claim.owner);
   const belongs = owner ?? "somebody else (it has no owner annotation)";
   const adopt = owner ? `. To take the cluster over, set etcd:adopt to "${idOf(owner) ?? owner}"` : "";
   return {
+    code: "ETCD_NAME_IN_USE",
     path: "etcd:name",
     value: spec.name,
     rule: `${kind} ${spec.namespace}/${spec.name} exists already and belongs to ${belongs}${namesake ? ", a stack of the same name with another state" : ""}`,
@@ -124,9 +127,10 @@ export async function refuseForeign(cluster: KubeCluster, claim: Claim, previous
 }
 
 /** The workload was recreated without the engine's annotations, so it does not show the TLS settings of its pods. */
-function recreatedByOthers({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): ConfigProblem {
+function recreatedByOthers({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProblem {
   const object = `${kind} ${namespace}/${name}`;
   return {
+    code: "ETCD_WORKLOAD_MISMATCH",
     path: "etcd:name",
     value: name,
     rule: `the stack's state has this cluster, but somebody has recreated its ${object} without the annotations of this stack`,

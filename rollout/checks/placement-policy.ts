@@ -1,4 +1,4 @@
-import type { ConfigProblem } from "../../config";
+import type { CodedProblem } from "../../config";
 import { WORKLOAD_API_VERSION } from "../../manifests";
 import { type KubeCluster, refuse } from "../cluster";
 import { may } from "../data";
@@ -25,10 +25,10 @@ export async function readPolicy(cluster: KubeCluster): Promise<NodeRule[] | "no
 }
 
 /** A policy that the cluster is to get, and that the program may still create. */
-export async function missingPolicy(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function missingPolicy(cluster: KubeCluster): Promise<CodedProblem[]> {
   if ((await readPolicy(cluster)) !== "missing" || !(await isNewPolicy(cluster))) return [];
   const rule = `${KIND} ${cluster.spec.workload.podPlacementPolicy} does not exist`;
-  return [{ path: PATH, rule, fix: MISSING.fix, missing: true }];
+  return [{ code: "ETCD_PREREQUISITE_MISSING", path: PATH, rule, fix: MISSING.fix, missing: true }];
 }
 
 /** Throws `Refusal` if the update would leave a member without a pod. Faults that it does not bring about are returned as warnings. */
@@ -38,7 +38,11 @@ export async function checkPolicy(
 ): Promise<string[]> {
   const faults = await policyFaults(cluster, plan);
   const value = cluster.spec.workload.podPlacementPolicy;
-  refuse(faults.filter(({ refuses }) => refuses).map(({ rule, fix }) => ({ path: PATH, value, rule, fix })));
+  refuse(
+    faults
+      .filter(({ refuses }) => refuses)
+      .map(({ rule, fix }) => ({ code: "ETCD_POD_REJECTED", path: PATH, value, rule, fix })),
+  );
   return faults.map(({ rule, fix }) => `${PATH} = "${value}": ${rule}. ${fix}`);
 }
 
@@ -72,7 +76,13 @@ export async function checkFormerPolicy(cluster: KubeCluster): Promise<void> {
   if (!fault) return;
   const rule = `the member would still be replaced under "${former}": ${fault.rule}`;
   refuse([
-    { path: PATH, value, rule, fix: "Change the policy in one update, and set etcd:rollout.replace in the next" },
+    {
+      code: "ETCD_POD_REJECTED",
+      path: PATH,
+      value,
+      rule,
+      fix: "Change the policy in one update, and set etcd:rollout.replace in the next",
+    },
   ]);
 }
 

@@ -1,4 +1,4 @@
-import { type ConfigProblem, problem } from "../../config";
+import { type CodedProblem, codedProblem } from "../../config";
 import {
   DATA_VOLUME,
   finalStage,
@@ -68,11 +68,19 @@ export async function tryPods(cluster: KubeCluster, coming: ComingPods, release 
   ];
 }
 
-function delayProblems({ spec }: KubeCluster, release: number): ConfigProblem[] {
+function delayProblems({ spec }: KubeCluster, release: number): CodedProblem[] {
   const seconds = spec.pod?.shutdownDelaySeconds;
   if (!seconds || release >= SLEEPS_SINCE) return [];
   const rule = `needs Kubernetes 1.${SLEEPS_SINCE} or later, and this cluster runs 1.${release}`;
-  return [problem("pod.shutdownDelaySeconds", seconds, rule, "Remove the key, or upgrade Kubernetes first")];
+  return [
+    codedProblem(
+      "ETCD_PREREQUISITE_MISSING",
+      "pod.shutdownDelaySeconds",
+      seconds,
+      rule,
+      "Remove the key, or upgrade Kubernetes first",
+    ),
+  ];
 }
 
 function jobAdvice(refusal: Objection): string {
@@ -81,12 +89,18 @@ function jobAdvice(refusal: Objection): string {
   return `Have the quota raised${refusal.rule === "compute-quota" ? ", or lower what it names in etcd:jobs.resources" : ""}`;
 }
 
-function memberProblem({ spec }: KubeCluster, refusal: Objection): ConfigProblem {
+function memberProblem({ spec }: KubeCluster, refusal: Objection): CodedProblem {
   const fix =
     refusal.rule === "pod-security"
       ? "Correct etcd:pod: the defaults fit the standard `restricted`"
       : "Set etcd:resources to fit, or have the rule of the namespace changed";
-  return problem("namespace", spec.namespace, `Kubernetes would refuse the members' pods: ${refusal.text}`, fix);
+  return codedProblem(
+    "ETCD_POD_REJECTED",
+    "namespace",
+    spec.namespace,
+    `Kubernetes would refuse the members' pods: ${refusal.text}`,
+    fix,
+  );
 }
 
 function memberTemplate({ spec }: KubeCluster, release: number): Template {

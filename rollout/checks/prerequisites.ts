@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../config";
+import type { CodedProblem, EtcdSpec } from "../../config";
 import { POD_MONITOR, PROMETHEUS_RULE, WORKLOAD_API_VERSION } from "../../manifests";
 import { issueDeadlineMs } from "../certificates";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
@@ -12,7 +12,7 @@ import { checkBackupPlace } from "./snapshot-place";
  * Checks whether the Kubernetes cluster can run the spec: it answers, the user has the rights, the API server knows the
  * workload's kind, and the source of certificates is usable. Returns all problems.
  */
-export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSpec): Promise<ConfigProblem[]> {
+export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]> {
   const { spec } = cluster;
   await cluster.ports.kube.ping();
   // Removing TLS, or changing the source of certificates, also needs the rights for the old objects.
@@ -30,7 +30,7 @@ export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSp
  * The prerequisites that do not exist yet, if there are no other problems. A program that creates its hosts, its issuer,
  * its Secrets or cert-manager has not created them at the time of the preview.
  */
-export async function missingPrerequisites(cluster: Cluster): Promise<ConfigProblem[]> {
+export async function missingPrerequisites(cluster: Cluster): Promise<CodedProblem[]> {
   if (!isOnKubernetes(cluster)) return unreadyHosts(cluster);
   const problems = await checkPrerequisites(cluster);
   return problems.every(({ missing }) => missing)
@@ -39,7 +39,7 @@ export async function missingPrerequisites(cluster: Cluster): Promise<ConfigProb
 }
 
 /** The further objects that the config names, and that a plan must read. */
-async function missingObjects(cluster: KubeCluster): Promise<ConfigProblem[]> {
+async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, tls, namespace } = cluster.spec;
   const named = (tls?.trustedCAs ?? []).flatMap((ca, index) => {
     const path = `etcd:tls.trustedCAs[${index}]`;
@@ -56,6 +56,7 @@ async function missingObjects(cluster: KubeCluster): Promise<ConfigProblem[]> {
   return named
     .filter((_, index) => !found[index])
     .map(({ path, kind, name }) => ({
+      code: "ETCD_PREREQUISITE_MISSING",
       path,
       rule: `${kind} ${namespace}/${name} does not exist`,
       fix: "Create it",
@@ -64,13 +65,21 @@ async function missingObjects(cluster: KubeCluster): Promise<ConfigProblem[]> {
 }
 
 /** A new host has neither its SSH server nor its etcd binary before its first start has ended. */
-async function unreadyHosts({ platform }: Cluster): Promise<ConfigProblem[]> {
+async function unreadyHosts({ platform }: Cluster): Promise<CodedProblem[]> {
   try {
     await platform.members.ping();
     return [];
   } catch (error) {
     const rule = expected(error, "no-answer", "other").message.replaceAll("\n", "; ");
-    return [{ path: "etcd:hosts", rule, fix: "Wait until the hosts have started", missing: true }];
+    return [
+      {
+        code: "ETCD_HOST_UNREACHABLE",
+        path: "etcd:hosts",
+        rule,
+        fix: "Wait until the hosts have started",
+        missing: true,
+      },
+    ];
   }
 }
 
@@ -92,14 +101,19 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
     reported = reason;
     return reason;
   };
-  await cluster.wait(what, look, { deadlineMs: issueDeadlineMs(spec), intervalMs: 1000, explainsItself: true });
+  await cluster.wait("ETCD_PREREQUISITE_MISSING", what, look, {
+    deadlineMs: issueDeadlineMs(spec),
+    intervalMs: 1000,
+    explainsItself: true,
+  });
 }
 
-async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<ConfigProblem[]> {
+async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<CodedProblem[]> {
   const { kind } = spec.workload;
   if (await ports.kube.serves(WORKLOAD_API_VERSION[kind], kind)) return [];
   return [
     {
+      code: "ETCD_PREREQUISITE_MISSING",
       path: "etcd:workload",
       value: kind,
       rule: `the cluster does not serve ${WORKLOAD_API_VERSION[kind]} ${kind}: its CustomResourceDefinition is not installed`,
@@ -109,14 +123,14 @@ async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<ConfigPr
   ];
 }
 
-async function checkMonitoring({ ports, spec }: KubeCluster): Promise<ConfigProblem[]> {
+async function checkMonitoring({ ports, spec }: KubeCluster): Promise<CodedProblem[]> {
   const kinds = { podMonitor: POD_MONITOR, rules: PROMETHEUS_RULE } as const;
   const problems = (["podMonitor", "rules"] as const).map(async (key) => {
     const { apiVersion, kind } = kinds[key];
     if (!spec.monitoring?.[key] || (await ports.kube.serves(apiVersion, kind))) return [];
     const rule = `the cluster does not serve ${apiVersion} ${kind}: its CustomResourceDefinition is not installed`;
     const fix = "Install the Prometheus Operator, or leave the key out";
-    return [{ path: `etcd:monitoring.${key}`, rule, fix, missing: true as const }];
+    return [{ code: "ETCD_PREREQUISITE_MISSING", path: `etcd:monitoring.${key}`, rule, fix, missing: true as const }];
   });
   return (await Promise.all(problems)).flat();
 }

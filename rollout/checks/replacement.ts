@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../config";
+import type { CodedProblem, EtcdSpec } from "../../config";
 import { PLAIN, renderWorkload } from "../../manifests";
 import { contains, withTemplateStorage } from "../cluster";
 import type { LiveWorkload } from "../ports";
@@ -24,7 +24,7 @@ export function checkReplacement(
   { tls: _, ...spec }: EtcdSpec,
   live: LiveWorkload,
   previous: EtcdSpec | undefined,
-): ConfigProblem[] {
+): CodedProblem[] {
   const present = withTemplateStorage(spec, live);
   // Pulumi keeps the volumes with which it has created the workload. Without that state, it would apply those of the spec.
   const other = previous ? undefined : otherStorage(spec, live, present.storage);
@@ -36,6 +36,7 @@ export function checkReplacement(
   if (differing.length === 0) return [];
   return [
     {
+      code: "ETCD_WORKLOAD_MISMATCH",
       path: "etcd:name",
       value: spec.name,
       rule: `${live.kind} ${spec.namespace}/${spec.name} differs in ${differing.map((field) => `spec.${field}`).join(", ")}, which cannot be changed in place: Pulumi would replace it and stop every member`,
@@ -48,16 +49,17 @@ function otherStorage(
   { storage }: Pick<EtcdSpec, "storage">,
   { kind }: LiveWorkload,
   { size, className }: EtcdSpec["storage"],
-): ConfigProblem | undefined {
+): CodedProblem | undefined {
   const unknown = (what: string) =>
     `the stack does not know the ${kind} yet, which was created with volumes of ${what}, and Kubernetes does not change that in it`;
   if (size !== storage.size) {
     const fix = `Set it to ${size} for one update, and then to ${storage.size}. Volumes that are larger stay as they are`;
-    return { path: "etcd:storage.size", value: storage.size, rule: unknown(size), fix };
+    return { code: "ETCD_WORKLOAD_MISMATCH", path: "etcd:storage.size", value: storage.size, rule: unknown(size), fix };
   }
   if (className === storage.className) return undefined;
   const first = className === undefined ? "Leave it out" : `Set it to ${JSON.stringify(className)}`;
   return {
+    code: "ETCD_WORKLOAD_MISMATCH",
     path: "etcd:storage.class",
     value: storage.className,
     rule: unknown(

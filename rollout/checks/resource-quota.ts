@@ -1,4 +1,4 @@
-import { backupClaimName, type ConfigProblem, memberName, problem, quantityValue } from "../../config";
+import { backupClaimName, type CodedProblem, codedProblem, memberName, quantityValue } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { bytes, type KubeCluster } from "../cluster";
 import { claimNames, may } from "../data";
@@ -27,7 +27,7 @@ const ROUNDING = 1e-6;
  * The problems that all members and their volumes together exceed a ResourceQuota, which a dry run of one pod does not show.
  * `pod`: that of a member from now on; absent if none gets a new one. Quotas with scopes are left out.
  */
-export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources | undefined): Promise<ConfigProblem[]> {
+export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources | undefined): Promise<CodedProblem[]> {
   const { ports, spec } = cluster;
   const { namespace } = spec;
   if (!(await may(cluster, { group: "", resource: "resourcequotas", verb: "list", namespace }))) return [];
@@ -45,7 +45,15 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources |
       const [needed, left] = [more(key), amount(limit) - amount(used[key])];
       if (needed <= ROUNDING || needed <= left + ROUNDING) return [];
       const rule = `${members} members and the volumes need ${shown(key, needed)} more of ${key}, and ResourceQuota ${metadata.name} has ${shown(key, Math.max(left, 0))} left`;
-      return [problem("namespace", namespace, rule, `Lower ${keysFor(key)}, or have the quota raised`)];
+      return [
+        codedProblem(
+          "ETCD_POD_REJECTED",
+          "namespace",
+          namespace,
+          rule,
+          `Lower ${keysFor(key)}, or have the quota raised`,
+        ),
+      ];
     }),
   );
 }

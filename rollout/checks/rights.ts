@@ -1,4 +1,4 @@
-import { type ConfigProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
+import { type CodedProblem, dataSource, type EtcdSpec, type SnapshotPlace, type TlsSpec } from "../../config";
 import { restartRights } from "../applications";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
@@ -52,7 +52,7 @@ export function neededRights(spec: EtcdSpec): Right[] {
  * One problem that names all missing rights, so that an update does not fail half-way. `former`: TLS settings that the
  * cluster had before; their objects are deleted at the end.
  */
-export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<ConfigProblem[]> {
+export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec): Promise<CodedProblem[]> {
   const needed = [
     ...neededRights(spec),
     ...(former ? neededRights({ ...spec, tls: { ...former, applications: [] } }) : []),
@@ -62,9 +62,10 @@ export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec
   return problem ? [problem] : [];
 }
 
-export function missingRightsProblem(namespace: string, missing: Right[]): ConfigProblem | undefined {
+export function missingRightsProblem(namespace: string, missing: Right[]): CodedProblem | undefined {
   if (missing.length === 0) return undefined;
   return {
+    code: "ETCD_KUBE_FORBIDDEN",
     path: "etcd:namespace",
     value: namespace,
     rule: `the user of the kubeconfig context may not ${describe(missing)}`,
@@ -94,17 +95,17 @@ export async function demandSecretRights(cluster: KubeCluster): Promise<void> {
   refuse(await verbProblems(cluster, "secrets", ["create", "patch"]));
 }
 
-export function volumeRightsProblems(cluster: KubeCluster, verbs: string[]): Promise<ConfigProblem[]> {
+export function volumeRightsProblems(cluster: KubeCluster, verbs: string[]): Promise<CodedProblem[]> {
   return verbProblems(cluster, "persistentvolumeclaims", verbs);
 }
 
 /** What keeps the update from making volumes of another StorageClass itself. */
-export async function otherClassProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function otherClassProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const rights = await volumeRightsProblems(cluster, ["create", "delete"]);
   return rights.length > 0 ? rights : classProblems(cluster);
 }
 
-async function verbProblems({ ports, spec }: KubeCluster, resource: string, verbs: string[]): Promise<ConfigProblem[]> {
+async function verbProblems({ ports, spec }: KubeCluster, resource: string, verbs: string[]): Promise<CodedProblem[]> {
   const rights: Right[] = verbs.map((verb) => ({ group: "", resource, verb, namespace: spec.namespace }));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights(rights));
   return problem ? [problem] : [];

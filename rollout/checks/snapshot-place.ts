@@ -1,8 +1,8 @@
 import {
   type BucketSpec,
-  type ConfigProblem,
+  type CodedProblem,
+  codedProblem,
   orFault,
-  problem,
   type RemoteSpec,
   readCas,
   type SnapshotPlace,
@@ -12,7 +12,7 @@ import { type KubeObject, RCLONE_CONF } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 
 /** Without them, no snapshot would ever succeed: the existing volume, or what rclone needs. */
-export async function checkBackupPlace(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function checkBackupPlace(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { backup } = cluster.spec;
   if (!backup?.volume || !("claim" in backup.volume)) return storageProblems(cluster, "backup", backup ?? {});
   const fix = "Correct the name, or leave the key out: a volume is then created";
@@ -24,7 +24,7 @@ export async function checkBackupPlace(cluster: KubeCluster): Promise<ConfigProb
 }
 
 /** The same for the snapshots of another cluster. They are needed only until the restore is done. */
-export async function checkRestoreSource(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function checkRestoreSource(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { claim, ...place } = cluster.spec.backup?.restore?.from ?? {};
   const key = "backup.restore.from";
   if (claim === undefined) return storageProblems(cluster, key, place);
@@ -36,7 +36,7 @@ async function storageProblems(
   cluster: KubeCluster,
   section: string,
   { s3, remote }: Pick<SnapshotPlace, "s3" | "remote">,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const key = `${section}.${s3 ? "s3" : "remote"}`;
   const { ca } = s3 ?? remote ?? {};
   const found = await Promise.all([
@@ -51,7 +51,7 @@ async function bucketProblems(
   cluster: KubeCluster,
   key: string,
   { secretName: name, provider }: BucketSpec,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   if (name === undefined) return [];
   const fix =
     "Correct the name, or create it: kubectl create secret generic NAME --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...";
@@ -71,12 +71,14 @@ function remoteProblems(
   cluster: KubeCluster,
   key: string,
   { path, secretName: name }: RemoteSpec,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const create = `kubectl -n ${cluster.spec.namespace} create secret generic ${name} --from-file=${RCLONE_CONF}`;
   const named = { key: `${key}.secretName`, name, fix: `Correct the name, or create it: ${create}` };
   return objectProblems(cluster, "Secret", named, (secret) => {
     const text = fileOf(secret, RCLONE_CONF)?.toString();
-    const wrong = (rule: string, fix: string): ConfigProblem[] => [problem(named.key, name, rule, fix)];
+    const wrong = (rule: string, fix: string): CodedProblem[] => [
+      codedProblem("ETCD_PREREQUISITE_MISSING", named.key, name, rule, fix),
+    ];
     if (text === undefined)
       return wrong(`this Secret has no key ${RCLONE_CONF}`, `Delete it, and make it anew: ${create}`);
     if (text.includes("\0"))
@@ -87,17 +89,27 @@ function remoteProblems(
     const [wanted] = path.split(":");
     if (remotes.includes(wanted!)) return [];
     const fix = remotes.length > 0 ? `Write one that it has: ${remotes.join(", ")}` : "Add one with rclone config";
-    return [problem(`${key}.path`, path, `the ${RCLONE_CONF} of Secret ${name} has no remote ${wanted}`, fix)];
+    return [
+      codedProblem(
+        "ETCD_PREREQUISITE_MISSING",
+        `${key}.path`,
+        path,
+        `the ${RCLONE_CONF} of Secret ${name} has no remote ${wanted}`,
+        fix,
+      ),
+    ];
   });
 }
 
-function caProblems(cluster: KubeCluster, section: string, { configMap, secret }: StorageCa): Promise<ConfigProblem[]> {
+function caProblems(cluster: KubeCluster, section: string, { configMap, secret }: StorageCa): Promise<CodedProblem[]> {
   const [kind, field, { name, key }] = configMap
     ? ["ConfigMap", "configMap", configMap]
     : ["Secret", "secret", secret!];
   const named = { key: `${section}.${field}.name`, name, fix: "Correct the name, or create it" };
   return objectProblems(cluster, kind, named, (object) => {
-    const wrong = (rule: string, fix: string): ConfigProblem[] => [problem(`${section}.${field}.key`, key, rule, fix)];
+    const wrong = (rule: string, fix: string): CodedProblem[] => [
+      codedProblem("ETCD_PREREQUISITE_MISSING", `${section}.${field}.key`, key, rule, fix),
+    ];
     const file = fileOf(object, key);
     if (!file) {
       const keys = Object.keys({ ...(object.data as object), ...(object.binaryData as object) });
@@ -126,10 +138,10 @@ async function objectProblems(
   cluster: KubeCluster,
   kind: string,
   { key, name, fix }: { key: string; name: string; fix: string },
-  contentProblems: (object: KubeObject) => ConfigProblem[] = () => [],
-): Promise<ConfigProblem[]> {
+  contentProblems: (object: KubeObject) => CodedProblem[] = () => [],
+): Promise<CodedProblem[]> {
   const object = await cluster.get("v1", kind, name);
   if (object) return contentProblems({ ...object, kind });
   const rule = `there is no such ${kind} in the namespace ${cluster.spec.namespace}`;
-  return [{ ...problem(key, name, rule, fix), missing: true }];
+  return [{ ...codedProblem("ETCD_PREREQUISITE_MISSING", key, name, rule, fix), missing: true }];
 }

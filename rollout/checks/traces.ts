@@ -1,4 +1,4 @@
-import { type ConfigProblem, clientServiceName, type EtcdSpec, headlessServiceName } from "../../config";
+import { type CodedProblem, clientServiceName, type EtcdSpec, headlessServiceName } from "../../config";
 import { type KubeCluster, refuse } from "../cluster";
 import { claimNames } from "../data";
 import { tolerate } from "../ports";
@@ -23,10 +23,11 @@ export async function findTraces(cluster: KubeCluster): Promise<Traces> {
 /**
  * The problem if the stack's state has a cluster, but none of its objects exist: usually the wrong Kubernetes cluster.
  */
-export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Traces): ConfigProblem[] {
+export function wrongContextProblem(spec: EtcdSpec, { services, volumes }: Traces): CodedProblem[] {
   if (services || volumes) return [];
   return [
     {
+      code: "ETCD_WRONG_CONTEXT",
       path: "etcd:name",
       value: spec.name,
       rule: `the stack's state has a cluster that does not exist here: there is no ${spec.workload.kind}, Service or PersistentVolumeClaim of ${spec.namespace}/${spec.name}; is this the right context?`,

@@ -1,4 +1,4 @@
-import { type AuthSpec, type EtcdSpec, memberHost, type Scheme } from "../../config";
+import { type AuthSpec, type EtcdSpec, type FailureCode, memberHost, type Scheme } from "../../config";
 import { type KubeObject, type MemberTls, type Stage, stageOf } from "../../manifests";
 import {
   type ClientCredentials,
@@ -80,23 +80,26 @@ export class Cluster<P extends Ports = Ports> {
 
   /** As `waitFor`. The default deadline is that of one step of an update. `what`: such as `etcd-1 to be ready`. */
   wait<T>(
+    code: FailureCode,
     what: string,
     look: Look<T>,
     options: Partial<Pick<WaitOptions, "deadlineMs" | "intervalMs" | "soon" | "explainsItself" | "work" | "only">> = {},
   ): Promise<T> {
     const deadlineMs = this.spec.rollout.stepTimeoutSeconds * 1000;
     const show = (line: string): void => this.ports.report.progress?.(line);
-    return waitFor({ clock: this.ports.clock, deadlineMs, what, show, ...options }, look);
+    return waitFor({ clock: this.ports.clock, deadlineMs, code, what, show, ...options }, look);
   }
 
   /** Repeats a call that does no harm twice, until it succeeds. */
   retry<T>(what: string, call: () => Promise<T>): Promise<T> {
-    return this.wait(what, async () => ({ done: await call() }));
+    return this.wait("ETCD_NO_ANSWER", what, async () => ({ done: await call() }));
   }
 
   /** Repeats a read while the API server is not reached. For updates: a preview fails instead. */
   despiteOutage<T>(read: () => Promise<T>): Promise<T> {
-    return this.wait("the API server", async () => ({ done: await read() }), { only: "unreached" });
+    return this.wait("ETCD_KUBE_UNREACHABLE", "the API server", async () => ({ done: await read() }), {
+      only: "unreached",
+    });
   }
 
   workload(): Promise<LiveWorkload | undefined> {
@@ -156,7 +159,7 @@ export class Cluster<P extends Ports = Ports> {
     return this.user?.catch((error: Error) => {
       this.user = undefined;
       // No member can be asked then. The check of `auth` makes a refusal of it.
-      throw error instanceof Refusal ? new Failure("no-answer", error.message) : error;
+      throw error instanceof Refusal ? new Failure("no-answer", error.message, { code: "ETCD_AUTH_FAILED" }) : error;
     });
   }
 
@@ -165,7 +168,7 @@ export class Cluster<P extends Ports = Ports> {
     this.credentials ??= readCredentials(this, this.tls, this.bundle);
     return this.credentials.catch((error: Error) => {
       this.forgetCredentials();
-      throw isFailure(error, "invalid") ? new Failure("no-answer", error.message) : error;
+      throw isFailure(error, "invalid") ? new Failure("no-answer", error.message, { code: error.failureCode }) : error;
     });
   }
 

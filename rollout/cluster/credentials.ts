@@ -28,12 +28,14 @@ export async function readCredentials(
     throw new Failure(
       "no-answer",
       `Secret ${namespace}/${secretName} (the client certificate) is missing; without it, no member can be asked. Restore the Secret or its Certificate`,
+      { code: "ETCD_CHANGED_EXTERNALLY" },
     );
   }
   if (!bundle) {
     throw new Failure(
       "no-answer",
       `ConfigMap ${namespace}/${trustBundleName(cluster.spec)} with the trusted CAs is missing`,
+      { code: "ETCD_CHANGED_EXTERNALLY" },
     );
   }
   const server = found.at(-1);

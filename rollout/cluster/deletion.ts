@@ -25,7 +25,10 @@ export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | und
       const workload = await cluster.workload();
       return workload && isBeingDeleted(workload) ? "it is being deleted" : { done: workload };
     };
-    return await cluster.wait(what, look, { deadlineMs: DELETION_DEADLINE_MS, intervalMs: 1000 });
+    return await cluster.wait("ETCD_DELETION_BLOCKED", what, look, {
+      deadlineMs: DELETION_DEADLINE_MS,
+      intervalMs: 1000,
+    });
   } catch (error) {
     overdue(error);
     throw new Refusal([stuck(cluster.spec, first)]);
@@ -34,6 +37,7 @@ export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | und
 
 function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload) {
   return {
+    code: "ETCD_DELETION_BLOCKED",
     path: "etcd:name",
     value: name,
     rule: `${kind} ${namespace}/${name} was deleted by somebody and is not gone yet; a change that is applied to it now would be deleted with it`,

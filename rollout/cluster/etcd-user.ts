@@ -34,6 +34,7 @@ export async function readVersionedUser(
   if (!secret) {
     throw new Refusal([
       {
+        code: "ETCD_AUTH_FAILED",
         ...found,
         rule: `Secret ${namespace}/${secretName} does not exist`,
         fix: `Create it (${MAKE_SECRET}), or remove the key until it exists`,
@@ -52,7 +53,9 @@ export async function readVersionedUser(
   }
   const lacking = [username ? [] : "username", password ? [] : "password"].flat().join(" and no ");
   const rule = `Secret ${namespace}/${secretName} must have the keys username and password, but has no ${lacking}`;
-  throw new Refusal([{ ...found, rule, fix: `Add what is missing, or name another Secret (${MAKE_SECRET})` }]);
+  throw new Refusal([
+    { code: "ETCD_AUTH_FAILED", ...found, rule, fix: `Add what is missing, or name another Secret (${MAKE_SECRET})` },
+  ]);
 }
 
 function decode(base64: string): string {

@@ -15,7 +15,7 @@ export { untilAnswered } from "./long-call";
 export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";
 export { hasKubernetes, type KubeObservation, type Observation, observe, withFirstMember } from "./observe";
 export { leaseName, platformOf } from "./platform";
-export { Refusal, refuse } from "./refusal";
+export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";

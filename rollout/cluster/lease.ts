@@ -55,7 +55,7 @@ class Lease {
     // A shorter deadline would end before a dead holder can be recognized.
     const deadlineMs = Math.max(lockTimeoutSeconds, 2 * DURATION_SECONDS) * 1000;
     const wait = { clock, deadlineMs, intervalMs: 1000, what: "the other update of this cluster to end" };
-    await waitFor(wait, async () => {
+    await waitFor({ ...wait, code: "ETCD_UPDATE_LOCKED" }, async () => {
       const live = await this.read();
       const { holderIdentity = "", renewTime = "" } = live?.spec ?? {};
       if (renewTime !== seen.renewTime) seen = { renewTime, at: clock.monotonic() };
@@ -94,10 +94,12 @@ class Lease {
     if (live?.spec.holderIdentity === this.holder) return live;
     if (!live) {
       throw new FatalError(
+        "ETCD_CHANGED_EXTERNALLY",
         `somebody has deleted the Lease ${this.target.namespace}/${leaseName(this.target)}, which keeps other updates out; this update stops here. Run it again`,
       );
     }
     throw new FatalError(
+      "ETCD_UPDATE_LOCKED",
       `another update (${live.spec.holderIdentity ?? "unknown"}) has taken over this cluster; this update stops here. Run it again when the other update has ended`,
     );
   }

@@ -1,15 +1,21 @@
-import { type ConfigProblem, describeProblem } from "../../config";
+import { CodedError, type CodedProblem, describeProblem, type FailureCode } from "../../config";
 
 /** The update or its preview is refused. Nothing was changed. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
 
-  constructor(readonly problems: ConfigProblem[]) {
+  constructor(readonly problems: CodedProblem[]) {
     super(problems.map(describeProblem).join("\n"));
   }
 }
 
+/** The code of any error; for a refusal, that of its first problem. */
+export function codeOf(error: unknown): FailureCode {
+  if (error instanceof CodedError) return error.failureCode;
+  return (error instanceof Refusal && error.problems[0]?.code) || "ETCD_UNEXPECTED";
+}
+
 /** Throws `Refusal` if there are problems. */
-export function refuse(problems: ConfigProblem[]): void {
+export function refuse(problems: CodedProblem[]): void {
   if (problems.length > 0) throw new Refusal(problems);
 }

@@ -24,7 +24,9 @@ export async function carryOutSteps<Seen, Step>(
   change: StepwiseChange<Seen, Step>,
 ): Promise<void> {
   for (;;) {
-    const seen = await cluster.wait("the members to answer", async () => ({ done: await change.look() }));
+    const seen = await cluster.wait("ETCD_NO_ANSWER", "the members to answer", async () => ({
+      done: await change.look(),
+    }));
     const step = change.next(seen);
     if (!step) return;
     await perform(cluster, journal, change, step);
@@ -50,6 +52,11 @@ async function perform<Seen, Step>(
     if (!next || change.textOf(next) !== text) return { done: false };
     return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
   };
-  const isDone = await cluster.wait(`this step: ${plainText(text)}`, look, followingMembers(cluster));
+  const isDone = await cluster.wait(
+    "ETCD_MEMBERSHIP_BLOCKED",
+    `this step: ${plainText(text)}`,
+    look,
+    followingMembers(cluster),
+  );
   if (isDone) journal.note(text, "", change.conditionOf(step));
 }

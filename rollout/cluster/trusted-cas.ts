@@ -15,11 +15,15 @@ async function readTrustedCa(cluster: Cluster, ca: TrustedCa, index: number): Pr
   const [kind, ref] = "configMap" in ca ? (["ConfigMap", ca.configMap] as const) : (["Secret", ca.secret] as const);
   const object = isOnKubernetes(cluster) ? await cluster.get("v1", kind, ref.name) : undefined;
   const label = `etcd:tls.trustedCAs[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name}`;
-  if (!object) throw new FatalError(`${label} does not exist. Correct it, or remove the entry`);
+  if (!object)
+    throw new FatalError("ETCD_PREREQUISITE_MISSING", `${label} does not exist. Correct it, or remove the entry`);
   const under = (field: unknown): string | undefined => (field as Record<string, string> | undefined)?.[ref.key];
   // kubectl puts a file that is not UTF-8 into the binaryData of a ConfigMap.
   const base64 = under(kind === "Secret" ? object.data : object.binaryData);
   const pem = orFault(() => readCas(base64 ? Buffer.from(base64, "base64") : (under(object.data) ?? "")));
   if (typeof pem === "string") return pem;
-  throw new FatalError(`${label} has no certificate under the key ${ref.key} that members can use: it ${pem.message}`);
+  throw new FatalError(
+    "ETCD_CERTIFICATE_UNUSABLE",
+    `${label} has no certificate under the key ${ref.key} that members can use: it ${pem.message}`,
+  );
 }

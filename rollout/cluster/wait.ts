@@ -1,8 +1,9 @@
+import { CodedError, type FailureCode } from "../../config";
 import { ANY_FAILURE, type Clock, expected, type FailureKind, isFailure } from "../ports";
-import { Refusal } from "./refusal";
+import { codeOf, Refusal } from "./refusal";
 
 /** A wait has reached its deadline. The message says what was awaited, and the last reason why it had not happened. */
-export class DeadlineError extends Error {
+export class DeadlineError extends CodedError {
   override readonly name = "DeadlineError";
 }
 
@@ -31,6 +32,8 @@ export interface WaitOptions {
   soon?: boolean;
   /** What is awaited, such as `etcd-1 to be ready`. */
   what: string;
+  /** The code of a timeout, unless a failed call explains it better. */
+  code: FailureCode;
   /** The deadline counts from the last time that this found some. */
   work?: (() => Promise<Work | undefined>) | undefined;
   /** The one kind of failure that does not end the wait. Default: all kinds. */
@@ -77,9 +80,13 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       }
     }
     if (clock.monotonic() >= end)
-      throw new DeadlineError(`waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`, {
-        cause,
-      });
+      throw new DeadlineError(
+        timeoutCode(options.code, cause),
+        `waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`,
+        {
+          cause,
+        },
+      );
     if (clock.monotonic() >= explainAt) {
       options.show?.(`waiting for ${options.what}: ${outcome}`);
       explainAt = clock.monotonic() + EXPLAIN.everyMs;
@@ -87,6 +94,11 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
     const share = Math.max(SHORTEST_PAUSE_MS, Math.round((clock.monotonic() - start) / 8));
     await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }
+}
+
+/** A silent member is a symptom of whatever was awaited. An outage or a missing permission has its own remedy. */
+function timeoutCode(awaited: FailureCode, cause: Error | undefined): FailureCode {
+  return cause && codeOf(cause) !== "ETCD_NO_ANSWER" ? codeOf(cause) : awaited;
 }
 
 function reasonOf(error: Error): string {
@@ -121,7 +133,7 @@ export async function lastingProblem<T>(
 }
 
 /** An error that waiting cannot fix. */
-export class FatalError extends Error {
+export class FatalError extends CodedError {
   override readonly name: string = "FatalError";
 }
 

@@ -1,4 +1,4 @@
-import { backupJobName, bootstrapName, type ConfigProblem, problem, restoreJobName } from "../../config";
+import { backupJobName, bootstrapName, type CodedProblem, codedProblem, restoreJobName } from "../../config";
 import {
   type Bootstrap,
   closedBootstrap,
@@ -47,12 +47,12 @@ export async function beginBootstrap(cluster: KubeCluster, isKnown = false): Pro
 }
 
 /** The problem that a cluster of the stack's state has lost its workload and all data, and would begin empty. */
-export async function lostClusterProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function lostClusterProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
   if (!isForNewMember(await read(cluster)) || (await holdsCluster(cluster))) return [];
   const rule = `this cluster has run, but its ${spec.workload.kind} and the volumes with its data are gone`;
   const fix = `Bring the PersistentVolumeClaims back, or restore a snapshot (etcd:backup.restore). To start an empty cluster: kubectl -n ${spec.namespace} delete configmap ${bootstrapName(spec)}`;
-  return [problem("name", spec.name, rule, fix)];
+  return [codedProblem("ETCD_DATA_LOST", "name", spec.name, rule, fix)];
 }
 
 /**

@@ -17,6 +17,7 @@ export {
   hasLostData,
   hasNoData,
   isUnknownMember,
+  lostDataCode,
   lostMember,
   replaceAdvice,
   withAdvice,

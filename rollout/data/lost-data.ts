@@ -1,10 +1,14 @@
-import { type EtcdSpec, peerUrl } from "../../config";
+import { type EtcdSpec, type FailureCode, peerUrl } from "../../config";
 import { type Cluster, wordsFor } from "../cluster";
 import { type ExitCause, type LivePod, tolerate } from "../ports";
 
 /** How to replace a member whose data is gone. */
 export function replaceAdvice(spec: EtcdSpec): string {
   return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${wordsFor(spec).recovery})`;
+}
+
+export function lostDataCode({ hosts }: EtcdSpec): FailureCode {
+  return hosts ? "ETCD_HOST_DATA_LOST" : "ETCD_DATA_LOST";
 }
 
 /** What to do if etcd cannot use the data of another release. */

@@ -1,9 +1,9 @@
-import { type ConfigProblem, problem, quantityValue } from "../../config";
+import { type CodedProblem, codedProblem, quantityValue } from "../../config";
 import { bytes, CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { tolerate } from "../ports";
 
 /** The problem that a new volume of this size could not take the data: somebody may have grown the present ones by hand. */
-export async function roomProblem({ cluster, pods }: Observation, size: string): Promise<ConfigProblem | undefined> {
+export async function roomProblem({ cluster, pods }: Observation, size: string): Promise<CodedProblem | undefined> {
   // The status has the size, too, and needs no second port.
   const database =
     (await cluster
@@ -12,5 +12,11 @@ export async function roomProblem({ cluster, pods }: Observation, size: string):
     (await cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
   if (database.size === undefined || database.size < quantityValue(size)!) return undefined;
   const rule = `a new volume of ${size} is too small for the database, which has ${bytes(database.size)}`;
-  return problem("storage.size", size, rule, `Raise etcd:storage.size to ${bytes(2 * database.size)} or more`);
+  return codedProblem(
+    "ETCD_VOLUME_UNAVAILABLE",
+    "storage.size",
+    size,
+    rule,
+    `Raise etcd:storage.size to ${bytes(2 * database.size)} or more`,
+  );
 }

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../config";
+import type { CodedProblem, EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import {
   claimFromTemplate,
@@ -43,14 +43,22 @@ export function isMisplaced(claim: Claim | undefined, wanted: EtcdSpec["storage"
 }
 
 /** The problem that the StorageClass of the spec does not exist. Who may not read StorageClasses learns that later. */
-export async function classProblems({ ports: { kube }, spec }: KubeCluster): Promise<ConfigProblem[]> {
+export async function classProblems({ ports: { kube }, spec }: KubeCluster): Promise<CodedProblem[]> {
   const { className } = spec.storage;
   if (!className) return [];
   const right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
   if ((await kube.missingRights([right])).length > 0) return [];
   if (await kube.get("storage.k8s.io/v1", "StorageClass", undefined, className)) return [];
   const rule = "there is no such StorageClass: members would wait for their volumes";
-  return [{ path: "etcd:storage.class", value: className, rule, fix: "Write one that kubectl get storageclass shows" }];
+  return [
+    {
+      code: "ETCD_VOLUME_UNAVAILABLE",
+      path: "etcd:storage.class",
+      value: className,
+      rule,
+      fix: "Write one that kubectl get storageclass shows",
+    },
+  ];
 }
 
 /**
@@ -127,6 +135,7 @@ export async function makeVolume(
   if (!isOld(made, { storage: own })) return made.metadata.uid;
   // Otherwise the update would delete and make volumes for ever.
   throw new FatalError(
+    "ETCD_VOLUME_UNAVAILABLE",
     `PersistentVolumeClaim ${name} was created with ${own.size} of the StorageClass ${own.className ?? classOf(made)}, but something in Kubernetes has made it ${made.spec?.resources?.requests?.storage} of ${classOf(made)}`,
   );
 }

@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, memberName } from "../../config";
+import { type CodedProblem, type EtcdSpec, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
 import { type KubeCluster, MOST_MEMBERS } from "../cluster";
 import { claimName, readClaim } from "./claim";
@@ -43,7 +43,7 @@ export async function markLeft(cluster: KubeCluster, ordinal: number): Promise<v
  * The problem that new members would get volumes with the data of members that have left. `from`: the ordinal of the
  * first new member. `pods`: number of pods that the workload runs.
  */
-export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<ConfigProblem[]> {
+export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const isUsed = ({ scheme, left }: Claim) => left || scheme !== undefined;
   const claims = (await readClaims(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
@@ -83,7 +83,7 @@ interface Claim {
  * or with less than a majority of the volumes, the new cluster never has a quorum, or forms without the data. Claims of
  * earlier releases have fewer marks; a missing mark is no problem.
  */
-export async function checkVolumes(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const all = await readClaims(cluster);
   const claims = all.filter(({ left }) => !left);
@@ -123,11 +123,12 @@ function named({ namespace }: EtcdSpec, claims: Claim[]): string {
   return `PersistentVolumeClaim ${claims.map(({ name }) => `${namespace}/${name}`).join(", ")}`;
 }
 
-function otherScheme(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefined {
+function otherScheme(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
   const wanted = peerScheme(finalStage(spec));
   const other = claims.find(({ scheme, ordinal }) => ordinal < spec.replicas && scheme && scheme !== wanted);
   if (!other) return undefined;
   return {
+    code: "ETCD_OLD_VOLUMES_FOUND",
     path: "etcd:tls",
     value: spec.tls ? "set" : "absent",
     rule: `${STILL_THERE} (${named(spec, [other])}), and their members know each other by ${other.scheme} URLs: with ${wanted} they would never find each other`,
@@ -146,7 +147,7 @@ function sizeOf(all: Claim[]): number {
   return Math.min(Math.max(least, ...claims.map(({ members = 0 }) => members)), ...gone);
 }
 
-function otherSize(spec: EtcdSpec, all: Claim[]): ConfigProblem | undefined {
+function otherSize(spec: EtcdSpec, all: Claim[]): CodedProblem | undefined {
   const { replicas } = spec;
   const claims = all.filter(({ left }) => !left);
   const isNoted = claims.some(({ members }) => members !== undefined);
@@ -155,6 +156,7 @@ function otherSize(spec: EtcdSpec, all: Claim[]): ConfigProblem | undefined {
   const others = isNoted ? claims : claims.filter(({ ordinal }) => ordinal >= replicas);
   const size = isNoted ? `${was} member${was === 1 ? "" : "s"}` : `${was} members or more`;
   return {
+    code: "ETCD_OLD_VOLUMES_FOUND",
     path: "etcd:replicas",
     value: replicas,
     rule: `${STILL_THERE} (${named(spec, others)}), of ${size}: members without data would form a second cluster, or members with data would wait for members that do not exist`,
@@ -162,12 +164,13 @@ function otherSize(spec: EtcdSpec, all: Claim[]): ConfigProblem | undefined {
   };
 }
 
-function otherCluster(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefined {
+function otherCluster(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
   const marked = claims.filter(({ cluster }) => cluster !== undefined);
   const [first] = marked;
   const others = marked.filter(({ cluster }) => cluster !== first?.cluster);
   if (!first || others.length === 0) return undefined;
   return {
+    code: "ETCD_OLD_VOLUMES_FOUND",
     path: "etcd:name",
     value: spec.name,
     rule: `the volumes are of different clusters: ${named(spec, others)} and ${first.name} do not belong together. Their members would form two clusters, or none`,
@@ -176,11 +179,12 @@ function otherCluster(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefine
 }
 
 /** The members without data would not start, and the others would have no quorum. */
-function lostMajority(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefined {
+function lostMajority(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined {
   const { replicas } = spec;
   const marked = claims.some(({ members }) => members !== undefined);
   if (!marked || claims.length > replicas / 2) return undefined;
   return {
+    code: "ETCD_DATA_LOST",
     path: "etcd:replicas",
     value: replicas,
     rule: `of the ${replicas} volumes of an earlier cluster only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`,
@@ -189,7 +193,7 @@ function lostMajority(spec: EtcdSpec, claims: Claim[]): ConfigProblem | undefine
 }
 
 /** etcd does not start a new member on the data of another one. */
-function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): ConfigProblem | undefined {
+function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): CodedProblem | undefined {
   if (claims.length === 0) return undefined;
   const remove = (what: string) => `kubectl -n ${spec.namespace} delete ${what}`;
   // Kubernetes deletes a claim when no pod uses it any more.
@@ -199,6 +203,7 @@ function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): ConfigP
     ...(users.length > 0 ? [remove(`pod ${users.join(" ")}`)] : []),
   ];
   return {
+    code: "ETCD_OLD_VOLUMES_FOUND",
     path: "etcd:replicas",
     value: spec.replicas,
     rule: `${named(spec, claims)} ${claims.length === 1 ? "has" : "have"} the data of members that have left the cluster, and a new member cannot start with it`,

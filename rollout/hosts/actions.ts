@@ -146,7 +146,7 @@ async function demandRoom(cluster: Cluster): Promise<void> {
 }
 
 function awaitMembers(cluster: Cluster): Promise<void> {
-  return cluster.wait("the new members to serve", async () => {
+  return cluster.wait("ETCD_MEMBER_NOT_READY", "the new members to serve", async () => {
     const verdict = await evaluateGate(cluster, undefined, [NO_SPACE]);
     return verdict.open ? { done: undefined } : verdict.reasons.join("; ");
   });

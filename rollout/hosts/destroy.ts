@@ -24,8 +24,9 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
 
 async function ownHosts({ hosts, report }: HostsPorts, claim: Claim): Promise<HostFacts[]> {
   const facts = await hosts.survey().catch((error) => {
-    const { message } = expected(error, "no-answer", "other");
+    const { message, failureCode } = expected(error, "no-answer", "other");
     throw new FatalError(
+      failureCode,
       `${message}\nNo host was changed: destroy again when all answer. If the ssh settings have changed, correct them and run pulumi up first. If a host is gone for good, give it \`gone: true\` in hosts and run pulumi up first (${GUIDE})`,
     );
   });

@@ -1,4 +1,4 @@
-import { type ConfigProblem, hostChanges, problem, withoutToken } from "../../config";
+import { type CodedProblem, codedProblem, hostChanges, withoutToken } from "../../config";
 import { finalStage, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
 import type { Action, Update } from "../action";
 import {
@@ -115,7 +115,7 @@ function isTrustedByAll({ certificate }: { certificate: string }, bundles: strin
   return bundles.length > 0 && bundles.every((bundle) => chainsTo(certificate, bundle));
 }
 
-async function equipProblems(update: Update, work: HostsWork): Promise<ConfigProblem[]> {
+async function equipProblems(update: Update, work: HostsWork): Promise<CodedProblem[]> {
   const { observation } = await update.live();
   return [...unaskedMoves(update, observation), ...(await untrustedLeaves(update, observation, work))];
 }
@@ -124,7 +124,7 @@ async function equipProblems(update: Update, work: HostsWork): Promise<ConfigPro
 function* unaskedMoves(
   { cluster, previous, review }: Update,
   { workload, members }: Observation,
-): Iterable<ConfigProblem> {
+): Iterable<CodedProblem> {
   const { due, ledger } = review;
   if (dueSource(review) !== undefined || ledger.restoring) return;
   const { moved } = hostChanges(previous, cluster.spec);
@@ -138,12 +138,18 @@ function* unaskedMoves(
     const { value } = unused({ kind: "replace", value: host.name }, [...ledger.entries, ...review.declined]);
     const rule = `is not where the cluster has this member, and no request to move it is due. ${review.warnings.join(". ")}`;
     const fix = `Set it back, or set etcd:rollout.replace to ${value}`;
-    yield problem(`hosts[${host.name}].address`, host.address, rule.replace(/\. $/, ""), fix);
+    yield codedProblem(
+      "ETCD_HOST_MISMATCH",
+      `hosts[${host.name}].address`,
+      host.address,
+      rule.replace(/\. $/, ""),
+      fix,
+    );
   }
 }
 
 /** Only the certificates of this update have the new addresses. */
-async function untrustedLeaves(update: Update, observation: Observation, work: HostsWork): Promise<ConfigProblem[]> {
+async function untrustedLeaves(update: Update, observation: Observation, work: HostsWork): Promise<CodedProblem[]> {
   const { workload, liveTls } = observation;
   const { cluster, request, standing, isEarly } = work;
   const { added, moved } = hostChanges(update.previous, cluster.spec);
@@ -151,5 +157,13 @@ async function untrustedLeaves(update: Update, observation: Observation, work: H
   const trusted = await trustedNow(cluster, observation);
   if (Object.values(request.leaves).every((leaf) => isTrustedByAll(leaf, trusted))) return [];
   const rule = "cannot get new addresses together with another CA: the members would refuse the new ones";
-  return [problem("hosts", undefined, rule, "Keep the present CA in this update, and change it in the next one")];
+  return [
+    codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "hosts",
+      undefined,
+      rule,
+      "Keep the present CA in this update, and change it in the next one",
+    ),
+  ];
 }

@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { type Cluster, DeadlineError, FatalError, type HostsCluster, lastingProblem } from "../cluster";
 import { ANY_FAILURE, type HostFacts, type HostsPorts, isFailure, tolerate } from "../ports";
 import { type Request, unused } from "../requests";
@@ -54,14 +54,16 @@ export async function demandAnswers({ members }: HostsPorts, hasRun: boolean): P
 /** Waiting brings no data back. */
 export function demandData(spec: EtcdSpec, seen: Seen): void {
   const lines = lossLines(spec, seen);
-  if (lines.length > 0) throw new FatalError(lines.join("\n"));
+  if (lines.length > 0) throw new FatalError("ETCD_HOST_DATA_LOST", lines.join("\n"));
 }
 
 /** Any wait can end at a member without data, and most cannot tell that from one that is slow. */
 export async function blameLostData({ ports, spec }: HostsCluster, seen: Seen, error: Error): Promise<never> {
   if (error instanceof DeadlineError) {
     const facts = (await ports.hosts.survey().catch(tolerate(...ANY_FAILURE))) ?? [];
-    error.message = [error.message, ...lossLines(spec, { ...seen, facts })].join("\n");
+    const lines = lossLines(spec, { ...seen, facts });
+    if (lines.length > 0) error.failureCode = "ETCD_HOST_DATA_LOST";
+    error.message = [error.message, ...lines].join("\n");
   }
   throw error;
 }
@@ -83,7 +85,7 @@ export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<stri
 }
 
 /** Which of two clusters has the right data is for a person to say: the larger one may be the empty one. */
-export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promise<ConfigProblem[]> {
+export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promise<CodedProblem[]> {
   const known = facts.filter(({ clusterId }) => clusterId !== undefined);
   if (new Set(known.map(({ clusterId }) => clusterId)).size < 2) return [];
   const pods = await cluster.pods();
@@ -93,5 +95,7 @@ export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promi
     return `${name} has the cluster ID ${clusterId} (revision ${revision})`;
   });
   const rule = `the members belong to different clusters: ${(await Promise.all(parts)).join(", ")}`;
-  return [problem("hosts", undefined, rule, `Stop the clients, and follow ${GUIDE} (Two clusters)`)];
+  return [
+    codedProblem("ETCD_TWO_CLUSTERS", "hosts", undefined, rule, `Stop the clients, and follow ${GUIDE} (Two clusters)`),
+  ];
 }

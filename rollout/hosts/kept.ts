@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, minorOf, problem } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../config";
 import { finalStage, peerScheme } from "../../manifests";
 import type { HostFacts, KeptData } from "../ports";
 
@@ -13,26 +13,44 @@ function hostsOf({ hosts }: EtcdSpec): string[] {
 }
 
 /** Why members of this spec would not find each other, or could not read the data. */
-export function keptProblems(spec: EtcdSpec, facts: HostFacts[]): ConfigProblem[] {
+export function keptProblems(spec: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
   const all = facts.map(({ name, kept, hasData }) => (kept && hasData ? [...differences(spec, name, kept)] : []));
   return all.find((problems) => problems.length > 0) ?? [];
 }
 
-function* differences(spec: EtcdSpec, host: string, kept: KeptData): Iterable<ConfigProblem> {
+function* differences(spec: EtcdSpec, host: string, kept: KeptData): Iterable<CodedProblem> {
   const has = `${host} has the data of an earlier cluster`;
   const or = `For an empty cluster, move ${spec.hosts!.dataDir}/member away on every host`;
   if (kept.name !== spec.name)
-    yield problem("name", spec.name, `${has}, ${kept.name}`, `Set that name to start with its data. ${or}`);
+    yield codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "name",
+      spec.name,
+      `${has}, ${kept.name}`,
+      `Set that name to start with its data. ${or}`,
+    );
   if (kept.member !== host || [...kept.hosts].sort().join() !== hostsOf(spec).join()) {
     const rule = `${has}, as ${kept.member} among ${kept.hosts.join(", ")}`;
-    yield problem("hosts", undefined, rule, `List these hosts to start with their data. ${or}`);
+    yield codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "hosts",
+      undefined,
+      rule,
+      `List these hosts to start with their data. ${or}`,
+    );
   }
   if (minorOf(kept.version) !== minorOf(spec.version)) {
     const fix = `Set it to ${kept.version}, and change it when the cluster runs. ${or}`;
-    yield problem("version", spec.version, `${has}, written by etcd ${kept.version}`, fix);
+    yield codedProblem("ETCD_HOST_MISMATCH", "version", spec.version, `${has}, written by etcd ${kept.version}`, fix);
   }
   if (kept.scheme === "https" && !spec.tls) {
     const fix = `Set tls, and remove it when the cluster runs. ${or}`;
-    yield problem("tls", undefined, `${has}, whose members know each other by https URLs`, fix);
+    yield codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "tls",
+      undefined,
+      `${has}, whose members know each other by https URLs`,
+      fix,
+    );
   }
 }

@@ -1,4 +1,4 @@
-import { type ConfigProblem, problem } from "../../config";
+import { type CodedProblem, codedProblem } from "../../config";
 import { NO_OWNER } from "../../manifests";
 import { type Claim, isHandedOver, isOurs } from "../checks";
 import type { PlanStep } from "../cluster";
@@ -12,13 +12,13 @@ export function otherOwner(claim: Claim, facts: HostFacts[]): string | undefined
   return owners.find((owner) => !isOurs(owner, claim));
 }
 
-export function ownerProblems(claim: Claim, facts: HostFacts[]): ConfigProblem[] {
+export function ownerProblems(claim: Claim, facts: HostFacts[]): CodedProblem[] {
   const owner = otherOwner(claim, facts);
   if (owner === undefined || isHandedOver(owner, claim)) return [];
   const [stack, id = owner] = owner.split(" ");
   const rule = `the cluster on these hosts exists already and belongs to ${stack}, with another state or resource name`;
   const fix = `If you have renamed the resource, give it Pulumi's option aliases. If that state is lost, or to take the cluster from it, set adopt to "${id}"`;
-  return [problem("adopt", claim.adopt, rule, fix)];
+  return [codedProblem("ETCD_NAME_IN_USE", "adopt", claim.adopt, rule, fix)];
 }
 
 export function adoptionSteps(claim: Claim, facts: HostFacts[]): PlanStep[] {

@@ -1,4 +1,4 @@
-import { certificateOf, problem } from "../../config";
+import { certificateOf, codedProblem } from "../../config";
 import { checkMaterial, purposesIn } from "../certificates";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
 import { anchorsOf, beyond, chainsTo, firstEnding, unadmitted, union, unservableKey } from "../x509";
@@ -62,7 +62,7 @@ function cannotKeep(why: string): Refusal {
   const rule = `cannot keep the server certificate of the old CA: ${why}`;
   const fix =
     "Pass a new one of that CA as certificates.server, with both CAs in `ca`, or remove the key to complete the change";
-  return new Refusal([problem("tls.pauseCAChange", true, rule, fix)]);
+  return new Refusal([codedProblem("ETCD_CERTIFICATE_UNUSABLE", "tls.pauseCAChange", true, rule, fix)]);
 }
 
 /** A warning in the last third of the lifetime. */

@@ -1,11 +1,11 @@
-import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { bootstrapIn, closedMembers } from "../../manifests";
 import type { HostFacts } from "../ports";
 
 /** Without a state, only the hosts know the keys that cannot change. */
-export function placeProblems({ name, hosts }: EtcdSpec, facts: HostFacts[]): ConfigProblem[] {
+export function placeProblems({ name, hosts }: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
   const { members, dataDir, configDir, service } = hosts!;
-  const found = new Map<string, ConfigProblem>();
+  const found = new Map<string, CodedProblem>();
   for (const [i, { place, bootstrap }] of facts.entries()) {
     const keys: [key: string, wanted: string, live: string | undefined][] = [
       ["name", name, place.name],
@@ -20,7 +20,8 @@ export function placeProblems({ name, hosts }: EtcdSpec, facts: HostFacts[]): Co
     const fixed = facts.some(({ hasData }) => hasData) ? keys : keys.slice(1, 4);
     for (const [key, wanted, live = wanted] of fixed) {
       const rule = "cannot be changed once the cluster is installed";
-      if (live !== wanted) found.set(key, problem(key, wanted, rule, `Set it to what the hosts have: ${live}`));
+      if (live !== wanted)
+        found.set(key, codedProblem("ETCD_HOST_MISMATCH", key, wanted, rule, `Set it to what the hosts have: ${live}`));
     }
   }
   return [...found.values()];

@@ -40,7 +40,10 @@ export const settleHosts: Action = {
       review.ledger.unsettled!.filter((host) => isOutOfPlace(observation, host)),
     );
     if (strays.length > 0)
-      throw new FatalError(`the member list and etcd:hosts disagree on ${namesOf(strays)}. Run the update again`);
+      throw new FatalError(
+        "ETCD_CHANGED_EXTERNALLY",
+        `the member list and etcd:hosts disagree on ${namesOf(strays)}. Run the update again`,
+      );
     const changed = Object.values(hostChanges(previous, cluster.spec)).flat();
     await changeLedger(cluster, (ledger) => withUnsettled({ ...ledger, unsettled: undefined }, changed));
   },

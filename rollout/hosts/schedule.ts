@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { backupFiles, backupUnits, type HostFile } from "../../manifests";
 import type { Action } from "../action";
 import { type HostsCluster, type PlanStep, untilAnswered } from "../cluster";
@@ -26,11 +26,19 @@ export const schedule: Action<HostsWork> = {
   },
 };
 
-export async function toolProblems({ ports, spec }: HostsCluster): Promise<ConfigProblem[]> {
+export async function toolProblems({ ports, spec }: HostsCluster): Promise<CodedProblem[]> {
   const missing = spec.backup ? await ports.snapshots.missingTools(["etcdctl", "etcdutl"]) : [];
   const rule = `needs etcdctl and etcdutl, but ${missing.join(", ")}`;
   return missing.length > 0
-    ? [problem("backup", undefined, rule, "Put them there, from the same release of etcd")]
+    ? [
+        codedProblem(
+          "ETCD_PREREQUISITE_MISSING",
+          "backup",
+          undefined,
+          rule,
+          "Put them there, from the same release of etcd",
+        ),
+      ]
     : [];
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type ConfigProblem, dataSource, type EtcdSpec, problem } from "../../config";
+import { type CodedProblem, codedProblem, dataSource, type EtcdSpec } from "../../config";
 import type { Claim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
@@ -98,7 +98,7 @@ function discardValue({ owner, discarded = "" }: HostsClaim): string {
   return `lost-${createHash("sha256").update(`${id} ${discarded}`).digest("hex").slice(0, 8)}`;
 }
 
-function lossProblems(claim: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
+function lossProblems(claim: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   const { spec, discardData } = claim;
   const { dataDir } = spec.hosts!;
   const isUnseen = (host: HostFacts): boolean => host.bootstrap !== "" && !isClosed(host) && !host.hasLease;
@@ -109,21 +109,23 @@ function lossProblems(claim: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
     : "the stack's state has a running cluster, but install scripts have set up all hosts anew: unless their data disks were kept, this is another cluster";
   const going = isEmpty ? "start an empty cluster" : "go on with the data that the hosts have now";
   const fix = `Check that these are the right machines, with their disks mounted (${GUIDE}). To restore a snapshot, set backup.restore.snapshot to a new value. To ${going}, set discardData to "${discardValue(claim)}"`;
-  return [problem("discardData", discardData, rule, fix)];
+  return [codedProblem("ETCD_HOST_DATA_LOST", "discardData", discardData, rule, fix)];
 }
 
 /** Data of members that no update has seen yet is that of the new cluster. */
-function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): ConfigProblem[] {
+function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): CodedProblem[] {
   const former = facts.filter((host) => host.hasData && (isClosed(host) || host.kept));
   if (former.length === 0) return [];
   const rule = `is only for a cluster that has lost all data, but there is data on ${namesOf(former)}`;
-  return [problem("discardData", discardData, rule, "Leave it out")];
+  return [codedProblem("ETCD_HOST_MISMATCH", "discardData", discardData, rule, "Leave it out")];
 }
 
 /** An update writes to all hosts before it starts a member, so scripts have started these. */
-function unscriptedProblems(facts: HostFacts[]): ConfigProblem[] {
+function unscriptedProblems(facts: HostFacts[]): CodedProblem[] {
   const bare = facts.filter(({ hasTemplate }) => !hasTemplate);
   if (bare.length === 0) return [];
   const rule = `other hosts have data of a cluster that no update has seen, but nothing is installed on ${namesOf(bare)}`;
-  return [problem("hosts", undefined, rule, "Run the install scripts there, and then the update")];
+  return [
+    codedProblem("ETCD_HOST_MISMATCH", "hosts", undefined, rule, "Run the install scripts there, and then the update"),
+  ];
 }

@@ -1,4 +1,4 @@
-import { type ConfigProblem, certificateOf, type EtcdSpec } from "../../config";
+import { type CodedProblem, certificateOf, type EtcdSpec } from "../../config";
 import { type MemberTls, trustRevision } from "../../manifests";
 import {
   awaitServing,
@@ -109,17 +109,25 @@ export async function removeUnused({ ports, spec }: Cluster<HostsPorts>): Promis
 }
 
 /** Problems of the certificates that the program passes. The messages never quote them. */
-export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: HandedTls): Promise<ConfigProblem[]> {
+export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: HandedTls): Promise<CodedProblem[]> {
   if (!spec.tls) return [];
   if (!ca?.includes("BEGIN CERTIFICATE")) {
-    return [{ path: "ca", rule: "is required with etcd:tls, in PEM", fix: "Pass the CA that signed the certificates" }];
+    return [
+      {
+        code: null,
+        path: "ca",
+        rule: "is required with etcd:tls, in PEM",
+        fix: "Pass the CA that signed the certificates",
+      },
+    ];
   }
   return spec.tls.certificates
     .filter(({ alias, secretName }) => alias === secretName)
     .flatMap((asked) => {
       const path = `certificates.${asked.alias}`;
       const leaf = leaves[asked.alias];
-      if (!leaf) return [{ path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
+      if (!leaf)
+        return [{ code: null, path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
       const wrong = wrongWith(leaf, asked, ca, clock.now(), purposesIn(spec, asked));
       const rule = wrong ?? unservableKey(spec, asked, leaf.certificate);
       const fix =

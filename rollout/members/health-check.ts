@@ -61,7 +61,11 @@ export class HealthCheck {
   }
 
   untilHealthy(): Promise<void> {
-    return this.cluster.wait("the cluster to be healthy", async () => (await this.problem()) ?? { done: undefined });
+    return this.cluster.wait(
+      "ETCD_QUORUM_AT_RISK",
+      "the cluster to be healthy",
+      async () => (await this.problem()) ?? { done: undefined },
+    );
   }
 
   private now(): number {

@@ -99,5 +99,5 @@ async function awaitResolved(
     await cluster.ports.clock.sleep(DIAL_MS);
     return (await problem()) ?? { done: undefined };
   };
-  await cluster.wait(what, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
+  await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
 }

@@ -23,7 +23,7 @@ export interface Members {
 export async function readMembers(cluster: Cluster, journal: Journal): Promise<Members> {
   const { ports, spec } = cluster;
   const workload = await cluster.workload();
-  if (!workload) throw new FatalError(`${spec.workload.kind} ${spec.name} is gone`);
+  if (!workload) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${spec.workload.kind} ${spec.name} is gone`);
   const pods = await cluster.allPods();
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { workload, pods, members: corruption.members, leader: corruption.leader, corruption };

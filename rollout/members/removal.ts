@@ -54,7 +54,7 @@ async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
   });
   health.forget();
   if (isKept) return;
-  await cluster.wait(`the clients of ${pod.name} to move to other members`, async () => {
+  await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the clients of ${pod.name} to move to other members`, async () => {
     const [pods, isServing] = await Promise.all([cluster.allPods(), answers(cluster, pod)]);
     return isServing && pods.some(({ uid }) => uid === pod.uid) ? "it has not stopped yet" : { done: undefined };
   });

@@ -1,3 +1,5 @@
+import { CodedError, type FailureCode } from "../../config";
+
 /** What a failed call says about the cluster. */
 export type FailureKind =
   /** This member or its host gives no usable answer: it is down, has no quorum, or refuses the caller or the call. */
@@ -31,17 +33,28 @@ export interface Objection {
     | "missing-object";
 }
 
+/** For calls to etcd and to Kubernetes. Other failures name their code. */
+const CODES: Record<FailureKind, FailureCode> = {
+  "no-answer": "ETCD_NO_ANSWER",
+  unreached: "ETCD_KUBE_UNREACHABLE",
+  forbidden: "ETCD_KUBE_FORBIDDEN",
+  "not-found": "ETCD_CHANGED_EXTERNALLY",
+  conflict: "ETCD_CHANGED_EXTERNALLY",
+  invalid: "ETCD_KUBE_ERROR",
+  other: "ETCD_KUBE_ERROR",
+};
+
 /** A failed call of a port. The engine decides by `kind`; the message is for people. */
-export class Failure extends Error {
+export class Failure extends CodedError {
   /** Present if the API server has refused an object. */
   objection?: Objection;
 
   constructor(
     readonly kind: FailureKind,
     message: string,
-    options?: ErrorOptions,
+    options?: ErrorOptions & { code?: FailureCode },
   ) {
-    super(message, options);
+    super(options?.code ?? CODES[kind], message, options);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec, HostSpec, Scheme } from "../../config";
+import type { CodedProblem, EtcdSpec, HostSpec, Scheme } from "../../config";
 import type { Bootstrap, HostFile, Tool, UnitPlace } from "../../manifests";
 import type { CertificateStore, LeafSecret, LivePod, LockPort, SecretMaterial } from "./platform";
 
@@ -60,7 +60,7 @@ export interface LostFolder {
 /** What a takeover of running members keeps and changes. */
 export interface Takeover {
   /** Why members cannot be taken over as they are. */
-  problems: ConfigProblem[];
+  problems: CodedProblem[];
   /** Lines for the preview: what stays, and the flags that change. */
   notes: string[];
 }
@@ -87,7 +87,7 @@ export interface HostsPort {
   keep(marks: KeptData[]): Promise<void>;
   forgetKept(names: string[]): Promise<void>;
   /** Services and files of others that an installation would replace, or mix with its own. */
-  occupied(): Promise<ConfigProblem[]>;
+  occupied(): Promise<CodedProblem[]>;
   /** The takeover of members that somebody else has set up; undefined if there are none, or if it was not asked for. */
   takeover(spec: EtcdSpec): Promise<Takeover | undefined>;
   /** Certificates, CAs and the copied etcd, if somebody has deleted them on a host whose member needs them. */

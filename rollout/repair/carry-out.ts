@@ -52,7 +52,7 @@ class RepairWalker {
       const pod = pods.find(({ name }) => name === next);
       if (pod) await this.restart(pod, workload, left.length);
     }
-    await this.cluster.wait("the members to serve again", async () => {
+    await this.cluster.wait("ETCD_TRUST_BROKEN", "the members to serve again", async () => {
       this.cluster.forgetCredentials();
       const verdict = await evaluateGate(
         this.cluster,
@@ -79,7 +79,7 @@ class RepairWalker {
   }
 
   private allPods(): Promise<LivePod[]> {
-    return this.cluster.wait("every member to have a pod", async () => {
+    return this.cluster.wait("ETCD_MEMBER_NOT_READY", "every member to have a pod", async () => {
       const pods = await this.cluster.pods();
       const there = pods.filter(({ terminating }) => !terminating);
       return there.length >= this.cluster.spec.replicas ? { done: there } : `${there.length} have one`;
@@ -99,7 +99,7 @@ class RepairWalker {
   }
 
   private async awaitReady(names: string[]): Promise<void> {
-    await this.cluster.wait(`${names.join(", ")} to be ready`, async () => {
+    await this.cluster.wait("ETCD_MEMBER_NOT_READY", `${names.join(", ")} to be ready`, async () => {
       const down = (await this.cluster.pods()).filter(({ name, ready }) => names.includes(name) && !ready);
       const reason = (pod: LivePod) => `${pod.name}: ${withAdvice(this.cluster.spec, pod)}`;
       return down.length === 0 ? { done: undefined } : down.map(reason).join("; ");
@@ -125,7 +125,8 @@ class RepairWalker {
 
   private async demandVolume({ ordinal }: LivePod): Promise<void> {
     const [sign] = await claimSign(this.cluster, ordinal);
-    if (sign) throw new FatalError(`no further member is restarted: ${sign}. See docs/recovery.md`);
+    if (sign)
+      throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}. See docs/recovery.md`);
   }
 
   /**
@@ -135,7 +136,7 @@ class RepairWalker {
    */
   private async remove({ name, uid }: LivePod, revision: string): Promise<void> {
     const { platform, spec } = this.cluster;
-    await this.cluster.wait(`the eviction of ${name}`, async () => {
+    await this.cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
       const unseen = refuseForeignTemplate(await this.cluster.workload(), revision);
       if (unseen) return unseen;
       const answer = await platform.members.restart(spec, { name, uid });
@@ -148,7 +149,7 @@ class RepairWalker {
 
   /** Waits until the member's process runs, not until it serves: there may be no other member yet that trusts it. */
   private async awaitBack({ name, uid }: LivePod, revision: string, before: string | undefined): Promise<void> {
-    const id = await this.cluster.wait(`${name} to run again`, async () => {
+    const id = await this.cluster.wait("ETCD_MEMBER_NOT_READY", `${name} to run again`, async () => {
       const pod = (await this.cluster.pods()).find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
       if (pod.uid === uid) return "its old pod is still there";
@@ -159,6 +160,7 @@ class RepairWalker {
     });
     if (before === undefined || before === id) return;
     throw new FatalError(
+      "ETCD_DATA_LOST",
       `${name} came back as the member ${id} instead of ${before}: its data is gone. No further member is restarted; see docs/recovery.md`,
     );
   }

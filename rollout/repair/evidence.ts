@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, memberName, minorOf, minorsBetween } from "../../config";
+import { type CodedProblem, type EtcdSpec, memberName, minorOf, minorsBetween } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
@@ -16,7 +16,7 @@ export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[
  * their volumes. Without a quorum, restarting members that keep their data loses nothing. Members without data could
  * form a new cluster.
  */
-export async function repairProblems(observation: Observation): Promise<ConfigProblem[]> {
+export async function repairProblems(observation: Observation): Promise<CodedProblem[]> {
   const { cluster } = observation;
   const { spec } = cluster;
   if (isOnKubernetes(cluster)) {
@@ -27,6 +27,7 @@ export async function repairProblems(observation: Observation): Promise<ConfigPr
   if (signs.length === 0) return [];
   return [
     {
+      code: "ETCD_TRUST_BROKEN",
       path: "etcd:name",
       value: spec.name,
       rule: `members do not trust each other's certificates, but are not restarted with a wider trust bundle, because there is another problem: ${signs.join("; ")}`,

@@ -16,5 +16,7 @@ export async function awaitReissued(cluster: KubeCluster, secretName: string, al
     return !certificate || hasFailed(certificate) ? { done: undefined } : "cert-manager has not written it yet";
   };
   const options = { deadlineMs: issueDeadlineMs(cluster.spec) };
-  await cluster.wait(`Secret ${secretName} to be written again`, look, options).catch(overdue);
+  await cluster
+    .wait("ETCD_CERTIFICATE_NOT_ISSUED", `Secret ${secretName} to be written again`, look, options)
+    .catch(overdue);
 }

@@ -121,5 +121,5 @@ export async function recordReview(
     declined.reduce(withEntry, withEarlier(withConfigs(ledger, kinds, spec, previous), early)),
   );
   for (const entry of declined) journal.note(declineStep(entry), entry.declined ?? "", "UpdateDatabase");
-  if (ends) throw new FatalError(warnings.join("\n"));
+  if (ends) throw new FatalError("ETCD_REQUEST_DECLINED", warnings.join("\n"));
 }

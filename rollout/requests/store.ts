@@ -1,4 +1,4 @@
-import { problem } from "../../config";
+import { codedProblem } from "../../config";
 import { type Cluster, Refusal } from "../cluster";
 import type { LiveWorkload } from "../ports";
 import { withAnnotations } from "./annotations";
@@ -28,6 +28,6 @@ async function load({ platform, spec }: Cluster): Promise<Ledger> {
   } catch (error) {
     const rule = `the ledger in ${place} cannot be read (${(error as Error).message})`;
     const fix = "Undo the edit. If you delete it instead, a reverted commit can repeat an earlier request";
-    throw new Refusal([problem("name", spec.name, rule, fix)]);
+    throw new Refusal([codedProblem("ETCD_STATE_UNREADABLE", "name", spec.name, rule, fix)]);
   }
 }

@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import {
   type Alias,
-  type ConfigProblem,
+  type CodedProblem,
   certificateName,
   certificateOf,
   clientServiceName,
@@ -28,7 +28,7 @@ function given(spec: EtcdSpec): { alias: Alias; secretName: string }[] {
 }
 
 /** All problems of the Secrets in `tls.secrets`. */
-export async function checkGivenSecrets(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const trusted = (await readTrustedCas(cluster)).join("\n");
   const found = await Promise.all(
@@ -38,6 +38,7 @@ export async function checkGivenSecrets(cluster: KubeCluster): Promise<ConfigPro
       if (!wrong) return [];
       const label = `Secret ${spec.namespace}/${secretName}`;
       const problem = {
+        code: "ETCD_CERTIFICATE_UNUSABLE",
         path: `etcd:tls.secrets.${alias}`,
         value: secretName,
         rule: `${label} ${wrong[0]}`,
@@ -159,14 +160,17 @@ export async function readGiven(cluster: KubeCluster, alias: Alias): Promise<Sec
   const files = givenFiles(secretName ? await cluster.get("v1", "Secret", secretName) : undefined);
   if (files && "material" in files) return files.material;
   const wrong = files ? `${files.rule}. ${files.fix}` : "does not exist";
-  throw new FatalError(`etcd:tls.secrets.${alias}: Secret ${spec.namespace}/${secretName} ${wrong}`);
+  throw new FatalError(
+    "ETCD_CERTIFICATE_UNUSABLE",
+    `etcd:tls.secrets.${alias}: Secret ${spec.namespace}/${secretName} ${wrong}`,
+  );
 }
 
 /** The copy that members and clients mount, with the present content of the original. */
 export async function wantedCopy(cluster: KubeCluster, alias: Alias): Promise<LeafSecret> {
   const { spec } = cluster;
   const copy = certificateOf(spec.tls, alias);
-  if (!copy) throw new FatalError(`${spec.name}: there is no ${alias} certificate to copy`);
+  if (!copy) throw new FatalError("ETCD_UNEXPECTED", `${spec.name}: there is no ${alias} certificate to copy`);
   const material = await readGiven(cluster, alias);
   return {
     secretName: copy.secretName,
@@ -187,6 +191,7 @@ export async function copyGiven(cluster: KubeCluster, alias: Alias): Promise<Lea
   const wrong = checkMaterial(leaf.material, asked, bundle, cluster.ports.clock.now(), purposesIn(spec, asked));
   if (wrong) {
     throw new FatalError(
+      "ETCD_PARTIAL_UPDATE",
       `Secret ${spec.namespace}/${spec.tls?.secrets?.[alias]} was not copied: ${wrong}. If somebody changed it a moment ago, run the update again`,
     );
   }

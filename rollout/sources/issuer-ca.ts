@@ -33,7 +33,8 @@ export async function learnCa(
   const { ports, spec } = cluster;
   const peeked = early(peekIssuer(ports, spec.namespace, ref));
   const certificates = certificatesFrom(spec, ref);
-  if (!certificates[0]) throw new FatalError(`${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
+  if (!certificates[0])
+    throw new FatalError("ETCD_UNEXPECTED", `${spec.name}: no certificate has the issuer ${ref.kind} ${ref.name}`);
   const [first, ...others] = await proveRequests(
     cluster,
     certificates.map((each) => ({ ...each, issuerRef: ref })),
@@ -55,6 +56,7 @@ function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further:
   const [leaf] = certificatesOf(certificate);
   if (certificatesOf(ca).some((anchor) => anchor.fingerprint256 === leaf?.fingerprint256)) {
     throw new FatalError(
+      "ETCD_CERTIFICATE_UNUSABLE",
       `${label} is self-signed: each certificate would be its own CA. Use a CA issuer with a CA certificate`,
     );
   }
@@ -62,9 +64,11 @@ function checkedCa(certificate: string, caFile: string, ref: IssuerRef, further:
   if (!fault) return ca;
   if (!fault.unknown)
     throw new FatalError(
+      "ETCD_CERTIFICATE_UNUSABLE",
       `etcd would refuse certificates of ${label}: ${fault.why}. Renew or replace that certificate, or correct the issuer's role or policy`,
     );
   throw new FatalError(
+    "ETCD_CERTIFICATE_UNUSABLE",
     ca.includes("BEGIN CERTIFICATE")
       ? `certificates of ${label} chain neither to the CA that it returns nor to etcd:tls.trustedCAs`
       : `${label} returns no CA certificate (ca.crt is empty), so nobody could verify its certificates. Add its CA to etcd:tls.trustedCAs, or use a CA or Vault issuer`,
@@ -76,7 +80,7 @@ function returnedCa(file: string, issuer: string, isTrusted: boolean): string {
   const pem = orFault(() => readCas(file));
   if (typeof pem === "string") return pem;
   if (isBlank(file) || (isTrusted && !containsCertificate(file))) return "";
-  throw new FatalError(`${issuer} returns a ca.crt that ${pem.message}`);
+  throw new FatalError("ETCD_CERTIFICATE_UNUSABLE", `${issuer} returns a ca.crt that ${pem.message}`);
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ConfigProblem, IssuerRef } from "../../config";
+import type { CodedProblem, IssuerRef } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { notReady } from "../certificates";
 import type { KubeCluster } from "../cluster";
@@ -8,7 +8,7 @@ import { distinctIssuers, type NamedIssuer } from "./issuers";
 /**
  * Checks that cert-manager is installed, and that the issuers of the spec exist and can issue. Returns all problems.
  */
-export async function issuerProblems(cluster: KubeCluster): Promise<ConfigProblem[]> {
+export async function issuerProblems(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
   if (!(await cluster.ports.kube.serves(CERT_MANAGER, "Certificate"))) {
     const { issuer, issuerRef } = spec.tls ?? {};
@@ -20,8 +20,9 @@ export async function issuerProblems(cluster: KubeCluster): Promise<ConfigProble
   return problems.flat();
 }
 
-export function noCertManager(path: string, value?: string): ConfigProblem {
+export function noCertManager(path: string, value?: string): CodedProblem {
   return {
+    code: "ETCD_PREREQUISITE_MISSING",
     path: `etcd:${path}`,
     value,
     rule: "the cluster does not serve cert-manager.io/v1: cert-manager is not installed",
@@ -30,7 +31,7 @@ export function noCertManager(path: string, value?: string): ConfigProblem {
   };
 }
 
-async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<ConfigProblem[]> {
+async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<CodedProblem[]> {
   const { spec } = cluster;
   if (ref.apiGroup !== "cert-manager.io") return [];
   const issuer = await cluster.ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup);
@@ -46,13 +47,14 @@ async function missingIssuer(
   path: string,
   ref: IssuerRef,
   label: string,
-): Promise<ConfigProblem> {
+): Promise<CodedProblem> {
   const otherKind = ref.kind === "Issuer" ? "ClusterIssuer" : "Issuer";
   const other = await ports.kube
     .issuer(otherKind, spec.namespace, ref.name, ref.apiGroup)
     .catch(tolerate("forbidden", "not-found"));
   if (other) {
     return {
+      code: "ETCD_PREREQUISITE_MISSING",
       path: `${path}.kind`,
       value: ref.kind,
       rule: `${label} does not exist, but there is ${otherKind === "Issuer" ? "an Issuer" : "a ClusterIssuer"} of that name`,
@@ -61,6 +63,7 @@ async function missingIssuer(
   }
   const elsewhere = ref.kind === "Issuer" ? await issuerNamespaces(ports, ref.name) : [];
   return {
+    code: "ETCD_PREREQUISITE_MISSING",
     path: `${path}.name`,
     value: ref.name,
     rule: elsewhere.length
@@ -87,7 +90,7 @@ function unusable(
   issuer: LiveIssuer,
   label: string,
   hasTrustedCas: boolean,
-): Pick<ConfigProblem, "rule" | "fix" | "missing"> | undefined {
+): Pick<CodedProblem, "rule" | "fix" | "missing"> | undefined {
   if (issuer.type === "selfSigned") {
     return {
       rule: `${label} is self-signed: each certificate would be its own CA, and no member would trust another`,

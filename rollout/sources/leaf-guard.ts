@@ -30,6 +30,7 @@ export class LeafGuard {
     // An issuer may return further CAs, which do not sign.
     if (certificatesOf(ca).length > 1 && isAccepted(await this.nextLeaf(leaf, ref), started, now)) return;
     throw new FatalError(
+      "ETCD_PARTIAL_UPDATE",
       `Certificate for Secret ${this.cluster.spec.namespace}/${secretName} was not changed: ${ref.kind} ${ref.name} signs with ${strange[0]}, which not every member trusts yet. Run the update of the whole stack, without --target or --exclude: it first adds that CA to the trust bundle`,
     );
   }

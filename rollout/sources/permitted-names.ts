@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, type IssuerRef, type LeafSpec, leafPath } from "../../config";
+import { type CodedProblem, type EtcdSpec, type IssuerRef, type LeafSpec, leafPath } from "../../config";
 import { namesAdvice } from "../certificates";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, chainsTo, inOneLine, readProfile, refusedName } from "../x509";
@@ -12,7 +12,7 @@ export function forbiddenNames(
   ref: IssuerRef,
   leaves: LeafSpec[],
   signed: SecretMaterial,
-): ConfigProblem[] {
+): CodedProblem[] {
   const anchors = certificatesOf(signed.ca ?? "").filter((ca) => chainsTo(signed.certificate, ca.toString()));
   const cas = [...certificatesOf(signed.certificate), ...anchors.slice(0, 1)];
   for (const { alias, dnsNames: dns, ipAddresses: ips, uris, emailAddresses: emails } of leaves) {
@@ -20,7 +20,14 @@ export function forbiddenNames(
       const why = refusedName({ dns, ips, uris, emails }, readProfile(ca));
       if (!why) continue;
       const rule = `cannot come from ${ref.kind} ${ref.name}, whose CA ${inOneLine(ca.subject)} has name constraints: ${why}`;
-      return [{ path: `etcd:${leafPath(alias)}`, rule, fix: `To use this CA, ${namesAdvice(spec)}` }];
+      return [
+        {
+          code: "ETCD_CERTIFICATE_UNUSABLE",
+          path: `etcd:${leafPath(alias)}`,
+          rule,
+          fix: `To use this CA, ${namesAdvice(spec)}`,
+        },
+      ];
     }
   }
   return [];

@@ -106,7 +106,12 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
     await ports.kube.replaceStatus(marked(object, new Date(ports.clock.now()).toISOString()));
     return { done: { revision: object.status?.revision ?? 0, failure: failureMark(object), refused } };
   };
-  const before = await cluster.wait(`Certificate ${name} to be marked for reissue`, mark, options);
+  const before = await cluster.wait(
+    "ETCD_CERTIFICATE_NOT_ISSUED",
+    `Certificate ${name} to be marked for reissue`,
+    mark,
+    options,
+  );
   if (token !== undefined) await rememberToken(cluster, name, token);
   let echoes = 0;
   const look = async () => {
@@ -124,7 +129,12 @@ export async function reissue(cluster: KubeCluster, certificate: LeafSpec, { tok
     if (!issuing) return NOT_STARTED;
     return explain(ports, spec.namespace, name, `${issuing.reason}: ${issuing.message}`, before.revision);
   };
-  await cluster.wait(`Certificate ${name} to be reissued${because ? ` (${because})` : ""}`, look, options);
+  await cluster.wait(
+    "ETCD_CERTIFICATE_NOT_ISSUED",
+    `Certificate ${name} to be reissued${because ? ` (${because})` : ""}`,
+    look,
+    options,
+  );
 }
 
 /** cert-manager usually replaces the request at the first attempt. */
@@ -150,6 +160,7 @@ async function deleteRequests({ ports, spec }: KubeCluster, requests: KubeObject
 
 function keptRequest({ spec: { namespace } }: KubeCluster, name: string, { metadata }: KubeObject): FatalError {
   return new FatalError(
+    "ETCD_CERTIFICATE_NOT_ISSUED",
     `Certificate ${namespace}/${name} is not reissued, because cert-manager keeps a request that was refused earlier. Delete it (kubectl -n ${namespace} delete certificaterequest ${metadata.name}), and run the update again`,
   );
 }

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec, IssuerRef } from "../../config";
+import type { CodedProblem, EtcdSpec, IssuerRef } from "../../config";
 import type { Journal, KubeCluster, PlanStep } from "../cluster";
 import type { Right } from "../ports";
 
@@ -18,7 +18,7 @@ export interface CertificateSource {
   /** Rights in Kubernetes that clusters with other sources do not need. */
   rights(spec: EtcdSpec): Right[];
   /** Problems of the source itself, found before anything changes. */
-  problems(cluster: KubeCluster): Promise<ConfigProblem[]>;
+  problems(cluster: KubeCluster): Promise<CodedProblem[]>;
   /**
    * The CAs of the certificates to come, PEM, the server's first; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
    * exists.

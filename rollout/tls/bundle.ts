@@ -35,7 +35,11 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
       running.journal.note(askStep(ref), "", "CertificateSynced");
       return ca;
     });
-    if (!trust) throw new FatalError(`${spec.namespace}/${spec.name}: the cluster's own CA was not created`);
+    if (!trust)
+      throw new FatalError(
+        "ETCD_PARTIAL_UPDATE",
+        `${spec.namespace}/${spec.name}: the cluster's own CA was not created`,
+      );
     const warnings = await proveTrust(running, spec, trust, probes);
     // A preview that knows the CAs has warned already.
     if (warnings.length > 0 && !(await foreseeCas(cluster, running.request, running.previous)).trust)

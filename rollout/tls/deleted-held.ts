@@ -33,6 +33,7 @@ export const restoreHeld: KubeAction = {
     const material = old ?? others.find(isUsable);
     if (!material)
       throw new FatalError(
+        "ETCD_PREREQUISITE_MISSING",
         `Secret ${spec.namespace}/${heldSecretName(spec)} was deleted, and there is no valid server certificate to copy. Create it with one, and run the update again`,
       );
     if (!old) ports.report.warn?.(withoutOldCa(spec));

@@ -96,6 +96,7 @@ async function copyToHeld(cluster: Cluster, from: MemberTls): Promise<void> {
   if (material) return writeHeld(cluster, material);
   const { secretName } = certificateOf(from, "server")!;
   throw new FatalError(
+    "ETCD_CHANGED_EXTERNALLY",
     `Secret ${cluster.spec.namespace}/${secretName} was deleted during the update. Run the update again`,
   );
 }

@@ -1,11 +1,11 @@
 import {
   certificateOf,
   classify,
+  codedProblem,
   heldSecretName,
   type IssuerRef,
   type LeafSpec,
   memberHost,
-  problem,
 } from "../../config";
 import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
 import { checkMaterial, checkNames } from "../certificates";
@@ -164,7 +164,13 @@ function notRenewed(update: Update, { held, validTo }: Renewal, why = "the old C
   if (unnamed) {
     const rule = `keeps a server certificate that does not name ${unnamed}, and ${why}`;
     throw new Refusal([
-      problem("tls.pauseCAChange", true, rule, "Complete the change of the CA before you add members"),
+      codedProblem(
+        "ETCD_CERTIFICATE_UNUSABLE",
+        "tls.pauseCAChange",
+        true,
+        rule,
+        "Complete the change of the CA before you add members",
+      ),
     ]);
   }
   return `the server certificate in Secret ${heldSecretName(update.request.spec)} is not renewed: ${why}. Remove ${KEY} before it expires on ${validTo}`;

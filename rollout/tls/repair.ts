@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../config";
+import type { CodedProblem, EtcdSpec } from "../../config";
 import type { Action, KubeAction, Planning, Update } from "../action";
 import { refreshMounts } from "../certificates";
 import { type Observation, Refusal, refuse } from "../cluster";
@@ -150,8 +150,9 @@ export function withUnknown(bundle: Trust | undefined, found: Finding): Trust | 
  * The problem if TLS is to be removed, but the leaves are unusable and nobody issues new ones. Members on the bridge
  * still need them while they restart.
  */
-function noWayOut({ name }: EtcdSpec, reason: string): ConfigProblem {
+function noWayOut({ name }: EtcdSpec, reason: string): CodedProblem {
   return {
+    code: "ETCD_CERTIFICATE_UNUSABLE",
     path: "etcd:tls",
     value: "absent",
     rule: `TLS cannot be removed from ${name} now: ${reason}, and members still need their certificates while they are restarted`,

@@ -43,7 +43,7 @@ export class Execution implements Running {
     const { observation } = await this.look();
     const found = await find(observation);
     if (found.length === 0 || observation.members) return found;
-    return this.cluster.wait("the members to answer", async () => {
+    return this.cluster.wait("ETCD_NO_ANSWER", "the members to answer", async () => {
       this.forget();
       const { observation: next } = await this.look();
       return next.members ? { done: await find(next) } : (next.silence ?? "no member answers");

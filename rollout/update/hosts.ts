@@ -76,7 +76,8 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
 
 /** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
 export function demandSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
-  if (earlier) refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)));
+  if (earlier)
+    refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)).map((each) => ({ ...each, code: null })));
 }
 
 /**

@@ -35,10 +35,10 @@ async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<Members
   const look = async () => {
     cluster.forgetCredentials();
     const { reasons, facts, changed } = await inspectMembership(cluster, knocks);
-    if (changed !== undefined) throw new FatalError(changed);
+    if (changed !== undefined) throw new FatalError("ETCD_CHANGED_EXTERNALLY", changed);
     return reasons.length === 0 && facts ? { done: facts } : reasons.join("; ");
   };
-  return cluster.wait("the members to be verified", look, { intervalMs: 500 });
+  return cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be verified", look, { intervalMs: 500 });
 }
 
 /** The result of one inspection. */

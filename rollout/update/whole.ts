@@ -172,7 +172,7 @@ function unknownTls({ namespace, name }: EtcdSpec): string {
  * pod somebody else has just removed is awaited: it comes back from the new template.
  */
 async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<void> {
-  const left = await cluster.wait("every member to be back after the last step", async () => {
+  const left = await cluster.wait("ETCD_MEMBER_NOT_READY", "every member to be back after the last step", async () => {
     const state = await lookAt(cluster, request);
     const { observation } = state;
     const { steps } = planFinal(request, state).plan;
@@ -181,5 +181,8 @@ async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<
     return lines.length > 0 && down ? `${down.name} is not ready` : { done: lines };
   });
   if (left.length > 0)
-    throw new FatalError(`the update has ended, but these steps are left: ${left.join("; ")}. Run the update again`);
+    throw new FatalError(
+      "ETCD_CHANGED_EXTERNALLY",
+      `the update has ended, but these steps are left: ${left.join("; ")}. Run the update again`,
+    );
 }

@@ -113,6 +113,7 @@ export function droppedUsers(before: AuthSpec | undefined, now: AuthSpec | undef
 
 function otherRoot({ secretName: value }: AuthSpec, name: string) {
   return {
+    code: "ETCD_AUTH_FAILED",
     path: "etcd:auth.secretName",
     value,
     rule: `must have the user ${ROOT} to turn authentication on, which etcd demands, and has ${name}`,
@@ -127,7 +128,15 @@ async function readSecret(ports: KubePorts, namespace: string, { name, secretNam
   const user = await readVersionedUser(ports, namespace, { secretName }, path);
   if (user.name !== name) {
     const rule = `has the username ${user.name} instead of ${name}`;
-    refuse([{ path, value: secretName, rule, fix: "Correct the name in the config or in the Secret" }]);
+    refuse([
+      {
+        code: "ETCD_AUTH_FAILED",
+        path,
+        value: secretName,
+        rule,
+        fix: "Correct the name in the config or in the Secret",
+      },
+    ]);
   }
   return user;
 }

@@ -32,7 +32,7 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
   return cluster.retry("the users of the config to be set", async () => {
     const steps = await stepsFor(cluster, await etcd.accounts(root, CALL_DEADLINE_MS), present).catch(
       (error: Error) => {
-        throw error instanceof Refusal ? new FatalError(error.message) : error;
+        throw error instanceof Refusal ? new FatalError("ETCD_AUTH_FAILED", error.message) : error;
       },
     );
     for (const step of steps) await etcd.changeAccounts(root, step, CALL_DEADLINE_MS);
@@ -46,11 +46,14 @@ async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccou
   if (!auth && (!found.on || showsCertificates(cluster.spec))) return qualifiedSteps(found, qualified);
   const rule = "is required, because etcd's authentication is on in this data";
   if (!isOnKubernetes(cluster))
-    throw new FatalError(describeProblem({ path: "etcd:tls", rule, fix: "Set it, with client certificates" }));
+    throw new FatalError(
+      "ETCD_AUTH_FAILED",
+      describeProblem({ path: "etcd:tls", rule, fix: "Set it, with client certificates" }),
+    );
   const { ports, spec } = cluster;
   if (!auth) {
     const fix = `Name a Secret with any password, which the restore then sets: ${MAKE_SECRET}`;
-    throw new FatalError(describeProblem({ path: AUTH_PATH, rule, fix }));
+    throw new FatalError("ETCD_AUTH_FAILED", describeProblem({ path: AUTH_PATH, rule, fix }));
   }
   const own = await readUser(ports, namespace, auth);
   const { wanted } = await wantedAccounts(ports, spec, own, {});

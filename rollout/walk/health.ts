@@ -1,6 +1,6 @@
-import { type ConfigProblem, type EtcdSpec, peerUrl, type Scheme } from "../../config";
+import { type CodedProblem, type EtcdSpec, type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal, wordsFor } from "../cluster";
-import { fixedByRestart, waitsForCertificate, waitsForConfigMap } from "../data";
+import { fixedByRestart, hasLostData, lostDataCode, waitsForCertificate, waitsForConfigMap } from "../data";
 import { evaluateGate, NO_SPACE, type Verdict } from "../members";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
@@ -36,13 +36,20 @@ async function whatShuts(
   return verdict.open ? undefined : verdict;
 }
 
-function unhealthy(spec: EtcdSpec, verdict: Verdict): ConfigProblem {
+function unhealthy(spec: EtcdSpec, verdict: Verdict): CodedProblem {
   return {
+    code: codeFor(spec, verdict),
     path: "etcd:name",
     value: spec.name,
     rule: `members cannot be restarted, defragmented, added or removed while the cluster is not healthy: ${verdict.reasons.join("; ")}`,
     fix: fixFor(spec, verdict),
   };
+}
+
+function codeFor(spec: EtcdSpec, { reasons, alarms = [], seen }: Verdict): FailureCode {
+  if (reasons.length === 1 && alarms.includes(NO_SPACE)) return "ETCD_DATABASE_FULL";
+  if (alarms.includes(CORRUPT)) return "ETCD_DATA_CORRUPT";
+  return seen?.pods.some(hasLostData) ? lostDataCode(spec) : "ETCD_QUORUM_AT_RISK";
 }
 
 function fixFor(spec: EtcdSpec, { reasons, alarms = [], seen }: Verdict): string {

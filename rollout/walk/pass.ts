@@ -103,7 +103,7 @@ export class PassWalker {
       }
       return this.notShownYet(confirmed) ?? { done: { step: confirmed, look, verdict } };
     };
-    return this.cluster.wait("the cluster to be healthy", find, followingMembers(this.cluster));
+    return this.cluster.wait("ETCD_QUORUM_AT_RISK", "the cluster to be healthy", find, followingMembers(this.cluster));
   }
 
   private async look(): Promise<Look> {
@@ -154,7 +154,7 @@ export class PassWalker {
   private async setTemplate(step: NextStep, { workload: before, pods }: Look): Promise<void> {
     const patientUntil = this.cluster.ports.clock.monotonic() + SILENT_MS;
     const seen = [pods];
-    await this.cluster.wait("the members to accept the template's etcd version", async () => {
+    await this.cluster.wait("ETCD_VERSION_MISMATCH", "the members to accept the template's etcd version", async () => {
       return (await startProblem(this.cluster, patientUntil, seen.pop())) ?? { done: undefined };
     });
     await this.cluster.platform.members.setTemplate(this.manifest);
@@ -175,7 +175,7 @@ export class PassWalker {
     const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(this.pass.to)];
     const urls = schemes.map((scheme) => this.target.peerUrl(ordinal, scheme));
     const seen = [look.pods];
-    await this.cluster.wait(`the peer URLs of ${step.member} to be registered`, async () => {
+    await this.cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the peer URLs of ${step.member} to be registered`, async () => {
       await this.cluster.askAny(seen.pop() ?? (await this.cluster.pods()), (address) =>
         this.cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
       );
@@ -187,13 +187,17 @@ export class PassWalker {
 
   private async moveLeader(step: NextStep & { kind: "move-leader" }): Promise<Verdict> {
     const { member: name, heir } = step;
-    const verdict = await this.cluster.wait(`leadership to move from ${name} to ${heir}`, async () => {
-      const after = (await moveLeader(this.health, step)) ?? (await this.health.ask());
-      if (typeof after === "string") return after;
-      if (after.leader !== name) return { done: after };
-      this.health.forget();
-      return `${name} still leads`;
-    });
+    const verdict = await this.cluster.wait(
+      "ETCD_QUORUM_AT_RISK",
+      `leadership to move from ${name} to ${heir}`,
+      async () => {
+        const after = (await moveLeader(this.health, step)) ?? (await this.health.ask());
+        if (typeof after === "string") return after;
+        if (after.leader !== name) return { done: after };
+        this.health.forget();
+        return `${name} still leads`;
+      },
+    );
     this.journal.leads(verdict.leader);
     this.formerLeader = name;
     this.record(step, "", "RestartEtcdPods");
@@ -209,7 +213,7 @@ export class PassWalker {
     const { member: name } = step;
     const { updateRevision } = this.workload!;
     const leads = before.leader === name && this.cluster.spec.replicas > 1;
-    if (leads) throw new FatalError(`${name} leads, and no other ready voter can take over`);
+    if (leads) throw new FatalError("ETCD_QUORUM_AT_RISK", `${name} leads, and no other ready voter can take over`);
     await awaitWayBack(this.cluster, before, name);
     const restarted = look.pods.filter(({ revision }) => revision === updateRevision).length;
     this.journal.progress(`${this.pass.label}: restarting ${name} (${restarted + 1} of ${this.cluster.spec.replicas})`);

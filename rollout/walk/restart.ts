@@ -1,6 +1,6 @@
 import type { Stage } from "../../manifests";
 import { type Cluster, DeadlineError, early, FatalError, followingMembers, restoreFromCopy } from "../cluster";
-import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
+import { guardBootstrap, isUnknownMember, lostDataCode, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import { evaluateGateFor, type HealthCheck, type Verdict } from "../members";
 import type { LivePod } from "../ports";
 import { refuseForeignTemplate } from "./template";
@@ -33,7 +33,7 @@ export class MemberRestart {
     if (pod && !pod.terminating && !(await this.evict(pod, pods))) return undefined;
     health.forget();
     const seen = [await this.waitForPod(pod?.uid)];
-    return cluster.wait("the cluster to be healthy", async () => {
+    return cluster.wait("ETCD_QUORUM_AT_RISK", "the cluster to be healthy", async () => {
       const ready = seen.pop();
       const verdict = ready
         ? health.keep(await evaluateGateFor(cluster, ready, this.linksMatter(ready)))
@@ -54,7 +54,7 @@ export class MemberRestart {
     const { clock } = cluster.ports;
     const seen = [pods];
     const patientUntil = clock.monotonic() + SILENT_MS;
-    return cluster.wait(`the eviction of ${name}`, async () => {
+    return cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
       const begun = { at: clock.monotonic(), workload: early(cluster.workload()) };
       const newer = await startProblem(cluster, patientUntil, seen.pop());
       if (newer) return newer;
@@ -82,6 +82,7 @@ export class MemberRestart {
       if (pod.uid === oldUid) return "its old pod is still there";
       if (pod.revision !== revision)
         throw new FatalError(
+          "ETCD_CHANGED_EXTERNALLY",
           `${name} came back on revision ${pod.revision} instead of ${revision}: somebody else has changed the workload; run the update again`,
         );
       if (clock.monotonic() < expectedUntil) void early(this.cluster.expect(pod));
@@ -94,10 +95,13 @@ export class MemberRestart {
       return { done: pods };
     };
     return this.cluster
-      .wait(`${name} to be ready`, look, followingMembers(this.cluster))
+      .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, followingMembers(this.cluster))
       .catch(async (error: Error) => {
         if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
-        throw new DeadlineError(`${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`);
+        throw new DeadlineError(
+          lostDataCode(this.cluster.spec),
+          `${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`,
+        );
       });
   }
 }

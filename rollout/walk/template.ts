@@ -5,10 +5,10 @@ import type { LiveWorkload } from "../ports";
 export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
   const look = async (): Promise<{ done: LiveWorkload } | string> => {
     const now = await cluster.workload();
-    if (!now) throw new FatalError(`${workloadName(cluster)} is gone`);
+    if (!now) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${workloadName(cluster)} is gone`);
     return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
   };
-  return cluster.wait("the workload's controller to see the new settings", look, { soon: true });
+  return cluster.wait("ETCD_KUBE_ERROR", "the workload's controller to see the new settings", look, { soon: true });
 }
 
 /**
@@ -20,6 +20,7 @@ export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: 
   if (live.observedGeneration < live.generation) return "the workload's controller has not seen its latest change yet";
   if (live.updateRevision === revision) return undefined;
   throw new FatalError(
+    "ETCD_CHANGED_EXTERNALLY",
     `${live.kind} ${live.object.metadata.name} has the template ${live.updateRevision} instead of ${revision}: somebody else has changed it; run the update again`,
   );
 }

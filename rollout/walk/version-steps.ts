@@ -66,7 +66,7 @@ export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | unde
     return live.members.length > 0 ? { done: live } : "no member answers";
   };
   return cluster
-    .wait("a member to answer", look, { ...POLL, deadlineMs: SILENT_MS })
+    .wait("ETCD_NO_ANSWER", "a member to answer", look, { ...POLL, deadlineMs: SILENT_MS })
     .catch((error) => void overdue(error));
 }
 
@@ -77,7 +77,7 @@ function awaitVersions(cluster: Cluster, from: string | undefined): Promise<Live
     const [problem] = silenceProblem(cluster.spec, live, from);
     return problem ? problem.rule : { done: live };
   };
-  return cluster.wait("a member to report its etcd version", look, POLL);
+  return cluster.wait("ETCD_NO_ANSWER", "a member to report its etcd version", look, POLL);
 }
 
 async function perform(cluster: Cluster, steps: VersionStep[], journal: Journal): Promise<void> {
@@ -93,7 +93,7 @@ async function perform(cluster: Cluster, steps: VersionStep[], journal: Journal)
 export async function refuseVersion({ cluster, pods }: Observation, plan: Plan): Promise<void> {
   if (!restarts(plan)) return;
   const [problem] = versionProblems(cluster.spec, await readVersions(cluster, pods));
-  if (problem) throw new FatalError(describeProblem(problem));
+  if (problem) throw new FatalError("ETCD_VERSION_MISMATCH", describeProblem(problem));
 }
 
 async function carryOut(cluster: Cluster, step: VersionStep): Promise<void> {
@@ -120,7 +120,7 @@ function awaitStep(cluster: Cluster, what: string, reasonOf: ReasonOf): Promise<
     if (live.silent.length > 0) return `${live.silent.join(", ")} does not answer`;
     return (await reasonOf(live)) ?? { done: undefined };
   };
-  return cluster.wait(`this step: ${what}`, look, POLL);
+  return cluster.wait("ETCD_VERSION_MISMATCH", `this step: ${what}`, look, POLL);
 }
 
 async function setDowngrade(cluster: Cluster, to: Minor | undefined): Promise<string> {
@@ -183,5 +183,5 @@ async function awaitNeighbour(cluster: Cluster, known: LiveVersions[]): Promise<
     const now = clusterRelease(known.pop() ?? (await askVersions(cluster)));
     return now === undefined || Math.abs(minorsBetween(now, target)) <= 1 ? { done: undefined } : `it speaks ${now}`;
   };
-  await cluster.wait(what, look, POLL);
+  await cluster.wait("ETCD_VERSION_MISMATCH", what, look, POLL);
 }

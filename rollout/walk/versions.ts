@@ -1,5 +1,5 @@
 import {
-  type ConfigProblem,
+  type CodedProblem,
   type EtcdSpec,
   isNewerMinor,
   jumpProblem,
@@ -159,7 +159,7 @@ function isOf36({ server }: MemberVersions): boolean {
 }
 
 /** Why the members cannot be restarted one at a time with the spec's version. */
-export function versionProblems({ version }: EtcdSpec, live: LiveVersions): ConfigProblem[] {
+export function versionProblems({ version }: EtcdSpec, live: LiveVersions): CodedProblem[] {
   for (const { name, server } of live.members) {
     const problem = jumpProblem(server, version);
     if (problem)
@@ -170,6 +170,7 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Conf
   if (Math.abs(minorsBetween(cluster, target)) <= 1) return [];
   return [
     {
+      code: "ETCD_VERSION_MISMATCH",
       path: "etcd:version",
       value: version,
       rule: `must be at most one minor release away from the cluster's version, ${cluster}`,
@@ -182,10 +183,11 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Conf
  * Problem if the minor release changes, but no member reports its version. `from`: the version of the last update. The
  * way back to that version stays open, because a change of version may be what broke the members.
  */
-export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: string | undefined): ConfigProblem[] {
+export function silenceProblem({ version }: EtcdSpec, live: LiveVersions, from: string | undefined): CodedProblem[] {
   if (live.members.length > 0 || from === undefined || minorOf(from) === minorOf(version)) return [];
   return [
     {
+      code: "ETCD_NO_ANSWER",
       path: "etcd:version",
       value: version,
       rule: `must not change the minor release of etcd while no member reports its version (${live.silent.join(", ") || "there are no members"})`,

@@ -10,7 +10,7 @@ function parse<T>(read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    throw new Failure("invalid", (cause as Error).message, { cause });
+    throw new Failure("invalid", (cause as Error).message, { cause, code: "ETCD_CERTIFICATE_UNUSABLE" });
   }
 }
 

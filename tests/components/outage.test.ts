@@ -104,7 +104,8 @@ describe("a check whose read fails", () => {
 
   test("does not wait for a deadline twice", async () => {
     const answers = [503, 404];
-    const giveUp = (cause: Error): Error => new DeadlineError("waited 300 s for the issuer", { cause });
+    const giveUp = (cause: Error): Error =>
+      new DeadlineError("ETCD_KUBE_UNREACHABLE", "waited 300 s for the issuer", { cause });
     expect(await check(false, answers, giveUp)).toBe("waited 300 s for the issuer");
     expect(answers).toEqual([404]);
   });

@@ -39,7 +39,7 @@ export class FormerHosts {
 
   private async ask<T>(name: string, question: (host: Host) => Promise<T>): Promise<T> {
     const host = this.hosts.find((each) => each.name === name);
-    if (!host) throw new Failure("other", "its SSH settings are not known");
+    if (!host) throw new Failure("other", "its SSH settings are not known", { code: "ETCD_HOST_UNREACHABLE" });
     if (this.silent.has(name)) throw this.silent.get(name);
     return question(host).catch((error: Error) => {
       this.silent.set(name, error);

@@ -1,3 +1,4 @@
+import type { FailureCode } from "../../../config";
 import { Failure, type FailureKind, isFailure } from "../../ports";
 
 export type HostReason =
@@ -16,6 +17,15 @@ export type HostReason =
 
 const KINDS: Partial<Record<HostReason, FailureKind>> = { Unreachable: "no-answer", Conflict: "conflict" };
 
+const CODES: Record<HostReason, FailureCode> = {
+  Unreachable: "ETCD_HOST_UNREACHABLE",
+  HostKey: "ETCD_HOST_SSH_REFUSED",
+  Authentication: "ETCD_HOST_SSH_REFUSED",
+  Forwarding: "ETCD_HOST_SSH_REFUSED",
+  Command: "ETCD_HOST_COMMAND_FAILED",
+  Conflict: "ETCD_UPDATE_LOCKED",
+};
+
 /** A failed call to a host. The message never contains the data sent to the host, which may hold private keys. */
 export class HostError extends Failure {
   override readonly name = "HostError";
@@ -26,12 +36,15 @@ export class HostError extends Failure {
     readonly host: string,
     detail: string,
   ) {
-    super(KINDS[reason] ?? "other", `${host}: ${detail}`);
+    super(KINDS[reason] ?? "other", `${host}: ${detail}`, { code: CODES[reason] });
   }
 }
 
 /** One failure with these lines, for calls to several hosts. It counts as no answer if one host gave none. */
 export function jointFailure(results: PromiseSettledResult<unknown>[], lines: string[]): Failure {
-  const isSilent = results.some((each) => each.status === "rejected" && isFailure(each.reason, "no-answer"));
-  return new Failure(isSilent ? "no-answer" : "other", lines.join("\n"));
+  const errors: unknown[] = results.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
+  const silence = errors.find((error) => isFailure(error, "no-answer"));
+  const first = silence ?? errors[0];
+  const code = first instanceof Failure ? first.failureCode : "ETCD_HOST_COMMAND_FAILED";
+  return new Failure(silence ? "no-answer" : "other", lines.join("\n"), { code });
 }

@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path/posix";
-import type { ConfigProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
+import type { CodedProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import { type Bootstrap, bootstrapFile, type HostFile, leafFiles, OWNER, trustFiles } from "../../../manifests";
 import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } from "../../ports";
 import { takeoverOf } from "./adoption";
@@ -83,7 +83,7 @@ export class Installation implements HostsPort {
     return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().kept])));
   }
 
-  async occupied(): Promise<ConfigProblem[]> {
+  async occupied(): Promise<CodedProblem[]> {
     const states = await this.#each((host) => host.state());
     return this.#hosts.flatMap(({ name }, i) => strangersOn(name, states[i]!, this.#spec, this.#adopts));
   }

@@ -1,4 +1,4 @@
-import type { ConfigProblem, HostsSpec } from "../../../config";
+import type { CodedProblem, HostsSpec } from "../../../config";
 import type { HostState } from "./host";
 
 /**
@@ -10,10 +10,11 @@ export function strangersOn(
   { foreign, data, installed, next, kept, strangers }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
-): ConfigProblem[] {
-  const problems: ConfigProblem[] = [];
+): CodedProblem[] {
+  const problems: CodedProblem[] = [];
   if (foreign !== undefined && !adopts) {
     problems.push({
+      code: "ETCD_HOST_MISMATCH",
       path: "etcd:service",
       value: service,
       rule: `${name} has a service of this name that was not created by this program: ${foreign}`,
@@ -23,6 +24,7 @@ export function strangersOn(
   // An interrupted installation has written the next service file, and the data may be the member's own.
   if (data.length > 0 && !installed && !next && kept === "" && !(foreign !== undefined && adopts)) {
     problems.push({
+      code: "ETCD_HOST_MISMATCH",
       path: "etcd:dataDir",
       value: dataDir,
       rule: `${name} has files in this folder: ${data.join(", ")}. They belong to another member, or to another program`,
@@ -31,6 +33,7 @@ export function strangersOn(
   }
   if (strangers.length > 0 && !installed) {
     problems.push({
+      code: "ETCD_HOST_MISMATCH",
       path: "etcd:configDir",
       value: configDir,
       rule: `${name} has files where this program keeps only its own: ${strangers.join(", ")}`,

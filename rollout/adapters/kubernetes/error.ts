@@ -1,3 +1,4 @@
+import type { FailureCode } from "../../../config";
 import { Failure, type FailureKind } from "../../ports";
 import { objectionIn } from "./objection";
 
@@ -68,7 +69,7 @@ export class KubeError extends Failure {
     const kind = status === undefined ? reason : `${reason} (${status})`;
     const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${server}: ${verb} ${object}: ${kind}: `;
     const next = status === 502 || status === 503 ? UNAVAILABLE : advice[reason];
-    super(kindOf(details), `${where}${sentence(detail)} ${next}`, options);
+    super(kindOf(details), `${where}${sentence(detail)} ${next}`, { ...options, code: CODES[reason] });
     this.reason = reason;
     this.status = status;
     this.server = server;
@@ -76,6 +77,14 @@ export class KubeError extends Failure {
     if (reason === "Forbidden" || reason === "Invalid") this.objection = objectionIn(detail);
   }
 }
+
+/** Where the reason says more than the kind. */
+const CODES: Partial<Record<KubeErrorReason, FailureCode>> = {
+  Kubeconfig: "ETCD_KUBE_LOGIN_FAILED",
+  Login: "ETCD_KUBE_LOGIN_FAILED",
+  Unauthorized: "ETCD_KUBE_LOGIN_FAILED",
+  NotFound: "ETCD_KUBE_ERROR",
+};
 
 const KINDS: Record<KubeErrorReason, FailureKind> = {
   Kubeconfig: "unreached",

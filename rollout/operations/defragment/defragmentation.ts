@@ -40,10 +40,15 @@ export class Defragmentation {
 
   async run(): Promise<void> {
     const read = async () => ({ done: await doneFor(this.cluster, this.task) });
-    this.defragmented = await this.cluster.wait("the progress to be read", read);
+    this.defragmented = await this.cluster.wait("ETCD_KUBE_ERROR", "the progress to be read", read);
     // The member of a killed update may still be at it.
     while (
-      await this.cluster.wait("the next step of the maintenance", () => this.next(), followingMembers(this.cluster))
+      await this.cluster.wait(
+        "ETCD_QUORUM_AT_RISK",
+        "the next step of the maintenance",
+        () => this.next(),
+        followingMembers(this.cluster),
+      )
     );
     const { token: value } = this.task;
     if (value !== undefined)
@@ -123,7 +128,10 @@ export class Defragmentation {
       before = now;
       return isDone ? { done: undefined } : "a member still frees space in its database";
     };
-    await this.cluster.wait("every member to compact its history", look, { intervalMs: 500, deadlineMs });
+    await this.cluster.wait("ETCD_NO_ANSWER", "every member to compact its history", look, {
+      intervalMs: 500,
+      deadlineMs,
+    });
   }
 
   /** Returns the size of the database before and after. */
@@ -142,7 +150,12 @@ export class Defragmentation {
       (error) => expected(error, ...ANY_FAILURE),
     );
     // If the call times out or its connection breaks, the member goes on, and answers when it is done.
-    const after = await this.cluster.wait(`${member} to answer again`, answer, followingMembers(this.cluster, member));
+    const after = await this.cluster.wait(
+      "ETCD_NO_ANSWER",
+      `${member} to answer again`,
+      answer,
+      followingMembers(this.cluster, member),
+    );
     if (failure && after.defragmentations <= before.defragmentations) throw failure;
     await this.keep([...(this.defragmented ?? []), member]);
     return `database ${bytes(before.size)} -> ${bytes(after.size)}`;
@@ -155,6 +168,7 @@ export class Defragmentation {
     const full = all.find(({ size, quota }) => quota !== undefined && size >= quota);
     if (full) {
       throw new FatalError(
+        "ETCD_DATABASE_FULL",
         `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise the quota (docs/recovery.md)`,
       );
     }
@@ -167,7 +181,7 @@ export class Defragmentation {
     const { token } = this.task;
     if (token === undefined) return;
     const write = async () => ({ done: await writeProgress(this.cluster, { token, members }) });
-    await this.cluster.wait("the progress to be written", write);
+    await this.cluster.wait("ETCD_KUBE_ERROR", "the progress to be written", write);
   }
 
   private get deadlineMs(): number {

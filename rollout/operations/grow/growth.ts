@@ -1,4 +1,4 @@
-import { type ConfigProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
+import { type CodedProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
 import { FatalError, type KubeCluster, type KubeObservation, type PlanStep, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
@@ -60,7 +60,7 @@ export async function growthProblems(
   cluster: KubeCluster,
   spec: EtcdSpec,
   ordinals: number[],
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   for (const ordinal of ordinals) {
     if ((await readClaim(cluster, ordinal)) === undefined) continue;
     try {
@@ -68,7 +68,7 @@ export async function growthProblems(
     } catch (error) {
       const rule = `PersistentVolumeClaim ${spec.namespace}/${claimName(spec, ordinal)} cannot grow: ${expected(error, "forbidden", "invalid").message}`;
       const fix = `Set it back to what it was. If the storage system can grow volumes, set allowVolumeExpansion in the StorageClass to true`;
-      return [{ path: "etcd:storage.size", value: spec.storage.size, rule, fix }];
+      return [{ code: "ETCD_VOLUME_UNAVAILABLE", path: "etcd:storage.size", value: spec.storage.size, rule, fix }];
     }
   }
   return [];
@@ -88,6 +88,7 @@ export async function growVolumes(
     // A lower request is the way back from a failed growth. Kubernetes accepts one that is above the capacity.
     if (whyUngrown(claim, size) !== undefined && asksOtherSize(claim, size)) await resize(cluster, ordinal, size);
     await cluster.wait(
+      "ETCD_VOLUME_UNAVAILABLE",
       `PersistentVolumeClaim ${claimName(cluster.spec, ordinal)} to grow to ${size}`,
       async () => {
         const growing = await readClaim(cluster, ordinal);
@@ -124,6 +125,7 @@ function isInfeasible(claim: Claim): boolean {
 function infeasible(name: string, size: string, why: string): FatalError {
   const rule = `the storage system refuses to grow PersistentVolumeClaim ${name} to this size: ${why}`;
   return new FatalError(
+    "ETCD_VOLUME_UNAVAILABLE",
     describeProblem(problem("storage.size", size, rule, "Write a smaller size, or the former one")),
   );
 }

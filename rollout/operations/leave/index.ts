@@ -1,4 +1,4 @@
-import { hostChanges, problem } from "../../../config";
+import { codedProblem, hostChanges } from "../../../config";
 import type { HostsOperation } from "../../action";
 import { carryOutSteps, isRegisteredAt, lastingProblem, ordinalOf, Refusal, wordsFor } from "../../cluster";
 import { type Place, readLedger } from "../../requests";
@@ -29,7 +29,9 @@ export const leave: HostsOperation<Place[]> = {
     const { inspection, lostMajority } = wordsFor(cluster.spec);
     const refusal = (why: string, fix: string): Refusal => {
       const rule = `members are removed only while those that stay are healthy: ${why}`;
-      return new Refusal([problem("hosts", undefined, rule, `Fix these first (${inspection})${fix}`)]);
+      return new Refusal([
+        codedProblem("ETCD_QUORUM_AT_RISK", "hosts", undefined, rule, `Fix these first (${inspection})${fix}`),
+      ]);
     };
     if (!members) throw refusal(silence, `. If the quorum is lost for good, see ${lostMajority}`);
     const state = await readDeparture(cluster, dropped, { members, pods, leader });

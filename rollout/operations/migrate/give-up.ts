@@ -30,7 +30,7 @@ export async function giveUpMigration(ports: KubePorts, spec: EtcdSpec, holder: 
   // Secrets stay as long as a pod mounts them.
   for (let ordinal = 0; ordinal < (workload?.replicas ?? 0); ordinal++) {
     const pod = memberName(spec, ordinal);
-    await cluster.wait(`${pod} to stop`, async () =>
+    await cluster.wait("ETCD_DELETION_BLOCKED", `${pod} to stop`, async () =>
       (await cluster.get("v1", "Pod", pod)) ? "its pod is still there" : { done: undefined },
     );
   }

@@ -1,5 +1,5 @@
 import {
-  type ConfigProblem,
+  type CodedProblem,
   describeProblem,
   type EtcdSpec,
   isNewerMinor,
@@ -79,7 +79,7 @@ async function hasCredentials(cluster: KubeCluster): Promise<boolean> {
 }
 
 /** Without TLS, members answer anybody. */
-async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<ConfigProblem[]> {
+async function plaintextProblems(cluster: KubeCluster, pod: LivePod): Promise<CodedProblem[]> {
   const answer = await cluster.status({ ...pod, annotations: {} }).catch(tolerate("no-answer"));
   return answer ? [refusal(cluster.spec, "its members have no TLS", WITHOUT_TLS)] : [];
 }
@@ -112,12 +112,12 @@ const ANSWER_DEADLINE_MS = 30_000;
 const IMPOSSIBLE = "This cannot be migrated: restore a snapshot of it into the new cluster instead (docs/backups.md)";
 const WITHOUT_TLS = "Leave etcd:tls out, and add it once they have left (etcd:migrate.removeOld)";
 
-function refusal({ migrate }: EtcdSpec, rule: string, fix: string): ConfigProblem {
-  return { path: PATH, value: migrate!.statefulSet, rule, fix };
+function refusal({ migrate }: EtcdSpec, rule: string, fix: string): CodedProblem {
+  return { code: "ETCD_MIGRATION_BLOCKED", path: PATH, value: migrate!.statefulSet, rule, fix };
 }
 
 /** Why nobody can join the other StatefulSet, as far as Kubernetes knows. */
-async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<ConfigProblem[]> {
+async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<CodedProblem[]> {
   const { spec, ports } = cluster;
   const down = pods.filter(({ ready }) => !ready).map(({ name }) => name);
   const old = await oldWorkload(ports.kube, spec);
@@ -131,7 +131,7 @@ async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<Confi
 }
 
 /** No issuer can be chosen for members that sign their own certificates. */
-async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | undefined): Promise<ConfigProblem[]> {
+async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | undefined): Promise<CodedProblem[]> {
   const isAutomatic = async (flag: string, urls: string): Promise<boolean> =>
     /^(1|t|true)$/i.test((await oldFlag(cluster, old, flag)) ?? "") &&
     /https:/.test((await oldFlag(cluster, old, urls)) ?? "");
@@ -147,7 +147,7 @@ async function ownCertificateProblems(cluster: KubeCluster, old: LiveWorkload | 
 /** What an answer of the other StatefulSet's members tells. */
 interface Joinable {
   /** Why the members of a new cluster cannot join them. */
-  problems: ConfigProblem[];
+  problems: CodedProblem[];
   /** The members, if there are no problems. */
   members: Member[];
 }
@@ -164,7 +164,7 @@ export async function joinProblems(cluster: KubeCluster): Promise<Joinable> {
 export function awaitJoinable(cluster: KubeCluster): Promise<Joinable> {
   const what = `the members of StatefulSet ${cluster.spec.migrate!.statefulSet} to answer`;
   const explain = (error: Error) => describeProblem(silence(cluster.spec, expected(error, "no-answer")));
-  return cluster.wait(what, () => findJoinable(cluster).then((done) => ({ done }), explain), {
+  return cluster.wait("ETCD_MIGRATION_BLOCKED", what, () => findJoinable(cluster).then((done) => ({ done }), explain), {
     deadlineMs: ANSWER_DEADLINE_MS,
   });
 }
@@ -192,7 +192,7 @@ async function findJoinable(cluster: KubeCluster): Promise<Joinable> {
   return { problems: [...problems, ...used], members };
 }
 
-function silence(spec: EtcdSpec, { message }: Error): ConfigProblem {
+function silence(spec: EtcdSpec, { message }: Error): CodedProblem {
   const isSecure = peerScheme(finalStage(spec)) === "https";
   const how = isSecure ? "with the client certificate of etcd:tls" : "without TLS";
   const fix = isSecure
@@ -202,7 +202,7 @@ function silence(spec: EtcdSpec, { message }: Error): ConfigProblem {
 }
 
 /** What no config can meet. The members have answered with the scheme of the spec. */
-function unfitProblem(spec: EtcdSpec, members: Member[], version: string): ConfigProblem | undefined {
+function unfitProblem(spec: EtcdSpec, members: Member[], version: string): CodedProblem | undefined {
   if (isNewerMinor(minorOf(OLDEST_VERSION), minorOf(version))) {
     const rule = `its members run etcd ${version}, and pulumi-etcd needs ${minorOf(OLDEST_VERSION)} or later`;
     return refusal(spec, rule, `Upgrade them to ${minorOf(OLDEST_VERSION)} first, one minor release at a time`);
@@ -224,7 +224,7 @@ function withOtherScheme(spec: EtcdSpec, members: Member[]): Member | undefined 
 }
 
 /** Members elsewhere would stay in the cluster for ever. */
-function strangers(spec: EtcdSpec, members: Member[], pods: string[]): ConfigProblem[] {
+function strangers(spec: EtcdSpec, members: Member[], pods: string[]): CodedProblem[] {
   const others = members.filter(({ name }) => !pods.includes(name)).map(({ name, id }) => name || id);
   if (others.length === 0) return [];
   const rule = `all members of its etcd must be its pods, but ${others.join(", ")} ${others.length === 1 ? "is" : "are"} not`;
@@ -234,13 +234,14 @@ function strangers(spec: EtcdSpec, members: Member[], pods: string[]): ConfigPro
 /**
  * Old and new members must speak the same protocol as long as they are in one cluster. `version`: what the old ones run.
  */
-function differences(spec: EtcdSpec, members: Member[], version: string): ConfigProblem[] {
+function differences(spec: EtcdSpec, members: Member[], version: string): CodedProblem[] {
   const { statefulSet } = spec.migrate!;
   const scheme = peerScheme(finalStage(spec));
-  const problems: ConfigProblem[] = [];
+  const problems: CodedProblem[] = [];
   const other = withOtherScheme(spec, members);
   if (other)
     problems.push({
+      code: "ETCD_MIGRATION_BLOCKED",
       path: "etcd:tls",
       value: spec.tls ? "set" : "absent",
       rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and are reached by ${other.peerUrls.join(", ")}: ${scheme === "https" ? "they have no TLS" : "they have TLS"} between members`,
@@ -248,6 +249,7 @@ function differences(spec: EtcdSpec, members: Member[], version: string): Config
     });
   if (minorOf(version) !== minorOf(spec.version))
     problems.push({
+      code: "ETCD_MIGRATION_BLOCKED",
       path: "etcd:version",
       value: spec.version,
       rule: `the members of StatefulSet ${statefulSet} are still in the cluster, and run etcd ${version}: all members must have the same minor release`,
@@ -261,7 +263,7 @@ export async function followProblems(
   { cluster, workload, members = [] }: KubeObservation,
   spec: EtcdSpec,
   previous: EtcdSpec | undefined,
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const migrate = spec.migrate ?? previous?.migrate;
   if (!migrate || !workload || isMigrated(workload, { ...spec, migrate })) return [];
   if (members.length === 0)
@@ -274,21 +276,22 @@ export async function followProblems(
   return differences(spec, listed, previous?.version ?? spec.version);
 }
 
-function stopped(spec: EtcdSpec): ConfigProblem {
+function stopped(spec: EtcdSpec): CodedProblem {
   const scale = `kubectl -n ${spec.namespace} scale ${spec.workload.kind.toLowerCase()} ${spec.name} --replicas=${spec.replicas}`;
   const rule = "its members do not answer, and new members that have joined them have volumes, but no pods";
   return refusal(spec, rule, `Start these (${scale}), then run the update again`);
 }
 
 /** `removeOld` would stop an etcd whose data nobody has copied. */
-function unrelated(spec: EtcdSpec): ConfigProblem {
+function unrelated(spec: EtcdSpec): CodedProblem {
   const rule = `its pods run, but are not in the cluster that is on the volumes of ${spec.name}`;
   return refusal(spec, rule, "If they have left it, scale that StatefulSet to 0. Otherwise choose another etcd:name");
 }
 
-function forgotten(statefulSet: string, old: OldMember[]): ConfigProblem {
+function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
   const names = old.map(({ name }) => name).reverse();
   return {
+    code: "ETCD_MIGRATION_BLOCKED",
     path: "etcd:migrate",
     rule: `is absent, but the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
     fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To give the migration up, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,

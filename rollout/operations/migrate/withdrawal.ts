@@ -59,7 +59,9 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
       return (await this.danger(look)) ?? { done: look };
     };
     try {
-      return await cluster.wait("the old members to be healthy", check, { deadlineMs: PATIENCE_MS });
+      return await cluster.wait("ETCD_MIGRATION_BLOCKED", "the old members to be healthy", check, {
+        deadlineMs: PATIENCE_MS,
+      });
     } catch (error) {
       const { message } = overdue(error);
       if ((await hasVoted(cluster)) || (await cluster.allPods()).some(({ ready }) => ready))
@@ -166,6 +168,7 @@ function cannotLeave({ migrate, namespace, name, workload }: EtcdSpec, reason: s
   const rule = `the new members keep running, because they cannot leave safely: ${reason}`;
   const force = `To stop them anyway, run \`kubectl -n ${namespace} delete ${workload.kind.toLowerCase()} ${name}\` first; their volumes stay`;
   return new FatalError(
+    "ETCD_MIGRATION_BLOCKED",
     describeProblem(problem("migrate.statefulSet", migrate!.statefulSet, rule, `${fix}. ${force}`)),
   );
 }

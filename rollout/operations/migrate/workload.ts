@@ -32,11 +32,15 @@ export async function resumeMigration(
   await cluster.ports.kube.apply(
     renderStage(renderingOf(request, await lookAt(cluster, request)), finalStage(spec), false),
   );
-  const observation = await cluster.wait("the members to have a quorum on their volumes", async () => {
-    const seen = await observe(cluster);
-    const isBack = seen.pods.length > 0 && seen.pods.filter(({ ready }) => ready).length === seen.size?.members;
-    return seen.silence ?? (isBack ? { done: seen } : "not all are ready");
-  });
+  const observation = await cluster.wait(
+    "ETCD_NO_ANSWER",
+    "the members to have a quorum on their volumes",
+    async () => {
+      const seen = await observe(cluster);
+      const isBack = seen.pods.length > 0 && seen.pods.filter(({ ready }) => ready).length === seen.size?.members;
+      return seen.silence ?? (isBack ? { done: seen } : "not all are ready");
+    },
+  );
   refuse(await followProblems(observation, spec, undefined));
   journal.note(RESUME_STEP, "", "UpdateEtcdPetSet");
 }

@@ -82,7 +82,10 @@ export class PodSeat implements Seat {
   async deleteVolume({ pods }: Members): Promise<string> {
     const { ports, spec } = this.cluster;
     if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
-      throw new FatalError(`PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`);
+      throw new FatalError(
+        "ETCD_VOLUME_UNAVAILABLE",
+        `PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`,
+      );
     this.refusal = undefined;
     await deleteVolume(this.cluster, this.ordinal, this.replacement);
     const pod = this.podIn(pods);

@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, peerUrl, withoutToken } from "../../../config";
+import { type CodedProblem, type EtcdSpec, peerUrl, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf } from "../../../manifests";
 import type { Part } from "../../action";
 import {
@@ -123,7 +123,7 @@ export function replacementCase(observation: Observation, spec: EtcdSpec, token:
   };
 }
 
-async function obstacleTo(observation: Observation, replacement: Replacement): Promise<ConfigProblem | undefined> {
+async function obstacleTo(observation: Observation, replacement: Replacement): Promise<CodedProblem | undefined> {
   return (
     membershipProblem(observation, replacement) ??
     (await unhealthyProblem(observation, replacement)) ??

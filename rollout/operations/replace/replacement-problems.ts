@@ -1,5 +1,6 @@
 import {
-  type ConfigProblem,
+  type CodedProblem,
+  type FailureCode,
   promotionFloor,
   promotionRisk,
   type RuleAndFix,
@@ -24,11 +25,17 @@ import { isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */
-function problem({ cluster }: Observation, replacement: Replacement, rule: string, fix: string): ConfigProblem {
+function problem(
+  code: FailureCode,
+  { cluster }: Observation,
+  replacement: Replacement,
+  rule: string,
+  fix: string,
+): CodedProblem {
   const { token, reason, storage = cluster.spec.storage } = replacement;
-  if (reason === undefined) return { path: "etcd:rollout.replace", value: token, rule, fix };
-  if (reason === "new") return { path: `etcd:hosts[${token}]`, rule, fix };
-  return { path: "etcd:storage.class", value: storage.className, rule, fix };
+  if (reason === undefined) return { code, path: "etcd:rollout.replace", value: token, rule, fix };
+  if (reason === "new") return { code, path: `etcd:hosts[${token}]`, rule, fix };
+  return { code, path: "etcd:storage.class", value: storage.className, rule, fix };
 }
 
 /** How to do without the replacement. */
@@ -41,17 +48,17 @@ function verbOf({ reason }: Replacement): string {
   return reason === "new" ? "added" : "replaced";
 }
 
-export function silentProblem(observation: Observation, replacement: Replacement): ConfigProblem {
+export function silentProblem(observation: Observation, replacement: Replacement): CodedProblem {
   const why = observation.silence ?? "no member answers";
-  if (observation.blamed) return problem(observation, replacement, why, "Do that instead");
+  if (observation.blamed) return problem("ETCD_DATA_CORRUPT", observation, replacement, why, "Do that instead");
   const { overview, volumes, lostMajority } = wordsFor(observation.cluster.spec);
   const rule = `a member is ${verbOf(replacement)} only while more than half of the members answer: ${why}`;
   const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set etcd:rollout.recover instead, see ${lostMajority}`;
-  return problem(observation, replacement, rule, fix);
+  return problem("ETCD_NO_ANSWER", observation, replacement, rule, fix);
 }
 
 /** What etcd itself would refuse, or could not do safely. */
-export function membershipProblem(observation: Observation, replacement: Replacement): ConfigProblem | undefined {
+export function membershipProblem(observation: Observation, replacement: Replacement): CodedProblem | undefined {
   const { cluster, members = [] } = observation;
   const { spec } = withReplaced(cluster, replacement);
   if (spec.replicas === 1) {
@@ -60,7 +67,7 @@ export function membershipProblem(observation: Observation, replacement: Replace
       replacement.reason === undefined
         ? ". To restore a snapshot, set etcd:backup.restore.snapshot instead"
         : ", or set etcd:replicas to 3 in an update of its own first";
-    return problem(observation, replacement, rule, `${leave(replacement)}${other}`);
+    return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, `${leave(replacement)}${other}`);
   }
   const floor = promotionFloor(spec.version);
   if (floor !== undefined) {
@@ -69,19 +76,19 @@ export function membershipProblem(observation: Observation, replacement: Replace
       replacement.reason === undefined
         ? `Replace the member by hand, as ${wordsFor(spec).recovery} says (Replace a member by hand)`
         : `${leave(replacement)}, and raise etcd:version first`;
-    return problem(observation, replacement, rule, other);
+    return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, other);
   }
   const ordinal = namedOrdinal(spec, replacement);
   const learners = members.filter((each) => each.isLearner && ordinalOf(spec, each) !== ordinal);
   const tooMany = learnerProblem(spec, learners);
-  return tooMany && problem(observation, replacement, tooMany.rule, tooMany.fix);
+  return tooMany && problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, tooMany.rule, tooMany.fix);
 }
 
 /** Moves to another StorageClass come last, when all that was wrong is right again: the preview as a whole judges that. */
 export async function unhealthyProblem(
   observation: Observation,
   replacement: Replacement,
-): Promise<ConfigProblem | undefined> {
+): Promise<CodedProblem | undefined> {
   // No pod is ready before the alarm ends. The gate is asked after that, before the member is removed.
   if (observation.blamed)
     return isBlamed(replacement, observation) ? undefined : silentProblem(observation, replacement);
@@ -95,6 +102,7 @@ export async function unhealthyProblem(
     fix: `Fix these members first (${wordsFor(cluster.spec).inspection}). ${leave(replacement)} until they are healthy`,
   };
   return problem(
+    "ETCD_QUORUM_AT_RISK",
     observation,
     replacement,
     `${name} is ${verbOf(replacement)} only while all other members are healthy: ${rule}`,
@@ -128,17 +136,24 @@ export function downMembers({ cluster, pods }: Observation): string[] {
 export async function volumeProblem(
   observation: KubeObservation,
   replacement: Replacement,
-): Promise<ConfigProblem | undefined> {
+): Promise<CodedProblem | undefined> {
   const { cluster, workload } = observation;
   const { namespace } = cluster.spec;
   const { storage, proof } = replacement;
   if (storage && !(await may(cluster, { group: "", resource: "persistentvolumeclaims", verb: "create", namespace }))) {
     const rule = "the user of the kubeconfig context may not create persistentvolumeclaims";
-    return problem(observation, replacement, rule, "Grant this right as in stacks/rbac.yaml of pulumi-etcd");
+    return problem(
+      "ETCD_KUBE_FORBIDDEN",
+      observation,
+      replacement,
+      rule,
+      "Grant this right as in stacks/rbac.yaml of pulumi-etcd",
+    );
   }
   const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNamesake(observation));
   if (taken)
     return problem(
+      "ETCD_NAME_IN_USE",
       observation,
       replacement,
       `the check of the new volume needs the name of ${taken}`,

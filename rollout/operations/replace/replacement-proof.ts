@@ -18,7 +18,7 @@ import { removeProbe, VolumeProbe } from "./volume-probe";
 
 /** Returns the workload that has the record. */
 export function recordReplacement(cluster: Cluster, record: ReplacementRecord): Promise<LiveWorkload> {
-  return cluster.wait("the replacement to be recorded", async () => {
+  return cluster.wait("ETCD_KUBE_ERROR", "the replacement to be recorded", async () => {
     const workload = await cluster.workload();
     if (!workload) return "there is no workload";
     await writeReplacement(cluster.ports, workload, record);
@@ -45,7 +45,7 @@ export async function proveReplacement(
     await probeFor(cluster, workload, replacement).run(namedOrdinal(cluster.spec, replacement));
     await removeProbe(cluster);
   } catch (error) {
-    throw new FatalError(await giveUp(cluster, replacement, failedStep(error).message));
+    throw new FatalError("ETCD_VOLUME_UNAVAILABLE", await giveUp(cluster, replacement, failedStep(error).message));
   }
   await recordReplacement(cluster, { replacing: { ...replacement, proof: undefined } });
   journal.note(step, "", "UpdateDatabase");

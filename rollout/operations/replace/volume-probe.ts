@@ -60,6 +60,7 @@ export class VolumeProbe {
     );
     if (isMissing)
       throw new FatalError(
+        "ETCD_VOLUME_UNAVAILABLE",
         `nothing provisions volumes of the class "${className}", and no such PersistentVolume of ${size} is available`,
       );
   }
@@ -68,6 +69,7 @@ export class VolumeProbe {
     const claim = await this.cluster.retry(`${CLAIM} ${this.name}`, () => this.cluster.get("v1", CLAIM, this.name));
     if (!claim || !hasStaticVolume(claim)) return;
     throw new FatalError(
+      "ETCD_VOLUME_UNAVAILABLE",
       `${CLAIM} ${this.name} has taken a static PersistentVolume, perhaps the last one. Make it available again, and let the user get its StorageClass, as stacks/rbac.yaml does`,
     );
   }
@@ -97,7 +99,7 @@ export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
   if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
   await removeJob(cluster, name);
-  await cluster.wait(`${CLAIM} ${name} to be deleted`, async () => {
+  await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
     if (!(await cluster.get("v1", CLAIM, name))) return { done: undefined };
     await cluster.ports.kube.delete("v1", CLAIM, cluster.spec.namespace, name);
     return "it is still there";

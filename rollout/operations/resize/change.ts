@@ -127,7 +127,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     const shut = await health.problem();
     if (shut) return shut;
     const [problem] = await usedVolumes(this.cluster.ofSize(ordinal + 1), ordinal, look.state.pods);
-    if (problem) throw new FatalError(describeProblem(problem));
+    if (problem) throw new FatalError("ETCD_OLD_VOLUMES_FOUND", describeProblem(problem));
     // The settings name the members of the cluster: the new one is not among them until its promotion.
     await closeBootstrap(this.cluster.ofSize(ordinal));
     return addLearner(health, ordinal, look);
@@ -180,6 +180,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     const hash = templateHash(manifest);
     if (templateHash(live.object) !== hash)
       throw new FatalError(
+        "ETCD_CHANGED_EXTERNALLY",
         `${live.kind} ${spec.name} has another template than the members: somebody else has changed it; run the update again`,
       );
     await this.cluster.ports.kube.apply(manifest);

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../../config";
+import type { CodedProblem, EtcdSpec } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
 import { nextStorage, roomProblem, usedVolumes } from "../../data";
 import type { Member } from "../../ports";
@@ -9,13 +9,13 @@ export async function sizeProblems(
   observation: KubeObservation,
   spec: EtcdSpec,
   steps: SizeStep[],
-): Promise<ConfigProblem[]> {
+): Promise<CodedProblem[]> {
   const { cluster, workload, size, members, silence } = observation;
   if (!size || steps.length === 0) return [];
   if (!members) {
     const rule = `members are added and removed only while the others answer: ${silence ?? "no member answers"}`;
     const fix = `Fix the members first (kubectl describe pod, kubectl logs). If somebody has scaled the ${spec.workload.kind} by hand, scale it back`;
-    return [{ path: "etcd:replicas", value: spec.replicas, rule, fix }];
+    return [{ code: "ETCD_NO_ANSWER", path: "etcd:replicas", value: spec.replicas, rule, fix }];
   }
   if (spec.replicas <= size.members) return [];
   const learners = members.filter((member) => {
@@ -23,7 +23,7 @@ export async function sizeProblems(
     return member.isLearner && (ordinal === undefined || ordinal < size.members);
   });
   const tooMany = learnerProblem(spec, learners);
-  if (tooMany) return [{ path: "etcd:replicas", value: spec.replicas, ...tooMany }];
+  if (tooMany) return [{ code: "ETCD_MEMBERSHIP_BLOCKED", path: "etcd:replicas", value: spec.replicas, ...tooMany }];
   const tooSmall = workload && (await roomProblem(observation, nextStorage(workload, spec).size));
   if (tooSmall) return [tooSmall];
   const first = size.members + (size.joining ? 1 : 0);
@@ -34,7 +34,7 @@ export async function sizeProblems(
 export function learnerProblem(
   { extraArgs }: EtcdSpec,
   learners: Member[],
-): Pick<ConfigProblem, "rule" | "fix"> | undefined {
+): Pick<CodedProblem, "rule" | "fix"> | undefined {
   const [learner] = learners;
   const allowed = Number(extraArgs["max-learners"] ?? extraArgs["experimental-max-learners"] ?? 1);
   if (!learner || learners.length < allowed) return undefined;

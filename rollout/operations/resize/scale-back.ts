@@ -56,7 +56,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
       const missing = ordinals.find((ordinal) => !settled.some((pod) => pod.ordinal === ordinal));
       return missing === undefined ? { done: undefined } : `${memberName(cluster.spec, missing)} is not ready`;
     };
-    await cluster.wait("the members to be back", look, followingMembers(cluster));
+    await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be back", look, followingMembers(cluster));
     journal.note(step, "", "UpdateEtcdPetSet");
   },
 };

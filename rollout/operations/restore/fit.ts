@@ -21,7 +21,10 @@ export async function makeFit(cluster: Cluster, trial: Trial): Promise<string[]>
   if (size <= limit) return alarms;
   const [key, value] = quota <= volume ? ["settings.quota", spec.settings?.quota] : ["storage.size", spec.storage.size];
   const rule = `allows ${bytes(limit / FULL)}, and the data needs ${bytes(size)} even without its history`;
-  throw new FatalError(describeProblem(problem(key, value, rule, `Raise it to ${bytes(2 * size)} or more`)));
+  throw new FatalError(
+    "ETCD_DATABASE_FULL",
+    describeProblem(problem(key, value, rule, `Raise it to ${bytes(2 * size)} or more`)),
+  );
 }
 
 /** A restore drops the history anyway. Returns the new size. */

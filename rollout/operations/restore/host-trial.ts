@@ -32,13 +32,13 @@ async function placeOf(cluster: HostsCluster, from: TrialSource): Promise<Pick<H
   const { ports, spec } = cluster;
   if ("snapshot" in from) {
     const { host, lack } = await findSnapshot(cluster, from.snapshot);
-    if (lack) throw new FatalError(`${from.snapshot}: ${lack.rule}. ${lack.fix}`);
+    if (lack) throw new FatalError("ETCD_RESTORE_FAILED", `${from.snapshot}: ${lack.rule}. ${lack.fix}`);
     return { host: host!, from: { snapshot: `${spec.backup!.directory}/${from.snapshot}` } };
   }
   const own = spec.hosts!.members[claimNames(spec).indexOf(from.claim)];
   if (own) return { host: own.name, from: undefined };
   const holder = (await ports.hosts.survey()).find(({ copies }) => copies.includes(from.claim));
-  if (!holder) throw new FatalError(`no host has the copy ${from.claim} any more`);
+  if (!holder) throw new FatalError("ETCD_RESTORE_FAILED", `no host has the copy ${from.claim} any more`);
   return { host: holder.name, from: { copy: from.claim } };
 }
 
@@ -58,5 +58,5 @@ export async function startHostTrial(cluster: HostsCluster, { from, into = SCRAT
     return trial ? { done: { ...trial, host } } : NOT_STARTED;
   };
   const work = async () => ({ doing: "the trial restore reads its database", longestMs: timeFor(mostData(spec)) });
-  return cluster.wait("the trial restore", look, { work });
+  return cluster.wait("ETCD_RESTORE_FAILED", "the trial restore", look, { work });
 }

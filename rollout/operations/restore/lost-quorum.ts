@@ -41,6 +41,9 @@ export function refuseUsedRecovery(observation: Observation, request: Request, l
   const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
   const { volume, lostMajority } = wordsFor(observation.cluster.spec);
   throw new Refusal([
-    requestProblem(request, { rule, fix: `${advice}, if no ${volume} comes back: see ${lostMajority}` }),
+    {
+      code: "ETCD_REQUEST_DECLINED",
+      ...requestProblem(request, { rule, fix: `${advice}, if no ${volume} comes back: see ${lostMajority}` }),
+    },
   ]);
 }

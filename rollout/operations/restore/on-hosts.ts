@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type ConfigProblem, isSnapshot, memberName, recoveryClaimNames, withoutToken } from "../../../config";
+import { type CodedProblem, isSnapshot, memberName, recoveryClaimNames, withoutToken } from "../../../config";
 import { closedBootstrap, PLAIN, peerScheme, stageOf, writeFlags } from "../../../manifests";
 import {
   FatalError,
@@ -41,13 +41,18 @@ export const ON_HOSTS: Site<HostsPorts> = {
     return token === undefined ? 0 : (namedOrdinal(cluster.spec, { token }) ?? 0);
   },
 
-  async problems(cluster, goal, isAsked): Promise<ConfigProblem[]> {
+  async problems(cluster, goal, isAsked): Promise<CodedProblem[]> {
     const missing = await cluster.ports.snapshots.missingTools(["etcdutl"]);
     const fix = "Put it there, from the same release of etcd";
     if (missing.length > 0)
-      return [requestProblem(dataRequest(goal), { rule: `needs etcdutl, but ${missing.join(", ")}`, fix })];
+      return [
+        {
+          code: "ETCD_PREREQUISITE_MISSING",
+          ...requestProblem(dataRequest(goal), { rule: `needs etcdutl, but ${missing.join(", ")}`, fix }),
+        },
+      ];
     const { lack } = isAsked ? await findSnapshot(cluster, withoutToken(goal)) : {};
-    return lack ? [requestProblem(dataRequest(goal), lack)] : [];
+    return lack ? [{ code: "ETCD_PREREQUISITE_MISSING", ...requestProblem(dataRequest(goal), lack) }] : [];
   },
 
   sourceOf: async (_, { claim }) => ({ claim }),
@@ -75,7 +80,10 @@ export const ON_HOSTS: Site<HostsPorts> = {
     const writing = ports.snapshots.write(host!, claim, writeFlags(spec, namedOrdinal(spec, { token: host! }), task));
     await untilAnswered(cluster, writing, "writing the data").catch((error) => {
       const { message } = expected(error, "no-answer", "other");
-      throw new FatalError(`${message}. The members stay stopped. Fix it and run the update again`);
+      throw new FatalError(
+        "ETCD_RESTORE_INCOMPLETE",
+        `${message}. The members stay stopped. Fix it and run the update again`,
+      );
     });
   },
 
@@ -90,7 +98,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
       const pod = (await cluster.pods()).find((each) => each.name === name);
       return pod?.ready ? { done: await cluster.members([pod]) } : (pod?.trouble ?? "it is not ready yet");
     };
-    await cluster.wait(`${name} to serve the data`, look, followingMembers(cluster));
+    await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${name} to serve the data`, look, followingMembers(cluster));
   },
 
   run(cluster, members, first) {

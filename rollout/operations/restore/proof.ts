@@ -73,7 +73,11 @@ export class Proof {
     if (named) return this.site.sourceOf(cluster, named);
     const { backup } = cluster.spec;
     const snapshot = withoutToken(this.goal);
-    if (!backup) throw new FatalError(`the restore of ${snapshot} is not complete: set etcd:backup as it was`);
+    if (!backup)
+      throw new FatalError(
+        "ETCD_RESTORE_INCOMPLETE",
+        `the restore of ${snapshot} is not complete: set etcd:backup as it was`,
+      );
     const { volume, s3, remote, image, restore } = backup;
     // So that the way back is one line, also after the snapshot of another cluster.
     const isOwn = [state.restore, ...ledger.entries].some(({ saved }) => saved === snapshot);
@@ -123,7 +127,7 @@ export class Proof {
     const { cluster } = this.observation;
     const survivors = await cluster.retry("the members", () => readSurvivors(this.site, cluster, this.state.restore));
     if (await cluster.retry("the members", () => hasLeader(cluster)))
-      throw new FatalError("the members have a quorum again");
+      throw new FatalError("ETCD_RESTORE_FAILED", "the members have a quorum again");
     const ahead = survivors.find(({ vitals, isCorrupt }) => !isCorrupt && (vitals?.revision ?? 0) > BigInt(revision));
     if (ahead) throw this.newer(ahead);
   }
@@ -136,6 +140,9 @@ export class Proof {
   }
 
   private failure(rule: string, fix: string): FatalError {
-    return new FatalError(describeProblem(requestProblem(dataRequest(this.goal), { rule, fix })));
+    return new FatalError(
+      "ETCD_RESTORE_FAILED",
+      describeProblem(requestProblem(dataRequest(this.goal), { rule, fix })),
+    );
   }
 }

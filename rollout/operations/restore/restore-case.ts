@@ -1,4 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, isSnapshot, problem, type RuleAndFix } from "../../../config";
+import { type CodedProblem, codedProblem, type EtcdSpec, isSnapshot, type RuleAndFix } from "../../../config";
 import { hasKubernetes, type KubeObservation, type Observation, ordinalOf, wordsFor } from "../../cluster";
 import { usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
@@ -60,13 +60,13 @@ async function volumesInTheWay(
 }
 
 /** Why a cluster that serves nobody must not get this data. Nothing else could be updated, so these are refusals. */
-export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledger: Ledger): ConfigProblem[] {
+export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledger: Ledger): CodedProblem[] {
   const { restore, goal, survivors } = state;
   if (goal === undefined || (goal === restore.token && restore.phase === "written")) return [];
   if (!isSnapshot(goal)) {
     const isCopied = isOnlyStaged(state) || (goal === restore.token && restore.staged !== undefined);
     const found = isCopied ? undefined : sourceProblem(goal, survivors, ledger);
-    return found ? [requestProblem(dataRequest(goal), found)] : [];
+    return found ? [{ code: "ETCD_RESTORE_FAILED", ...requestProblem(dataRequest(goal), found) }] : [];
   }
   const { phase, token, saved, staged, members } = restore;
   // As long as all volumes are there, `discard` can be taken back. Releases without a trial do not record what they saved.
@@ -78,5 +78,5 @@ export function restoreProblems(state: RestoreState, { backup }: EtcdSpec, ledge
   const rule = `the present data cannot be saved before it is replaced: ${why}`;
   const fix =
     "Leave etcd:backup.restore out, and bring the cluster back first. If you do not need the members' data any more, set it to true";
-  return [problem("backup.restore.discard", false, rule, fix)];
+  return [codedProblem("ETCD_RESTORE_FAILED", "backup.restore.discard", false, rule, fix)];
 }

@@ -1,4 +1,4 @@
-import { problem, recoveryClaimNames } from "../../../config";
+import { codedProblem, recoveryClaimNames } from "../../../config";
 import { type Journal, type KubeCluster, MOST_MEMBERS, Refusal } from "../../cluster";
 import {
   changeLedger,
@@ -30,7 +30,7 @@ export async function firstRestore(cluster: KubeCluster, ledger: Ledger): Promis
   if (entryFor(ledger, request)) return undefined;
   const rule = `the volumes of an earlier cluster are still there (PersistentVolumeClaim ${claims.join(", ")})`;
   const fix = `Leave backup.restore out to start with their data, and restore afterwards: that saves it first. If you do not need it any more, delete it: kubectl -n ${spec.namespace} delete pvc ${claims.join(" ")}`;
-  throw new Refusal([problem("backup.restore.snapshot", request.value, rule, fix)]);
+  throw new Refusal([codedProblem("ETCD_OLD_VOLUMES_FOUND", "backup.restore.snapshot", request.value, rule, fix)]);
 }
 
 /** Records that restore, and calls off one that has ended with its workload. Returns whether there is one. */

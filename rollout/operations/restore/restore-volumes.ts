@@ -12,7 +12,7 @@ export async function deleteClaims(cluster: KubeCluster, names: string[]): Promi
   const { ports, spec } = cluster;
   await removeJob(cluster, restoreJobName(spec));
   for (const name of names) {
-    await cluster.wait(`${CLAIM} ${name} to be deleted`, async () => {
+    await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
       const claim = await cluster.get("v1", CLAIM, name);
       if (!claim) return { done: undefined };
       await releaseClaim(cluster, claim);

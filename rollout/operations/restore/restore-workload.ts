@@ -35,7 +35,7 @@ export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
 
 export async function stopMembers(cluster: KubeCluster): Promise<void> {
   await scale(cluster, 0);
-  await cluster.wait("the members to stop", async () => {
+  await cluster.wait("ETCD_DELETION_BLOCKED", "the members to stop", async () => {
     const names = (await cluster.allPods()).map(({ name }) => name);
     if (names.length === 0) return { done: undefined };
     // Kubernetes waits for a node that does not answer, and cannot know that it never will.
@@ -90,7 +90,12 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     if (pod.annotations[TEMPLATE_HASH] !== templateHash(wanted)) await kube.evict(spec.namespace, pod.name, pod.uid);
     return pod.trouble ?? "it is not ready yet";
   };
-  await cluster.wait(`${memberName(spec, 0)} to serve the data`, look, followingMembers(cluster));
+  await cluster.wait(
+    "ETCD_RESTORE_INCOMPLETE",
+    `${memberName(spec, 0)} to serve the data`,
+    look,
+    followingMembers(cluster),
+  );
 }
 
 /** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */

@@ -145,7 +145,12 @@ export class DataRestore {
     await this.site.run(cluster, this.restore.members, 0);
     const answer = async () => ({ done: await cluster.members(await cluster.allPods()) });
     await cluster
-      .wait("the members to answer", answer, wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS })
+      .wait(
+        "ETCD_NO_ANSWER",
+        "the members to answer",
+        answer,
+        wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS },
+      )
       .catch((error: Error) => {
         if (wereHealthy || !(error instanceof DeadlineError)) throw error;
       });
@@ -166,6 +171,7 @@ export class DataRestore {
     if (spec.backup?.restore?.discard && spec.backup.restore.snapshot === this.goal) return;
     await this.site.run(this.cluster, 1, this.first);
     throw new FatalError(
+      "ETCD_RESTORE_INCOMPLETE",
       `clients have written to the data of ${restore.token}, and these writes are not saved. Run the update again when the member serves. If you do not need them, restore with etcd:backup.restore.discard`,
     );
   }
@@ -225,13 +231,13 @@ export class DataRestore {
   private async fail({ text, kind }: RestoreStep, { message }: Error): Promise<never> {
     const { cluster, restore } = this;
     if (restore.phase !== undefined || kind === "call-off")
-      throw new FatalError([`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
+      throw new FatalError("ETCD_RESTORE_INCOMPLETE", [`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
     const request = await this.failedRequest();
     if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
     await this.undoTrial();
     await this.end((ledger) => ledger);
     const reason = `${message}. No member was touched`;
-    throw new FatalError(request ? skipWarning(request, this.ledger, reason) : reason);
+    throw new FatalError("ETCD_RESTORE_FAILED", request ? skipWarning(request, this.ledger, reason) : reason);
   }
 
   /** The request that is declined. A cluster that serves nobody may try the same value again. */

@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../../config";
+import type { CodedProblem, EtcdSpec } from "../../../config";
 import type { TrialSource } from "../../../manifests";
 import type { Cluster, Observation } from "../../cluster";
 import type { MemberAddress, Ports, Vitals } from "../../ports";
@@ -45,7 +45,7 @@ export interface Site<P extends Ports = Ports> {
   /** The ordinal of the member that is to serve the data of a snapshot or member first. */
   firstFor(cluster: Cluster<P>, goal: string): Promise<number>;
   /** What is missing to read the data of the goal, and to write it. `isAsked`: the config names it. */
-  problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<ConfigProblem[]>;
+  problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<CodedProblem[]>;
   sourceOf(cluster: Cluster<P>, survivor: Survivor): Promise<TrialSource>;
   /** How to tell a recovery that a member's data does not count. */
   givingUp(cluster: Cluster<P>, survivor: Survivor): string;

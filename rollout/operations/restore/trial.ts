@@ -7,7 +7,11 @@ import type { Exit } from "../snapshot";
 import type { Site, Trial, TrialTask } from "./site";
 
 /** etcd itself has rejected the data. Any other failure of a trial says nothing about it. */
-export class UnusableData extends FatalError {}
+export class UnusableData extends FatalError {
+  constructor(message: string) {
+    super("ETCD_RESTORE_FAILED", message);
+  }
+}
 
 export const NOT_STARTED = "its etcd has not started. If the database is large, raise etcd:rollout.stepTimeout";
 
@@ -49,9 +53,10 @@ export async function meetTrial({ ports, spec }: Cluster, name: string, { root }
 
 export function errorOf({ container, cause, reason }: Exit, { version, hosts, storage }: EtcdSpec): FatalError {
   const room = cause === "no-space" && !hosts ? `. The data must fit into etcd:storage.size (${storage.size})` : "";
-  if (container === "fetch") return new FatalError(`${reason}. Check the name and the place of the snapshot${room}`);
+  if (container === "fetch")
+    return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the name and the place of the snapshot${room}`);
   if (cause === "no-space" || cause === "surroundings")
-    return new FatalError(`the trial restore has failed: ${reason}${room}`);
+    return new FatalError("ETCD_RESTORE_FAILED", `the trial restore has failed: ${reason}${room}`);
   if (container === "etcd") {
     const advice = "Data of a newer minor release needs that release in etcd:version";
     return new UnusableData(`etcd ${version} does not start on this data (${reason}). ${advice}`);

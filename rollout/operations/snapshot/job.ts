@@ -27,10 +27,10 @@ export interface SnapshotJob extends JobResult {
 /** A Job has run out of time, and Kubernetes says why. */
 export class HeldUp extends DeadlineError {
   constructor(
-    { message, cause }: Error,
+    { failureCode, message, cause }: DeadlineError,
     readonly objection: Objection,
   ) {
-    super(`${message}. Kubernetes says: ${objection.text}`, { cause });
+    super(failureCode, `${message}. Kubernetes says: ${objection.text}`, { cause });
   }
 }
 
@@ -55,7 +55,8 @@ export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<vo
     const result = live && (await resultOf(cluster, live, job));
     if (!live || !result || live.metadata.deletionTimestamp) return "its Job has not started yet";
     if (result.is === "running") return notFinished(cluster.spec, job);
-    if (result.is === "failed") throw new FatalError(await failure(cluster, job, result.reason));
+    if (result.is === "failed")
+      throw new FatalError("ETCD_SNAPSHOT_FAILED", await failure(cluster, job, result.reason));
     if (result.lingers) await endSidecars(cluster, live, result.at);
     return { done: undefined };
   });
@@ -79,18 +80,18 @@ export async function awaitJob<T>(
     return { doing: `${what}: the container ${container} runs`, longestMs: timeFor(size ?? (await dataSize(cluster))) };
   };
   try {
-    return await cluster.wait(what, look, { work });
+    return await cluster.wait("ETCD_SNAPSHOT_FAILED", what, look, { work });
   } catch (error) {
     const job =
       error instanceof DeadlineError ? await readJob(cluster, name).catch(tolerate(...ANY_FAILURE)) : undefined;
     const said = job && (await holdUp(cluster, job).catch(tolerate(...ANY_FAILURE)));
-    throw said ? new HeldUp(error as Error, said) : error;
+    throw said ? new HeldUp(error as DeadlineError, said) : error;
   }
 }
 
 /** Deletes a Job, and waits for the end of its pods: as long as these exist, they keep their volumes. */
 export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
-  return cluster.wait(`Job ${name} to be deleted`, async () => {
+  return cluster.wait("ETCD_DELETION_BLOCKED", `Job ${name} to be deleted`, async () => {
     if (await readJob(cluster, name)) await deleteJob(cluster, name);
     const [pod] = await podsOfJob(cluster, name);
     if (!pod) return { done: undefined };

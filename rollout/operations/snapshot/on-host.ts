@@ -14,7 +14,7 @@ export async function saveOnHost(
   const { snapshots } = (cluster as HostsCluster).ports;
   const pod = pods.find(({ name }) => name === leader) ?? pods.find(({ ready }) => ready);
   const failure = (why: string): FatalError =>
-    new FatalError(`${what} has failed, so ${consequence}: ${why}. ${advice}`);
+    new FatalError("ETCD_SNAPSHOT_FAILED", `${what} has failed, so ${consequence}: ${why}. ${advice}`);
   if (!pod) throw failure("no member is ready");
   const script = snapshotScript(wanted, wanted.backup!, pod.ordinal, keptAs);
   await untilAnswered(cluster, snapshots.take(pod.name, script), what).catch((error) => {

@@ -138,7 +138,7 @@ test.each([
     list: async () => [event("newer", "2026-02"), event("older", "2026-01"), event("foreign", "2026-03", "theirs")],
   };
   const failing = withMissingPods(new Cluster({ kube }, plainSpec()), () =>
-    Promise.reject(new DeadlineError("waited")),
+    Promise.reject(new DeadlineError("ETCD_MEMBER_NOT_READY", "waited")),
   );
   await expect(failing.catch(({ message }) => message)).resolves.toBe(expected);
 });

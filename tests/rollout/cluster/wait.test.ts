@@ -14,7 +14,13 @@ function clock(): Pick<Clock, "monotonic" | "sleep"> & { slept: number[] } {
   };
 }
 
-const options = (over = {}) => ({ clock: clock(), deadlineMs: 1000, what: "db-1 to be ready", ...over });
+const options = (over = {}) => ({
+  clock: clock(),
+  deadlineMs: 1000,
+  code: "ETCD_MEMBER_NOT_READY",
+  what: "db-1 to be ready",
+  ...over,
+});
 
 test("a state that is already reached needs no pause", async () => {
   const given = options();
@@ -53,8 +59,8 @@ test("an error of `look` counts as a reason, and the wait goes on", async () => 
 
 test("a FatalError ends the wait immediately", async () => {
   const given = options();
-  const failing = waitFor(given, async () => Promise.reject(new FatalError("gone")));
-  await expect(failing).rejects.toThrow(new FatalError("gone"));
+  const failing = waitFor(given, async () => Promise.reject(new FatalError("ETCD_CHANGED_EXTERNALLY", "gone")));
+  await expect(failing).rejects.toThrow(new FatalError("ETCD_CHANGED_EXTERNALLY", "gone"));
   expect(given.clock.slept).toEqual([]);
 });
 
@@ -87,12 +93,14 @@ test("a failed call to Kubernetes is shown once, and a member that is not ready 
 test("a programming error ends a wait at once", async () => {
   const clock = { monotonic: () => 0, sleep: () => Promise.reject(new Error("it has waited")) };
   const look = () => Promise.reject(new TypeError("a bug"));
-  await expect(waitFor({ clock, deadlineMs: 1000, what: "x" }, look)).rejects.toThrow(TypeError);
+  await expect(waitFor({ clock, deadlineMs: 1000, code: "ETCD_MEMBER_NOT_READY", what: "x" }, look)).rejects.toThrow(
+    TypeError,
+  );
 });
 
 test("a wait that ends during an outage does not count as overdue", async () => {
   const ending = (kind: FailureKind): Promise<unknown> =>
-    waitFor({ clock: { monotonic: () => 0 }, deadlineMs: 0, what: "x" }, () =>
+    waitFor({ clock: { monotonic: () => 0 }, deadlineMs: 0, code: "ETCD_MEMBER_NOT_READY", what: "x" }, () =>
       Promise.reject(new Failure(kind, "gone")),
     ).catch(overdue);
   await expect(ending("no-answer")).resolves.toBeInstanceOf(DeadlineError);

@@ -30,7 +30,8 @@ function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | u
   const lookUntil = (seconds: number) => async () => (now >= seconds * 1000 ? { done: "done" } : "not yet");
   return {
     shown,
-    waitFor: (seconds: number) => cluster.wait("it", lookUntil(seconds), followingMembers(cluster)).catch(String),
+    waitFor: (seconds: number) =>
+      cluster.wait("ETCD_MEMBER_NOT_READY", "it", lookUntil(seconds), followingMembers(cluster)).catch(String),
     waitForJob: (seconds: number) => awaitJob(cluster as never, "job", "it", lookUntil(seconds)).catch(String),
   };
 }

@@ -146,7 +146,7 @@ describe("an update that adds TLS and is killed in its first pass", () => {
     const killed = scenario.faults.run((ports) => {
       const evict: Ports["kube"]["evict"] = async (...pod) => {
         evictions += 1;
-        if (evictions === eviction) throw new FatalError("killed");
+        if (evictions === eviction) throw new FatalError("ETCD_UNEXPECTED", "killed");
         return ports.kube.evict(...pod);
       };
       return up({ ...ports, kube: { ...ports.kube, evict } }, tls, scenario.state);
@@ -189,7 +189,8 @@ describe("a change of the source that is killed after the old CA was dropped fro
     const killed = scenario.faults.run((ports) => {
       const apply: Ports["kube"]["apply"] = async (object, options) => {
         const applied = await ports.kube.apply(object, options);
-        if (object.kind === "ConfigMap" && wide !== undefined && bundle() !== wide) throw new FatalError("killed");
+        if (object.kind === "ConfigMap" && wide !== undefined && bundle() !== wide)
+          throw new FatalError("ETCD_UNEXPECTED", "killed");
         if (object.kind === "ConfigMap" && bundle() !== first) wide ??= bundle();
         return applied;
       };

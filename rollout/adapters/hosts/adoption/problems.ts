@@ -1,12 +1,12 @@
 import {
   CLIENT_PORT,
+  type CodedProblem,
   ConfigError,
-  type ConfigProblem,
   classify,
+  codedProblem,
   type EtcdSpec,
   isEtcdFlag,
   PEER_PORT,
-  problem,
 } from "../../../../config";
 import { finalStage, hostFlags } from "../../../../manifests";
 import { hostOf, type RunningEtcd, schemeOf, urlsOf } from "./running";
@@ -37,7 +37,7 @@ const IMPOSSIBLE: [flag: string, fix: string][] = [
 ];
 
 /** Why a running member cannot be taken over as the spec describes it. */
-export function problemsOf(member: Candidate): ConfigProblem[] {
+export function problemsOf(member: Candidate): CodedProblem[] {
   const impossible = impossibleFlags(member);
   if (impossible.length > 0) return impossible;
   return [
@@ -55,33 +55,41 @@ function nameOf({ spec, ordinal }: Candidate): string {
   return spec.hosts!.members[ordinal]!.name;
 }
 
-function impossibleFlags(member: Candidate): ConfigProblem[] {
+function impossibleFlags(member: Candidate): CodedProblem[] {
   const { flags } = member.etcd;
   const found = IMPOSSIBLE.filter(([flag]) => flags[flag] !== undefined && flags[flag] !== "false");
   return found.map(([flag, fix]) =>
-    problem("adopt", true, `${nameOf(member)} runs with --${flag}=${flags[flag]}, which cannot be taken over`, fix),
+    codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "adopt",
+      true,
+      `${nameOf(member)} runs with --${flag}=${flags[flag]}, which cannot be taken over`,
+      fix,
+    ),
   );
 }
 
-function identity(member: Candidate): ConfigProblem[] {
+function identity(member: Candidate): CodedProblem[] {
   const { spec, etcd } = member;
   const name = nameOf(member);
   const { name: found = "default", "data-dir": data = `${found}.etcd` } = etcd.flags;
-  const problems: ConfigProblem[] = [];
+  const problems: CodedProblem[] = [];
   if (found !== name) {
     const rule = `the member that runs on this host is called ${found}, and a member keeps its name`;
-    problems.push(problem(`hosts[${name}].name`, name, rule, `Set the name to ${found}`));
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}].name`, name, rule, `Set the name to ${found}`));
   }
   if (data.replace(/\/$/, "") !== spec.hosts!.dataDir) {
     const fix = data.startsWith("/")
       ? `Set dataDir to ${data}`
       : "Start etcd with an absolute path in --data-dir, and set dataDir to it";
-    problems.push(problem("dataDir", spec.hosts!.dataDir, `the data of ${name} is in ${data}`, fix));
+    problems.push(
+      codedProblem("ETCD_HOST_MISMATCH", "dataDir", spec.hosts!.dataDir, `the data of ${name} is in ${data}`, fix),
+    );
   }
   return problems;
 }
 
-function ports(member: Candidate): ConfigProblem[] {
+function ports(member: Candidate): CodedProblem[] {
   const { etcd } = member;
   const expected = [
     ["listen-client-urls", CLIENT_PORT],
@@ -90,21 +98,31 @@ function ports(member: Candidate): ConfigProblem[] {
   return expected.flatMap(([flag, port]) => {
     const other = urlsOf(etcd, flag).find((url) => url.port !== String(port));
     const rule = `${nameOf(member)} listens on ${other?.origin}, but members of pulumi-etcd use port ${port}`;
-    return other ? [problem("adopt", true, rule, `Change --${flag} to port ${port} first`)] : [];
+    return other
+      ? [codedProblem("ETCD_HOST_MISMATCH", "adopt", true, rule, `Change --${flag} to port ${port} first`)]
+      : [];
   });
 }
 
 /** Clients and members must find the member where it was. */
-function addresses(member: Candidate): ConfigProblem[] {
+function addresses(member: Candidate): CodedProblem[] {
   const { spec, ordinal, etcd } = member;
   const name = nameOf(member);
   const { address } = spec.hosts!.members[ordinal]!;
   const next = { ...etcd, flags: hostFlags(spec, ordinal, { stage: finalStage(spec), trustRevision: undefined }) };
-  const problems: ConfigProblem[] = [];
+  const problems: CodedProblem[] = [];
   const advertised = urlsOf(etcd, "initial-advertise-peer-urls").map(hostOf);
   if (spec.replicas > 1 && !advertised.includes(address)) {
     const rule = `the other members know ${name} as ${advertised.join(", ")}`;
-    problems.push(problem(`hosts[${name}].address`, address, rule, `Set the address to ${advertised[0]}`));
+    problems.push(
+      codedProblem(
+        "ETCD_HOST_MISMATCH",
+        `hosts[${name}].address`,
+        address,
+        rule,
+        `Set the address to ${advertised[0]}`,
+      ),
+    );
   }
   const listens = urlsOf(next, "listen-client-urls").map(hostOf);
   const lost = urlsOf(etcd, "listen-client-urls")
@@ -114,7 +132,7 @@ function addresses(member: Candidate): ConfigProblem[] {
     const { listenAddress } = spec.hosts!.members[ordinal]!;
     const rule = `clients can reach ${name} at ${lost} now, and could not any more`;
     const fix = "Set listenAddress to 0.0.0.0, which means all addresses";
-    problems.push(problem(`hosts[${name}].listenAddress`, listenAddress, rule, fix));
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}].listenAddress`, listenAddress, rule, fix));
   }
   return problems;
 }
@@ -124,7 +142,7 @@ function covers(listens: string[], host: string): boolean {
   return listens.some((each) => each === found || all.includes(each));
 }
 
-function tls(member: Candidate): ConfigProblem[] {
+function tls(member: Candidate): CodedProblem[] {
   const { spec, etcd } = member;
   const name = nameOf(member);
   const clients = urlsOf(etcd, "listen-client-urls").map(schemeOf);
@@ -132,22 +150,24 @@ function tls(member: Candidate): ConfigProblem[] {
   if (!isEncrypted) return [];
   if (!spec.tls) {
     const rule = `is required, because ${name} uses TLS`;
-    return [problem("tls", undefined, rule, "Set tls. A later update can remove it")];
+    return [codedProblem("ETCD_HOST_MISMATCH", "tls", undefined, rule, "Set tls. A later update can remove it")];
   }
   if (caFiles(etcd).length === 0) {
     const rule = `${name} uses TLS without --trusted-ca-file and --peer-trusted-ca-file, so its CA is not known`;
-    return [problem("adopt", true, rule, "Start etcd with the CA in --peer-trusted-ca-file first")];
+    return [
+      codedProblem("ETCD_HOST_MISMATCH", "adopt", true, rule, "Start etcd with the CA in --peer-trusted-ca-file first"),
+    ];
   }
   if (new Set(clients).size > 1 && !spec.tls.client.alsoPlaintext) {
     const rule = `must be true, because ${name} serves some clients without TLS`;
     const fix = "Set it, and remove it in a later update when all clients use TLS";
-    return [problem("tls.client.alsoPlaintext", false, rule, fix)];
+    return [codedProblem("ETCD_HOST_MISMATCH", "tls.client.alsoPlaintext", false, rule, fix)];
   }
   return [];
 }
 
 /** Settings of etcd do not change by accident: a smaller quota, for example, can end all writes. */
-function lostFlags(member: Candidate): ConfigProblem[] {
+function lostFlags(member: Candidate): CodedProblem[] {
   const { spec, etcd } = member;
   const chosen = Object.entries(etcd.flags).filter(
     ([flag]) => isEtcdFlag(flag) && !BOOTSTRAP.test(flag) && !OWN.test(flag),
@@ -158,26 +178,32 @@ function lostFlags(member: Candidate): ConfigProblem[] {
     const path = { "tls-min-version": "tls.minVersion", "cipher-suites": "tls.cipherSuites" }[flag];
     const rule = `${nameOf(member)} runs with --${flag}=${value}, and would lose this setting`;
     return path === undefined
-      ? problem(`extraArgs.${flag}`, undefined, rule, `Set it to "${value}", or set the key of \`settings\` for it`)
-      : problem(path, undefined, rule, `Set it to ${value}`);
+      ? codedProblem(
+          "ETCD_HOST_MISMATCH",
+          `extraArgs.${flag}`,
+          undefined,
+          rule,
+          `Set it to "${value}", or set the key of \`settings\` for it`,
+        )
+      : codedProblem("ETCD_HOST_MISMATCH", path, undefined, rule, `Set it to ${value}`);
   });
   return [...problems, ...impossibleChange(spec, Object.fromEntries(chosen))];
 }
 
 /** While members are restarted, some have the former flags and some the new ones. */
-function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): ConfigProblem[] {
+function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): CodedProblem[] {
   const { "tls-min-version": _, "cipher-suites": __, ...extraArgs } = flags;
   try {
     classify({ ...spec, settings: {}, extraArgs }, spec);
     return [];
   } catch (error) {
-    if (error instanceof ConfigError) return error.problems;
+    if (error instanceof ConfigError) return error.problems.map((each) => ({ ...each, code: "ETCD_HOST_MISMATCH" }));
     throw error;
   }
 }
 
 /** The variables that Go programs read. */
-function lostVariables(member: Candidate): ConfigProblem[] {
+function lostVariables(member: Candidate): CodedProblem[] {
   const { spec, etcd } = member;
   const lost = Object.entries(etcd.variables).filter(
     ([name]) =>
@@ -185,26 +211,32 @@ function lostVariables(member: Candidate): ConfigProblem[] {
   );
   return lost.map(([name, value]) => {
     const rule = `${nameOf(member)} runs with ${name}=${value}, and would lose this variable`;
-    return problem("extraEnv", undefined, rule, `Add { name: "${name}", value: "${value}" }`);
+    return codedProblem(
+      "ETCD_HOST_MISMATCH",
+      "extraEnv",
+      undefined,
+      rule,
+      `Add { name: "${name}", value: "${value}" }`,
+    );
   });
 }
 
-function unit(member: Candidate): ConfigProblem[] {
+function unit(member: Candidate): CodedProblem[] {
   const { service } = member.spec.hosts!;
   const { etcd } = member;
   const name = nameOf(member);
-  const problems: ConfigProblem[] = [];
+  const problems: CodedProblem[] = [];
   const lost = lostSettings(etcd.unit, etcd.dropIns);
   if (lost.length > 0) {
     const rule = `the service file on ${name} has settings that the new one does not have: ${lost.join("; ")}`;
     const fix = `Write them into a drop-in, which stays in force: systemctl edit ${service}`;
-    problems.push(problem("service", service, rule, fix));
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
   }
   const breaking = breakingSettings(etcd.dropIns);
   if (breaking.length > 0) {
     const rule = `a drop-in of the service on ${name} would also change the new service file: ${breaking.join("; ")}`;
     const fix = `Move these settings into ${etcd.unitPath}, remove the drop-in, and restart the service`;
-    problems.push(problem("service", service, rule, fix));
+    problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
   }
   return problems;
 }

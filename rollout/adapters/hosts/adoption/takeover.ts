@@ -1,4 +1,4 @@
-import type { ConfigProblem, EtcdSpec } from "../../../../config";
+import type { CodedProblem, EtcdSpec } from "../../../../config";
 import { finalStage, hostFlags, layoutOf, trustRevision } from "../../../../manifests";
 import type { Takeover } from "../../../ports";
 import { problemsOf } from "./problems";
@@ -20,14 +20,15 @@ export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
     ...members.flatMap(problemsOf),
   ];
   // Settings that all members share are reported once.
-  const isSame = (one: ConfigProblem, other: ConfigProblem) => one.path === other.path && one.fix === other.fix;
+  const isSame = (one: CodedProblem, other: CodedProblem) => one.path === other.path && one.fix === other.fix;
   const distinct = problems.filter((problem, i) => problems.findIndex((each) => isSame(each, problem)) === i);
   return { problems: distinct, notes: [...keptNotes(spec, members), ...flagNotes(spec, members)] };
 }
 
-function notRunning({ hosts }: EtcdSpec, ordinal: number): ConfigProblem {
+function notRunning({ hosts }: EtcdSpec, ordinal: number): CodedProblem {
   const { service, members } = hosts!;
   return {
+    code: "ETCD_HOST_MISMATCH",
     path: "etcd:adopt",
     value: true,
     rule: `${members[ordinal]!.name} runs no etcd as the service ${service}`,

@@ -1,0 +1,19 @@
+import { ConfigError, describeProblem, withCode } from "../../config";
+import { codeOf, Refusal } from "../../rollout";
+
+/** The message of an error with its code and its section of the runbook. Each problem of a refusal has its own. */
+export function failureText(error: unknown): string {
+  if (error instanceof ConfigError) return error.message;
+  if (!(error instanceof Refusal))
+    return withCode(codeOf(error), (error as Error | undefined)?.message ?? String(error));
+  const texts = error.problems.map(describeProblem);
+  const addedLater = error.message.slice(texts.join("\n").length);
+  return error.problems.map(({ code }, i) => (code ? withCode(code, texts[i]!) : texts[i])).join("\n") + addedLater;
+}
+
+/** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
+export function failWithCode(cause: Error): never {
+  const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
+  // A new error, because several resources can fail with the same one.
+  throw Object.assign(new Error(failureText(cause), { cause }), { stack: isForeseen ? "" : cause.stack });
+}

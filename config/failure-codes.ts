@@ -75,6 +75,10 @@ export function codedProblem(code: FailureCode | null, ...details: Parameters<ty
   return { code, ...problem(...details) };
 }
 
+export function withoutCode(found: ConfigProblem): CodedProblem {
+  return { ...found, code: null };
+}
+
 /** A failure as the user sees it. */
 export function withCode(code: FailureCode, message: string): string {
   const [page] = Object.entries<readonly FailureCode[]>(RUNBOOKS).find(([, codes]) => codes.includes(code))!;

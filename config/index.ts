@@ -17,7 +17,7 @@ export {
   restartingKeys,
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
-export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode } from "./failure-codes";
+export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
 export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema, KUBERNETES_TYPE } from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";

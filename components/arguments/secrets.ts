@@ -13,7 +13,7 @@ export async function secretProblems(
 ): Promise<string[]> {
   const secret = await Promise.all(values.map(([, value]) => pulumi.isSecret(pulumi.output(value))));
   const paths = values.flatMap(([path], index) => (secret[index] ? [path] : []));
-  return paths.map((path) => `etcd:${path} = [secret]: ${rule}. If the value is no secret, pass pulumi.unsecret(...)`);
+  return paths.map((path) => `etcd:${path} = [secret]: ${rule}. If the value is not secret, pass pulumi.unsecret(...)`);
 }
 
 /** Throws `RunError` if there are problems: the program fails without a stack trace. */

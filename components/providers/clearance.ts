@@ -1,4 +1,4 @@
-import { CodedError } from "../../config";
+import { CodedError, withCode } from "../../config";
 import { OWNER } from "../../manifests";
 import { type LiveWorkload, otherOwners, type WorkloadPlace } from "../../rollout";
 import { same } from "../state/same";
@@ -36,7 +36,7 @@ export async function checkRoute(olds: Inputs, news: Inputs, existsHere: () => P
   if (!before || !replacesObjects(before, route)) return { route };
   const isRenamed = olds.route !== undefined && before.provider?.urn !== route.provider?.urn;
   if (!isRenamed && passed.has(JSON.stringify(route))) return { route };
-  if (!news.dryRun && !isRenamed) return { route, stop: STOPPED };
+  if (!news.dryRun && !isRenamed) return { route, stop: withCode("ETCD_PROVIDER_CHANGED", STOPPED) };
   // Later checks tell a wrong context from a cluster that is created anew.
   if (news.dryRun && !(await existsHere())) return { route };
   throw new CodedError("ETCD_PROVIDER_CHANGED", reroutedText(route));

@@ -14,6 +14,7 @@ import {
 import { renamedText } from "../state/renamed";
 import { type CommonInputs, ifKnown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
+import { failureText } from "./failure-text";
 import type { ProviderPorts } from "./ports";
 
 interface IdentityInputs extends CommonInputs, Clearance {
@@ -74,7 +75,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
       throw error;
     });
-    if (step instanceof ForeignOwner) return { stop: step.message, otherOwner: step.owner };
+    if (step instanceof ForeignOwner) return { stop: failureText(step), otherOwner: step.owner };
     if (step !== undefined && dryRun) ports.report.plan([step]);
     const adopts = step !== undefined;
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);

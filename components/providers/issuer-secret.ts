@@ -1,4 +1,4 @@
-import { CodedError, changedCaProblems, type IssuerSpec } from "../../config";
+import { CodedError, changedCaProblems, type IssuerSpec, withoutCode } from "../../config";
 import { renderIssuer } from "../../manifests";
 import { deletedObjects, foreignIssuerProblems, ownIssuerProblems, Refusal, releaseIssuedSecret } from "../../rollout";
 import { renamedText } from "../state/renamed";
@@ -40,7 +40,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       isNew && stack !== undefined ? foreignIssuerProblems(ports, issuer, stack) : [],
     ]);
     const problems = [
-      ...(olds.issuer ? changedCaProblems(olds.issuer, issuer, path) : []),
+      ...(olds.issuer ? changedCaProblems(olds.issuer, issuer, path).map(withoutCode) : []),
       ...found.filter(({ missing }) => !(missing && awaits && dryRun)),
       ...foreign,
     ];

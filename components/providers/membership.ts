@@ -99,7 +99,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
           "protect",
           true,
           "the migration is protected",
-          "To give it up, set this to false",
+          "To abort it, set this to false",
         ),
       ]);
     await leaveMigration(ports, spec, holder);

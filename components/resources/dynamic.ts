@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { EtcdSpec, HostsAccess, IssuerSpec, Liveness, PemLeaf } from "../../config";
+import { type EtcdSpec, type HostsAccess, type IssuerSpec, type Liveness, type PemLeaf, withCode } from "../../config";
 import { ownerText } from "../../manifests";
 import type { ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member } from "../state/outputs";
@@ -51,7 +51,7 @@ export class Identity extends Gatekeeper {
   protected override async explain(stop: string): Promise<string> {
     const owner = await ifPresent(this.output<string>("otherOwner"));
     const knownAs = owner && (await findOwner(owner));
-    return knownAs ? renamedText(knownAs, (await ifPresent(this.urn))!) : stop;
+    return knownAs ? withCode("ETCD_NAME_IN_USE", renamedText(knownAs, (await ifPresent(this.urn))!)) : stop;
   }
 
   /** Whether another tool has owned fields of the workload. */

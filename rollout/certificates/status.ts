@@ -66,7 +66,9 @@ export function throwIfFailed(
   // The condition quotes the issuer already. Nobody retries a probe.
   const why = probeOf ? refusalOf(condition(object, "Issuing")!) : notIssued(object)!;
   const ref = probeOf?.issuerRef;
-  const trial = ref ? `${ref.kind} ${ref.name} did not sign a trial of etcd:${leafPath(probeOf.alias)}: ` : "";
+  const trial = ref
+    ? `${ref.kind} ${ref.name} did not sign a test certificate for etcd:${leafPath(probeOf.alias)}: `
+    : "";
   throw new FatalError(
     "ETCD_CERTIFICATE_NOT_ISSUED",
     `${trial}Certificate ${namespace}/${name} ${why}. If the issuer restricts names, ${namesAdvice(spec)}`,

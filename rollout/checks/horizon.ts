@@ -88,7 +88,7 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
     (leaves.find(({ alias }) => alias === leaf.alias)?.renewal?.everyMs ?? Number.POSITIVE_INFINITY) / 3,
   );
   const { at, from } = horizon;
-  const holds = `trust of the running members holds ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
+  const holds = `the members' certificates stay trusted ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
   if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
   if (horizon.cause === "caEnds" && leaf.intermediate) {
     const { subject, fix } = leaf.intermediate;

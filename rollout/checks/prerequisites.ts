@@ -125,12 +125,12 @@ async function checkWorkloadKind({ ports, spec }: KubeCluster): Promise<CodedPro
 
 async function checkMonitoring({ ports, spec }: KubeCluster): Promise<CodedProblem[]> {
   const kinds = { podMonitor: POD_MONITOR, rules: PROMETHEUS_RULE } as const;
-  const problems = (["podMonitor", "rules"] as const).map(async (key) => {
+  const problems = (["podMonitor", "rules"] as const).map(async (key): Promise<CodedProblem[]> => {
     const { apiVersion, kind } = kinds[key];
     if (!spec.monitoring?.[key] || (await ports.kube.serves(apiVersion, kind))) return [];
     const rule = `the cluster does not serve ${apiVersion} ${kind}: its CustomResourceDefinition is not installed`;
     const fix = "Install the Prometheus Operator, or leave the key out";
-    return [{ code: "ETCD_PREREQUISITE_MISSING", path: `etcd:monitoring.${key}`, rule, fix, missing: true as const }];
+    return [{ code: "ETCD_PREREQUISITE_MISSING", path: `etcd:monitoring.${key}`, rule, fix, missing: true }];
   });
   return (await Promise.all(problems)).flat();
 }

@@ -69,7 +69,7 @@ export function missingRightsProblem(namespace: string, missing: Right[]): Coded
     path: "etcd:namespace",
     value: namespace,
     rule: `the user of the kubeconfig context may not ${describe(missing)}`,
-    fix: `Grant these rights as in ${MANIFEST} of pulumi-etcd, or use another context`,
+    fix: `Grant these permissions as in ${MANIFEST} of pulumi-etcd, or use another context`,
   };
 }
 

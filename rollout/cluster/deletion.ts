@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import type { CodedProblem, EtcdSpec } from "../../config";
 import type { LiveWorkload } from "../ports";
 import type { Cluster } from "./cluster";
 import { Refusal } from "./refusal";
@@ -35,7 +35,7 @@ export async function readWorkload(cluster: Cluster): Promise<LiveWorkload | und
   }
 }
 
-function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload) {
+function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProblem {
   return {
     code: "ETCD_DELETION_BLOCKED",
     path: "etcd:name",

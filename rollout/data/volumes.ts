@@ -188,7 +188,7 @@ function lostMajority(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined
     path: "etcd:replicas",
     value: replicas,
     rule: `of the ${replicas} volumes of an earlier cluster only ${claims.length} ${claims.length === 1 ? "exists" : "exist"} (${named(spec, claims)}): the members without data would be a majority, and do not start`,
-    fix: "Restore the missing PersistentVolumeClaims. If they are lost for good, docs/recovery.md (A new cluster finds old volumes) starts the cluster from the remaining data",
+    fix: "Restore the missing PersistentVolumeClaims. If they are lost for good, docs/recovery.md (Most of the volumes are lost) starts the cluster from the remaining data",
   };
 }
 

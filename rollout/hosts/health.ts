@@ -96,6 +96,6 @@ export async function splitProblems(cluster: Cluster, facts: HostFacts[]): Promi
   });
   const rule = `the members belong to different clusters: ${(await Promise.all(parts)).join(", ")}`;
   return [
-    codedProblem("ETCD_TWO_CLUSTERS", "hosts", undefined, rule, `Stop the clients, and follow ${GUIDE} (Two clusters)`),
+    codedProblem("ETCD_TWO_CLUSTERS", "hosts", undefined, rule, "Stop the clients, and decide which cluster to keep"),
   ];
 }

@@ -69,13 +69,13 @@ function memberProblems(members: Member[], running: Map<string, string | undefin
   const alone = [...running].filter(([, id]) => id !== undefined && !members.some((member) => member.id === id));
   return [
     ...outside.map(({ id, name, peerUrls }) => ({
-      code: "ETCD_HOST_MISMATCH",
+      code: "ETCD_HOST_MISMATCH" as const,
       path: "etcd:hosts",
       rule: `the cluster also has the member ${name || id} (${peerUrls.join(", ")}), which runs on none of these hosts`,
       fix: "Add its host, or remove the member with etcdctl member remove",
     })),
     ...alone.map(([name]) => ({
-      code: "ETCD_HOST_MISMATCH",
+      code: "ETCD_HOST_MISMATCH" as const,
       path: `etcd:hosts[${name}]`,
       rule: "its etcd belongs to another cluster than the other hosts",
       fix: "Leave the host out",

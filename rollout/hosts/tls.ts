@@ -123,7 +123,7 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
   }
   return spec.tls.certificates
     .filter(({ alias, secretName }) => alias === secretName)
-    .flatMap((asked) => {
+    .flatMap((asked): CodedProblem[] => {
       const path = `certificates.${asked.alias}`;
       const leaf = leaves[asked.alias];
       if (!leaf)
@@ -133,7 +133,7 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
       const fix =
         "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
       const found = rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
-      return found ? [{ path, ...found }] : [];
+      return found ? [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, ...found }] : [];
     });
 }
 

@@ -125,8 +125,7 @@ class RepairWalker {
 
   private async demandVolume({ ordinal }: LivePod): Promise<void> {
     const [sign] = await claimSign(this.cluster, ordinal);
-    if (sign)
-      throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}. See docs/recovery.md`);
+    if (sign) throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}`);
   }
 
   /**
@@ -161,7 +160,7 @@ class RepairWalker {
     if (before === undefined || before === id) return;
     throw new FatalError(
       "ETCD_DATA_LOST",
-      `${name} came back as the member ${id} instead of ${before}: its data is gone. No further member is restarted; see docs/recovery.md`,
+      `${name} came back as the member ${id} instead of ${before}: its data is gone. No further member is restarted`,
     );
   }
 }

@@ -30,8 +30,8 @@ export async function repairProblems(observation: Observation): Promise<CodedPro
       code: "ETCD_TRUST_BROKEN",
       path: "etcd:name",
       value: spec.name,
-      rule: `members do not trust each other's certificates, but are not restarted with a wider trust bundle, because there is another problem: ${signs.join("; ")}`,
-      fix: "Fix that first (docs/recovery.md), then run the update again",
+      rule: `members do not trust each other's certificates, but are not restarted with the missing CAs, because there is another problem: ${signs.join("; ")}`,
+      fix: "Fix that first, then run the update again",
     },
   ];
 }

@@ -10,7 +10,7 @@ export async function readLedger(cluster: Cluster, workload: LiveWorkload | unde
 
 /** Writes only if something changes: a cluster that never had a request has no ledger. */
 export function changeLedger(cluster: Cluster, change: (ledger: Ledger) => Ledger): Promise<Ledger> {
-  return cluster.retry("the ledger to be written", async () => {
+  return cluster.retry("the record of one-time requests to be written", async () => {
     const stored = await load(cluster);
     const changed = change(withAnnotations(stored, cluster.spec, await cluster.workload()));
     if (JSON.stringify(changed) !== JSON.stringify(stored))
@@ -26,7 +26,7 @@ async function load({ platform, spec }: Cluster): Promise<Ledger> {
     const ledger = JSON.parse(text) as Ledger;
     return { ...ledger, entries: [...ledger.entries] };
   } catch (error) {
-    const rule = `the ledger in ${place} cannot be read (${(error as Error).message})`;
+    const rule = `the record of one-time requests in ${place} cannot be read (${(error as Error).message})`;
     const fix = "Undo the edit. If you delete it instead, a reverted commit can repeat an earlier request";
     throw new Refusal([codedProblem("ETCD_STATE_UNREADABLE", "name", spec.name, rule, fix)]);
   }

@@ -37,7 +37,7 @@ export async function checkGivenSecrets(cluster: KubeCluster): Promise<CodedProb
       const wrong = isOurs(secret, spec) ? OURS : wrongWith(secret, alias, spec, trusted, cluster.ports.clock.now());
       if (!wrong) return [];
       const label = `Secret ${spec.namespace}/${secretName}`;
-      const problem = {
+      const problem: CodedProblem = {
         code: "ETCD_CERTIFICATE_UNUSABLE",
         path: `etcd:tls.secrets.${alias}`,
         value: secretName,
@@ -79,17 +79,19 @@ function wrongWith(
   if ("rule" in files) return [files.rule, files.fix];
   const { material } = files;
   const leaf = certificatesOf(material.certificate)[0]!;
-  if (Date.parse(leaf.validTo) < now) return [`holds a certificate that expired on ${leaf.validTo}`, "Renew it first"];
+  if (Date.parse(leaf.validTo) < now)
+    return [`contains a certificate that expired on ${leaf.validTo}`, "Renew it first"];
   if (Date.parse(leaf.validFrom) > now)
-    return [`holds a certificate that is not valid before ${leaf.validFrom}`, "Wait until then, or issue another"];
+    return [`contains a certificate that is not valid before ${leaf.validFrom}`, "Wait until then, or issue another"];
   const lacks = lackingNames(leaf, alias, spec);
   if (lacks.length > 0)
-    return [`holds a certificate that does not name ${lacks.join(", ")}`, "Issue it with these DNS names"];
+    return [`contains a certificate that does not name ${lacks.join(", ")}`, "Issue it with these DNS names"];
   const copy = certificateOf(spec.tls, alias);
   const unservable = copy && unservableKey(spec, copy, material.certificate);
-  if (unservable) return [`holds a certificate that ${unservable}`, "Issue it with such a key, or choose other suites"];
+  if (unservable)
+    return [`contains a certificate that ${unservable}`, "Issue it with such a key, or choose other suites"];
   const refused = copy && unadmitted(spec, copy, material.certificate);
-  if (refused) return [`holds a certificate that ${refused.rule}`, refused.fix];
+  if (refused) return [`contains a certificate that ${refused.rule}`, refused.fix];
   const purposes = copy ? purposesIn(spec, copy) : purposesOf(alias);
   return lackingUsage(leaf, alias) ?? untrusted(files, trusted, now, purposes);
 }
@@ -121,7 +123,7 @@ function lackingUsage(leaf: X509Certificate, alias: Alias): Wrong | undefined {
   if (lacking.length === 0) return undefined;
   const words = lacking.map((usage) => names[usage]).join(" and ");
   return [
-    `holds a certificate without the extended key usage ${words}`,
+    `contains a certificate without the extended key usage ${words}`,
     "Issue it with both server auth and client auth",
   ];
 }
@@ -137,12 +139,12 @@ function untrusted(
   if (fault.unknown && caFault) return [caFault.rule, caFault.fix];
   if (fault.unknown) {
     return [
-      `holds a certificate that chains neither to its own ca.crt nor to etcd:tls.trustedCAs: ${fault.why}`,
+      `contains a certificate that chains neither to its own ca.crt nor to etcd:tls.trustedCAs: ${fault.why}`,
       "Write the CA that signed it into ca.crt, or add that CA to etcd:tls.trustedCAs",
     ];
   }
   return [
-    `holds a certificate whose chain etcd refuses: ${fault.why}`,
+    `contains a certificate whose chain etcd refuses: ${fault.why}`,
     "Reissue that certificate as RFC 5280 requires, and write it into tls.crt (intermediates) or ca.crt (the CA)",
   ];
 }

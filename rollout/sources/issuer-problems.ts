@@ -39,7 +39,14 @@ async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Pr
   if (!issuer) return [await missingIssuer(cluster, path, ref, label)];
   const rule = unusable(issuer, label, (spec.tls?.trustedCAs ?? []).length > 0);
   if (!rule) return [];
-  return [{ path: `${path}.name`, value: ref.name, ...rule }];
+  return [
+    {
+      code: rule.missing ? "ETCD_CERTIFICATE_NOT_ISSUED" : "ETCD_CERTIFICATE_UNUSABLE",
+      path: `${path}.name`,
+      value: ref.name,
+      ...rule,
+    },
+  ];
 }
 
 async function missingIssuer(

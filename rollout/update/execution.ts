@@ -56,7 +56,7 @@ export class Execution implements Running {
     const others = Object.entries(this.review.due).filter(([kind]) => !kinds.includes(kind as RequestKind));
     // An election must not cost the user a request.
     await lastingProblem(this.cluster.ports.clock, async () => {
-      this.review = await this.cluster.retry("the ledger to be read", review);
+      this.review = await this.cluster.retry("the record of one-time requests to be read", review);
       if (!this.review.ends) return undefined;
       this.forget();
       return this.review;

@@ -1,4 +1,4 @@
-import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind } from "../../config";
+import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind, withoutCode } from "../../config";
 import type { Update } from "../action";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
@@ -76,8 +76,7 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
 
 /** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
 export function demandSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
-  if (earlier)
-    refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)).map((each) => ({ ...each, code: null })));
+  if (earlier) refuse(fixedProblems(earlier.spec, spec, diffSpecs(earlier.spec, spec)).map(withoutCode));
 }
 
 /**

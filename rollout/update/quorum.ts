@@ -9,5 +9,5 @@ export async function warnWithoutQuorum(observation: KubeObservation): Promise<v
   if (!workload?.replicas || members || blamed || 2 * ready > spec.replicas) return;
   const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
   const causes = await Promise.all(OPERATIONS.map(({ whyNoQuorum }) => whyNoQuorum?.(observation)));
-  ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || "See docs/recovery.md"}`);
+  ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || "See docs/recovery.md#etcd_no_answer"}`);
 }

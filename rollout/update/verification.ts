@@ -61,7 +61,7 @@ function isChangedAfterWalk({ annotations }: LivePod, { templateAnnotations }: L
 function outdated(pod: LivePod, workload: LiveWorkload): string {
   const what = `${pod.name}: was created from another template than the workload has now`;
   if (!isChangedAfterWalk(pod, workload)) return `${what}; run the update again`;
-  return `${what}; this one was changed after the walk, by a transform or a policy of the program, or by hand. Exclude the workload from transforms and policies (the config has keys for its flags, variables, resources and image), and run the update again`;
+  return `${what}; this one was changed after the rolling restart, by a transform or a policy of the program, or by hand. Exclude the workload from transforms and policies (the config has keys for its flags, variables, resources and image), and run the update again`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import {
   type AuthSpec,
+  type CodedProblem,
   type EtcdSpec,
   type PermissionSpec,
   qualifiedName,
@@ -111,12 +112,12 @@ export function droppedUsers(before: AuthSpec | undefined, now: AuthSpec | undef
   return names ? (before?.users ?? []).map(({ name }) => name).filter((name) => !names.includes(name)) : [];
 }
 
-function otherRoot({ secretName: value }: AuthSpec, name: string) {
+function otherRoot({ secretName: value }: AuthSpec, name: string): CodedProblem {
   return {
     code: "ETCD_AUTH_FAILED",
     path: "etcd:auth.secretName",
     value,
-    rule: `must have the user ${ROOT} to turn authentication on, which etcd demands, and has ${name}`,
+    rule: `must have the user ${ROOT} to turn authentication on, which etcd requires, and has ${name}`,
     fix: `Write ${ROOT} as its username`,
   };
 }

@@ -164,7 +164,7 @@ function snapshot(cluster: Cluster): ReasonOf {
 
 async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<string | undefined> {
   const other = live.members.find(({ server }) => minorOf(server) !== to);
-  if (other) return `${other.name} runs ${other.server}: if that is what the image holds, etcd:version is wrong`;
+  if (other) return `${other.name} runs ${other.server}: if that is what the image contains, etcd:version is wrong`;
   const enabled = downgradeOf(live);
   if (enabled !== undefined && enabled !== to) return setDowngrade(cluster, undefined);
   if (enabled !== undefined) return "the downgrade has not ended yet";

@@ -163,7 +163,15 @@ export function versionProblems({ version }: EtcdSpec, live: LiveVersions): Code
   for (const { name, server } of live.members) {
     const problem = jumpProblem(server, version);
     if (problem)
-      return [{ path: "etcd:version", value: version, ...problem, rule: `${problem.rule}; ${name} runs ${server}` }];
+      return [
+        {
+          code: "ETCD_VERSION_MISMATCH",
+          path: "etcd:version",
+          value: version,
+          ...problem,
+          rule: `${problem.rule}; ${name} runs ${server}`,
+        },
+      ];
   }
   const target = minorOf(version);
   const cluster = live.members.length > 0 ? expectedRelease(live, target) : target;

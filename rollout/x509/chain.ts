@@ -141,7 +141,7 @@ function notAsParent(
   const child = chain.at(-1)!;
   // An anchor of X.509 version 1 cannot have this extension, but Go trusts it.
   if (basicConstraints ? !basicConstraints.ca : version === 3 || !isAnchor)
-    return invalid(parent, "signs certificates, but is no CA (BasicConstraints CA:TRUE is missing)");
+    return invalid(parent, "signs certificates, but is not a CA (BasicConstraints CA:TRUE is missing)");
   if (keyUsage && keyUsage.length > 0 && !keyUsage.includes("keyCertSign"))
     return invalid(parent, "signs certificates, which its KeyUsage does not allow (keyCertSign is missing)");
   if (WEAK.includes(readProfile(child).signedWith))

@@ -120,11 +120,17 @@ describe("check", () => {
   test("returns a failure without a property for each problem, and unchanged inputs", async () => {
     const problem = (path: string) => ({ path, value: 0, rule: "must hold", fix: "Fix it" });
     const { inputs, failures } = await checking(async () => {
-      throw new Refusal([problem("etcd:replicas"), problem("etcd:name")]);
+      throw new Refusal([
+        { ...problem("etcd:replicas"), code: "ETCD_NO_ANSWER" },
+        { ...problem("etcd:name"), code: null },
+      ]);
     });
     expect(fromWire(inputs)).toEqual(common);
     expect(failures).toEqual([
-      { property: "", reason: "etcd:replicas = 0: must hold. Fix it" },
+      {
+        property: "",
+        reason: "ETCD_NO_ANSWER: etcd:replicas = 0: must hold. Fix it (see docs/recovery.md#etcd_no_answer)",
+      },
       { property: "", reason: "etcd:name = 0: must hold. Fix it" },
     ]);
   });

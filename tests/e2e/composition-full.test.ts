@@ -126,7 +126,7 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       const { code, stdout } = await project.with({ TEAM: "pets" }).try("up", "--yes");
       expect(code).not.toBe(0);
       expect(stdout).toContain(
-        "this one was changed after the walk, by a transform or a policy of the program, or by hand",
+        "this one was changed after the rolling restart, by a transform or a policy of the program, or by hand",
       );
       expect(await kube().identities(base)).toEqual(pods);
     },

@@ -42,7 +42,7 @@ describeOnCluster("a cluster with mTLS of a ClusterIssuer, users and backups, fr
       // The CA, the three leaves, and that of the application.
       expect(outputs.trust).toHaveLength(5);
       const { stdout } = await stack.preview();
-      expect(stdout).toContain(`trust of the running members holds until ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
+      expect(stdout).toContain(`the members' certificates stay trusted until ${outputs.trustHoldsUntil.slice(0, 16)}Z`);
       // The CA is renewed as often as the leaves, with a new key each time.
       expect(stdout).toContain("There is not enough time for an update between the two");
       expect((await stack.refresh()).stdout).not.toMatch(/dynamic\/etcd:\w+.* updated?\b/);

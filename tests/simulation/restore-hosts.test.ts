@@ -132,7 +132,7 @@ describe("a trial on a host", () => {
 
   test("that ends without a word, as in a power cut, is not blamed on the data", async () => {
     const message = await restoring("trialExit", () => ({ code: "128" }));
-    expect(message).toContain("the trial restore has failed: it was killed, or could not start (exit code 128). No");
+    expect(message).toContain("the test restore has failed: it was killed, or could not start (exit code 128). No");
   });
 
   test("whose etcd never answers is given up", async () => {

@@ -91,18 +91,19 @@ export class Deployment {
    * Pulumi gets only the text of a refusal, which begins with a path of the config. After the preview, a check that fails
    * is no refusal any more, but an update that stops half-way.
    */
-  private failed(message: string): Error {
+  private failed(printed: string): Error {
+    const message = printed.replace(/^ETCD_\w+: | \(see \S+#etcd_\w+\)$/gm, "");
     return this.dryRun && message.startsWith("etcd:")
-      ? Object.assign(new Refusal([]), { message })
-      : new Error(message);
+      ? Object.assign(new Refusal([]), { message, printed })
+      : Object.assign(new Error(message), { printed });
   }
 
   private async apply(key: string, kind: Kind, inputs: object, old: Recorded | undefined, replaced = false) {
     const provider = this.providers[kind];
     const { id, outs } =
       old && !replaced
-        ? { id: old.id, ...(await provider.update(old.id, old.outputs, inputs)) }
-        : await provider.create(inputs);
+        ? { id: old.id, ...(await provider.update(old.id, old.outputs, inputs).catch(unwrap)) }
+        : await provider.create(inputs).catch(unwrap);
     if (old && replaced) this.state.replaced.add(old);
     this.state.record(key, { kind, id, inputs, outputs: outs });
     return fromWire(outs);
@@ -111,7 +112,7 @@ export class Deployment {
   /** `pulumi refresh`: the state gets what the providers read. */
   async refresh(): Promise<void> {
     for (const [key, old] of [...this.state.resources]) {
-      const { id, props } = await this.providers[old.kind].read(old.id, old.outputs);
+      const { id, props } = await this.providers[old.kind].read(old.id, old.outputs).catch(unwrap);
       const isChanged = !id || (await this.providers[old.kind].diff(id, props, old.inputs)).changes;
       if (isChanged) this.changed.set(old.kind, fromWire(props));
       if (id) this.state.record(key, { ...old, id, outputs: props });
@@ -123,15 +124,20 @@ export class Deployment {
   async deleteOthers(): Promise<void> {
     const { resources, replaced } = this.state;
     for (const old of replaced) {
-      await this.providers[old.kind].delete(old.id, old.outputs);
+      await this.providers[old.kind].delete(old.id, old.outputs).catch(unwrap);
       replaced.delete(old);
     }
     for (const [key, { kind, id, outputs }] of [...resources].reverse()) {
       if (this.declared.has(key)) continue;
-      await this.providers[kind].delete(id, outputs);
+      await this.providers[kind].delete(id, outputs).catch(unwrap);
       resources.delete(key);
     }
   }
+}
+
+/** Throws the engine's own error, whose class the scenarios need. */
+function unwrap({ cause, message }: Error): never {
+  throw Object.assign(cause as Error, { printed: message });
 }
 
 /** The inputs of a resource that has changes. Its other outputs are not known in a preview. */

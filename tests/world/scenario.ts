@@ -19,6 +19,7 @@ import {
 } from "../../manifests";
 import { DeadlineError, type Ports, Refusal } from "../../rollout";
 import { certificatesOf } from "../../rollout/x509/certificate";
+import { checkCode } from "./failures";
 import { EngineKilled, type Fault, Faults } from "./faults";
 import { isGiven, provideSecrets } from "./given";
 import { givenCa } from "./habits";
@@ -102,6 +103,7 @@ export class Scenario {
     try {
       return await this.faults.run((ports) => up(ports, spec, this.state));
     } catch (error) {
+      checkCode(error, this.invariants);
       const evicted = this.invariants.evictions.length !== evictions;
       // What somebody does during an update can only be refused after its first steps.
       const { people } = this.world;

@@ -21,7 +21,7 @@ const CODES: Record<HostReason, FailureCode> = {
   Unreachable: "ETCD_HOST_UNREACHABLE",
   HostKey: "ETCD_HOST_SSH_REFUSED",
   Authentication: "ETCD_HOST_SSH_REFUSED",
-  Forwarding: "ETCD_HOST_SSH_REFUSED",
+  Forwarding: "ETCD_HOST_COMMAND_FAILED",
   Command: "ETCD_HOST_COMMAND_FAILED",
   Conflict: "ETCD_UPDATE_LOCKED",
 };

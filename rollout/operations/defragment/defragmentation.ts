@@ -169,7 +169,7 @@ export class Defragmentation {
     if (full) {
       throw new FatalError(
         "ETCD_DATABASE_FULL",
-        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise the quota (docs/recovery.md)`,
+        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise the quota`,
       );
     }
     await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));

@@ -294,7 +294,7 @@ function forgotten(statefulSet: string, old: OldMember[]): CodedProblem {
     code: "ETCD_MIGRATION_BLOCKED",
     path: "etcd:migrate",
     rule: `is absent, but the members of StatefulSet ${statefulSet} are still in the cluster: ${names.join(", ")}`,
-    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To give the migration up, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
+    fix: `Set etcd:migrate.statefulSet to ${statefulSet} again. To abort the migration, run pulumi destroy (docs/migrate.md). To complete it, set etcd:migrate.removeOld to true, and leave etcd:migrate out after that update`,
   };
 }
 

@@ -147,7 +147,7 @@ export async function volumeProblem(
       observation,
       replacement,
       rule,
-      "Grant this right as in stacks/rbac.yaml of pulumi-etcd",
+      "Grant this permission as in stacks/rbac.yaml of pulumi-etcd",
     );
   }
   const taken = proof && !readReplacement(workload!).replacing?.proof && (await probeNamesake(observation));

@@ -16,7 +16,7 @@ function caseOf({ request: { value }, observation, spec, review }: Asking): Case
   if (restores(review, observation)) return declined("this update restores the data of all members");
   // Members are added after a replacement, which would wait for this one's pod for ever.
   if (!spec.hosts && namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
-    return declined(`${withoutToken(value)} is no member yet`);
+    return declined(`${withoutToken(value)} is not a member yet`);
   return replacementCase(observation, spec, value);
 }
 

@@ -39,7 +39,7 @@ export class VolumeProbe {
       readSupply(cluster, workload, storage),
     );
     if (isStatic) await this.demandSpare(ordinal, className);
-    if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
+    if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
     if (!isStatic) await this.createClaim();
     await this.runPod(!isStatic, false).catch((error: Error) => {
       if (!(error instanceof HeldUp) || error.objection.rule !== "minimum") throw error;
@@ -97,7 +97,7 @@ export class VolumeProbe {
 /** Waits until Job and claim are gone: they count against the quota that the member needs. */
 export async function removeProbe(cluster: KubeCluster): Promise<void> {
   const name = volumeProbeName(cluster.spec);
-  if (!(await cluster.retry("the user's rights", () => mayProbe(cluster)))) return;
+  if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
   await removeJob(cluster, name);
   await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
     if (!(await cluster.get("v1", CLAIM, name))) return { done: undefined };
@@ -116,5 +116,5 @@ export function mayProbe(cluster: KubeCluster): Promise<boolean> {
 }
 
 function unproven(lacks: string): string {
-  return `a member gives up its volume without proof that it gets a new one: the user of the kubeconfig context may not ${lacks}. Grant that as in stacks/rbac.yaml of pulumi-etcd`;
+  return `a member's volume is deleted without a check that it can get a new one: the user of the kubeconfig context may not ${lacks}. Grant that as in stacks/rbac.yaml of pulumi-etcd`;
 }

@@ -48,7 +48,7 @@ export async function startHostTrial(cluster: HostsCluster, { from, into = SCRAT
   const { host, ...source } = await cluster.retry("the data to be found", () => placeOf(cluster, from));
   const client = await trialClient(cluster);
   const restoring = ports.snapshots.startTrial({ host, ...source, into, clientCa: client.ca });
-  const rejection = await untilAnswered(cluster, restoring, "the trial restore");
+  const rejection = await untilAnswered(cluster, restoring, "the test restore");
   if (rejection) throw errorOf({ container: "restore", ...rejection }, spec);
   const look = async (): Promise<{ done: Trial } | string> => {
     // This also renews the Lease.
@@ -57,6 +57,6 @@ export async function startHostTrial(cluster: HostsCluster, { from, into = SCRAT
     const trial = await meetTrial(cluster, ports.snapshots.trialPod(host), client).catch(tolerate("no-answer"));
     return trial ? { done: { ...trial, host } } : NOT_STARTED;
   };
-  const work = async () => ({ doing: "the trial restore reads its database", longestMs: timeFor(mostData(spec)) });
-  return cluster.wait("ETCD_RESTORE_FAILED", "the trial restore", look, { work });
+  const work = async () => ({ doing: "the test restore reads its database", longestMs: timeFor(mostData(spec)) });
+  return cluster.wait("ETCD_RESTORE_FAILED", "the test restore", look, { work });
 }

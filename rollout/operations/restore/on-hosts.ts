@@ -58,7 +58,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
   sourceOf: async (_, { claim }) => ({ claim }),
 
   givingUp: ({ spec: { hosts } }, { name }) =>
-    `If its data is lost for good, give it up (on ${name}: systemctl stop ${hosts!.service}; mv ${hosts!.dataDir}/member ${hosts!.dataDir}/member.left.damaged)`,
+    `If its data is lost for good, discard it (on ${name}: systemctl stop ${hosts!.service}; mv ${hosts!.dataDir}/member ${hosts!.dataDir}/member.left.damaged)`,
 
   startTrial: startHostTrial,
   endTrial: (cluster) => endTrials(cluster, [SCRATCH]),
@@ -118,5 +118,7 @@ function namesOf({ spec }: HostsCluster): string[] {
 }
 
 function endTrials(cluster: HostsCluster, copies: string[]): Promise<void> {
-  return cluster.retry("the trial to end", () => untilAnswered(cluster, cluster.ports.snapshots.endTrials(copies)));
+  return cluster.retry("the test restore to end", () =>
+    untilAnswered(cluster, cluster.ports.snapshots.endTrials(copies)),
+  );
 }

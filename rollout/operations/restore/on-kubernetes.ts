@@ -39,7 +39,7 @@ export const ON_KUBERNETES: Site<KubePorts> = {
   },
 
   givingUp: ({ spec: { namespace } }, { name, claim }) =>
-    `If its data is lost for good, give it up (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`,
+    `If its data is lost for good, discard it (kubectl -n ${namespace} delete pvc ${claim} --wait=false; kubectl -n ${namespace} delete pod ${name} --force)`,
 
   startTrial: startTrialJob,
   endTrial: (cluster) => removeJob(cluster, restoreJobName(cluster.spec)),

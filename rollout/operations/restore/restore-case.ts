@@ -43,7 +43,7 @@ async function snapshotObstacle(
   const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
   if (!stranger) return hasKubernetes(observation) ? volumesInTheWay(observation, spec, replaced) : undefined;
   return {
-    rule: `the voter ${stranger.name || stranger.id} is no ${pod} of this cluster, and would stay behind with the present data`,
+    rule: `the voter ${stranger.name || stranger.id} is not a ${pod} of this cluster, and would stay behind with the present data`,
     fix: "Remove it from the cluster first",
   };
 }

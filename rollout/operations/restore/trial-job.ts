@@ -17,9 +17,9 @@ export async function startTrialJob(cluster: KubeCluster, task: TrialTask): Prom
     const exit = lastExit(pods);
     if (exit) throw errorOf(exit, spec);
     const failure = job && failureOf(job);
-    if (failure !== undefined) throw new FatalError("ETCD_RESTORE_FAILED", `the trial restore has failed: ${failure}`);
+    if (failure !== undefined) throw new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${failure}`);
     const running = pods.find(isRunning);
     return running ? { done: await meetTrial(cluster, running.metadata.name, client) } : NOT_STARTED;
   };
-  return awaitJob(cluster, name, "the trial restore", look, mostData(spec));
+  return awaitJob(cluster, name, "the test restore", look, mostData(spec));
 }

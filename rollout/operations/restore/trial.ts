@@ -56,7 +56,7 @@ export function errorOf({ container, cause, reason }: Exit, { version, hosts, st
   if (container === "fetch")
     return new FatalError("ETCD_RESTORE_FAILED", `${reason}. Check the name and the place of the snapshot${room}`);
   if (cause === "no-space" || cause === "surroundings")
-    return new FatalError("ETCD_RESTORE_FAILED", `the trial restore has failed: ${reason}${room}`);
+    return new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${reason}${room}`);
   if (container === "etcd") {
     const advice = "Data of a newer minor release needs that release in etcd:version";
     return new UnusableData(`etcd ${version} does not start on this data (${reason}). ${advice}`);

@@ -109,7 +109,7 @@ describe("the note in a preview", () => {
     const note = horizonNote(rekeyed(130), NOW);
     expect(note?.urgent).toBe(false);
     expect(note?.text).toBe(
-      "trust of the running members holds until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)",
+      "the members' certificates stay trusted until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)",
     );
   });
 
@@ -133,7 +133,7 @@ describe("the note in a preview", () => {
 
   test("says that the CA is not known until it signs", () => {
     expect(horizonNote([leaf({ label: "ClusterIssuer vault" })], NOW)?.text).toMatch(
-      /^trust of the running members holds at least until 2026-03-02T00:00Z without an update: .* CA of ClusterIssuer vault is not known until it signs/,
+      /^the members' certificates stay trusted at least until 2026-03-02T00:00Z without an update: .* CA of ClusterIssuer vault is not known until it signs/,
     );
   });
 
@@ -159,7 +159,7 @@ describe("the note in a preview", () => {
   });
 
   test("is one short line if nothing is to be done for half a year", () => {
-    const text = "trust of the running members holds until 2032-07-28T00:00Z without an update";
+    const text = "the members' certificates stay trusted until 2032-07-28T00:00Z without an update";
     expect(horizonNote(rekeyed(2400), NOW)).toEqual({ text, urgent: false });
   });
 

@@ -90,6 +90,6 @@ describe.each([...Object.keys(OPERATIONS), "migration"])("directly after a %s", 
 test("a member that the update has yet to add is not replaced", async () => {
   const stack = await Stack.running();
   const { warnings } = await stack.succeed({ replicas: 4, replace: "db-3" });
-  expect(warnings.join()).toMatch(/db-3 is no member yet/);
+  expect(warnings.join()).toMatch(/db-3 is not a member yet/);
   await stack.verifyHealthy();
 });

@@ -57,7 +57,7 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
     "has an expired certificate",
     "client",
     () => holds(client, leaf({ notAfter: new Date("2021-01-01") })),
-    /holds a certificate that expired on Jan {2}1 00:00:00 2021 GMT\. Renew it first/,
+    /contains a certificate that expired on Jan {2}1 00:00:00 2021 GMT\. Renew it first/,
   ],
   [
     "has a certificate that is not valid yet",
@@ -168,7 +168,7 @@ test("a key that does not fit the chosen cipher suites of TLS 1.2 is refused", a
   const bound = tlsSpec(3, { tls: suites, extraArgs: { "tls-max-version": "TLS1.2" } });
   const found = await world().faults.run((ports) => checkGivenSecrets(new Cluster(ports, bound)));
   expect(found.map(({ path }) => path)).toEqual(["etcd:tls.secrets.server", "etcd:tls.secrets.peer"]);
-  expect(found[0]?.rule).toMatch(/holds a certificate that has a key of ECDSA, .* fit only RSA keys/);
+  expect(found[0]?.rule).toMatch(/contains a certificate that has a key of ECDSA, .* fit only RSA keys/);
   const free = tlsSpec(3, { tls: suites });
   expect(await world().faults.run((ports) => checkGivenSecrets(new Cluster(ports, free)))).toEqual([]);
 });

@@ -103,7 +103,9 @@ test("the verification immediately reports a template that was changed after the
   scenario.world.timeline.advance(10_000);
   const begun = scenario.world.now();
   await scenario.faults.run((ports) =>
-    expect(verifyMembership(new Cluster(ports, tls))).rejects.toThrow(/changed after the walk, by a transform/),
+    expect(verifyMembership(new Cluster(ports, tls))).rejects.toThrow(
+      /changed after the rolling restart, by a transform/,
+    ),
   );
   expect(scenario.world.now() - begun).toBeLessThan(5000);
 });

@@ -233,5 +233,5 @@ test("the error names the version if the image contains another one", async () =
     image: digest,
     rollout: { stepTimeout: "20s", restart: "1" },
   });
-  await expect(scenario.once(spec)).rejects.toThrow(/db-0 runs 3\.6\.17: if that is what the image holds/);
+  await expect(scenario.once(spec)).rejects.toThrow(/db-0 runs 3\.6\.17: if that is what the image contains/);
 });

@@ -8,6 +8,7 @@ import {
   type HostsRequest,
   previewHosts,
 } from "../../../rollout";
+import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
 import { authority, issue } from "../leaves";
@@ -103,6 +104,7 @@ export class HostsScenario {
         return asked;
       } catch (error) {
         if (!(error instanceof Error)) throw error;
+        checkCode(error, this.invariants);
         this.failures.push(error instanceof EngineKilled ? "killed" : `${error.name}: ${error.message}`);
         if (this.faults.killsAlone && !(error instanceof EngineKilled))
           this.invariants.fail(`an update failed although nothing went wrong: ${error.message}`);

@@ -15,7 +15,7 @@ test.each([
     const memberList = async (...args) => [...(await ports.etcd.memberList(...args)), stranger];
     return preview({ ...ports, etcd: override(ports.etcd, { memberList }) }, spec, scenario.state);
   });
-  expect(warnings.join()).toContain(`the voter ${shown} is no pod of this cluster`);
+  expect(warnings.join()).toContain(`the voter ${shown} is not a pod of this cluster`);
 });
 
 test("a recovery stops if its member gets writes while its copy is tried", async () => {

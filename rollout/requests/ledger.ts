@@ -97,7 +97,7 @@ export function withEntry(ledger: Ledger, entry: Entry): Ledger {
 
 /** A request that the config has dropped before it was complete does not come back with a revert either. */
 export function withCalledOff(ledger: Ledger, request: Request): Ledger {
-  return withEntry(ledger, { ...request, declined: "it was called off", withdrawn: true });
+  return withEntry(ledger, { ...request, declined: "it was cancelled", withdrawn: true });
 }
 
 /** Counts requests as carried out, unless the ledger knows better. */

@@ -50,12 +50,16 @@ const UNANSWERED = [401, 429, 500, 502, 503, 504];
 
 test.each(UNANSWERED)("a refresh that gets status %i fails, so that the outputs stay", async (answer) => {
   status = answer;
-  await expect(refresh()).rejects.toThrow(new RegExp(`^Kubernetes API server .* \\(${answer}\\)`));
+  await expect(refresh()).rejects.toThrow(
+    new RegExp(
+      `^ETCD_KUBE_${answer === 401 ? "LOGIN_FAILED" : "UNREACHABLE"}: Kubernetes API server .* \\(${answer}\\)`,
+    ),
+  );
 });
 
 test("a refresh with an expired token says so", async () => {
   status = 401;
-  await expect(refresh()).rejects.toThrow(/^Kubernetes API server .* Unauthorized/);
+  await expect(refresh()).rejects.toThrow(/^ETCD_KUBE_LOGIN_FAILED: Kubernetes API server .* Unauthorized/);
 });
 
 test("a failed refresh names the load balancer, and has no stack trace for Pulumi to print", async () => {

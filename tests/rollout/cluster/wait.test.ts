@@ -106,3 +106,10 @@ test("a wait that ends during an outage does not count as overdue", async () => 
   await expect(ending("no-answer")).resolves.toBeInstanceOf(DeadlineError);
   await expect(ending("unreached")).rejects.toThrow("gone");
 });
+
+test.each([
+  ["no-answer", "ETCD_MEMBER_NOT_READY"],
+  ["unreached", "ETCD_KUBE_UNREACHABLE"],
+] as const)("a timeout after calls that failed as %s has the code %s", async (kind, failureCode) => {
+  await expect(waitFor(options(), () => Promise.reject(new Failure(kind, "")))).rejects.toMatchObject({ failureCode });
+});

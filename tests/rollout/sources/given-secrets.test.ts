@@ -245,7 +245,7 @@ describe("copies", () => {
     const { certificate, key } = leaf({}, none);
     holds(peer, { certificate: certificate + none.certificate, key, ca: ca.certificate })(scenario);
     const copy = scenario.faults.run((ports) => copyGiven(new Cluster(ports, spec), "peer"));
-    await expect(copy).rejects.toThrow(/was not copied: etcd refuses the certificate's chain: CN=none .* is no CA/);
+    await expect(copy).rejects.toThrow(/was not copied: etcd refuses the certificate's chain: CN=none .* is not a CA/);
     expect(scenario.world.certManager.secrets.get("db-peer-copied-cert")).toBe(before);
   });
 });

@@ -77,7 +77,7 @@ describe.each(BOTH)("%s", (_, spec) => {
     const scenario = await settled();
     scenario.world.forbidden.add("create jobs");
     const { preview } = await upWith(scenario, spec, neverRuns);
-    expect(preview.warnings.join()).toContain("without proof");
+    expect(preview.warnings.join()).toContain("without a check");
     scenario.checkReached(spec);
   });
 

@@ -91,7 +91,7 @@ describe("a check whose read fails", () => {
   }
 
   test("fails in a preview", async () => {
-    expect(await check(true, [503, 404])).toMatch(/^Kubernetes API server .* \(503\)/);
+    expect(await check(true, [503, 404])).toMatch(/^ETCD_KUBE_UNREACHABLE: Kubernetes API server .* \(503\)/);
   });
 
   test("looks again in an update", async () => {
@@ -99,7 +99,7 @@ describe("a check whose read fails", () => {
   });
 
   test("fails in an update if the outage lasts", async () => {
-    expect(await check(false, [503, 502, 404])).toMatch(/^Kubernetes API server .* \(502\)/);
+    expect(await check(false, [503, 502, 404])).toMatch(/^ETCD_KUBE_UNREACHABLE: Kubernetes API server .* \(502\)/);
   });
 
   test("is believed if the right is missing", async () => {

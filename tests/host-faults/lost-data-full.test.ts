@@ -16,7 +16,7 @@ describeStack("machines lose their data", (stack) => {
     await stack.up({ tls: {} });
     await stack.replace(1, 0);
     stack.loseData(0, 2);
-    await expect(stack.up()).rejects.toThrow(/^etcd-0, etcd-2: no data .* The data is on etcd-1/);
+    await expect(stack.up()).rejects.toThrow(/^ETCD_HOST_DATA_LOST: etcd-0, etcd-2: no data .* The data is on etcd-1/);
     await sleep(ATTEMPTS_MS);
     expect([0, 1, 2].map((ordinal) => stack.hasData(ordinal))).toEqual([false, true, false]);
     await stack.change({ rollout: { recover: "etcd-1" } });
@@ -37,7 +37,7 @@ describeStack("machines lose their data", (stack) => {
   test("a reimaged machine gets its own files, and joins as a new member", async () => {
     await stack.create({ tls: {} });
     stack.reimage(0);
-    await expect(stack.up()).rejects.toThrow(/^etcd-0: its data is gone/);
+    await expect(stack.up()).rejects.toThrow(/^ETCD_HOST_DATA_LOST: etcd-0: its data is gone/);
     await stack.change({ rollout: { replace: "etcd-0" } });
     await stack.expectWhole();
   });

@@ -11,10 +11,12 @@ describeStack("a stack is destroyed, lost or mistaken", (stack) => {
     await stack.up({ tls: {} });
     await stack.expectWhole();
     await stack.destroy();
-    expect(await stack.refusal({ tls: undefined })).toMatch(/^etcd:tls: .* https URLs/);
-    expect(await stack.refusal({ name: "other" })).toMatch(/^etcd:name = "other": etcd-0 has the data of/);
-    expect(await stack.refusal({ version: "3.5.30" })).toMatch(/^etcd:version/);
-    expect(await stack.refusal({ hosts: stack.hostList().slice(0, 1) })).toMatch(/^etcd:hosts/);
+    expect(await stack.refusal({ tls: undefined })).toMatch(/^ETCD_HOST_MISMATCH: etcd:tls: .* https URLs/);
+    expect(await stack.refusal({ name: "other" })).toMatch(
+      /^ETCD_HOST_MISMATCH: etcd:name = "other": etcd-0 has the data of/,
+    );
+    expect(await stack.refusal({ version: "3.5.30" })).toMatch(/^ETCD_HOST_MISMATCH: etcd:version/);
+    expect(await stack.refusal({ hosts: stack.hostList().slice(0, 1) })).toMatch(/^ETCD_HOST_MISMATCH: etcd:hosts/);
     await stack.up();
     await stack.expectWhole();
   });
@@ -24,9 +26,9 @@ describeStack("a stack is destroyed, lost or mistaken", (stack) => {
     const [off, ...others] = stack.hosts;
     await off.stop();
     try {
-      await expect(stack.destroy()).rejects.toThrow(/^etcd-0: .*No host was changed/s);
+      await expect(stack.destroy()).rejects.toThrow(/^ETCD_HOST_UNREACHABLE: etcd-0: .*No host was changed/s);
       await stack.up({ hosts: stack.hostList({ 1: { gone: true } }) });
-      await expect(stack.destroy()).rejects.toThrow(/^etcd-0: /);
+      await expect(stack.destroy()).rejects.toThrow(/^ETCD_HOST_UNREACHABLE: etcd-0: /);
       expect(others.every(isActive)).toBe(true);
       await stack.up({ hosts: stack.hostList({ 0: { gone: true } }) });
       await stack.destroy();
@@ -66,7 +68,9 @@ describeStack("a stack is destroyed, lost or mistaken", (stack) => {
       name: "other",
       hosts: stack.hostList().slice(0, 1),
     }))
-      expect(await stack.refusal({ adopt, [key]: value })).toMatch(new RegExp(`^etcd:${key} = .* cannot be changed`));
+      expect(await stack.refusal({ adopt, [key]: value })).toMatch(
+        new RegExp(`^ETCD_HOST_MISMATCH: etcd:${key} = .* cannot be changed`),
+      );
     expect(await stack.up({ adopt })).toMatchObject({ steps: [`take the cluster over from ${owner}`], restarts: [] });
     await stack.destroy(state);
     await stack.up({ adopt: undefined });

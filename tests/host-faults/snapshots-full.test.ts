@@ -36,7 +36,9 @@ describeStack(
       host.inside(
         "systemctl stop etcd-backup.timer; mv /usr/local/bin/etcdutl /root; systemctl start etcd-backup || true",
       );
-      expect(await stack.refusal()).toMatch(/^etcd:backup: needs etcdctl and etcdutl, but etcd-0 has no /);
+      expect(await stack.refusal()).toMatch(
+        /^ETCD_PREREQUISITE_MISSING: etcd:backup: needs etcdctl and etcdutl, but etcd-0 has no /,
+      );
       host.inside("mv /root/etcdutl /usr/local/bin");
       expect(await stack.change({})).toEqual(["backup: set the timer on etcd-0"]);
       expect(stack.printed).toMatch(/etcd-0: its last snapshot has failed \(.*etcdutl: not found\)/);

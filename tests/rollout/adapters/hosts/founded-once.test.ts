@@ -22,7 +22,7 @@ describeWithHosts("a cluster is founded once; a small supervisor instead of syst
 
     stack.hosts[1].inside(`echo '# edited' >>${BOOTSTRAP}`);
     stack.loseData(0, 2);
-    await expect(stack.up()).rejects.toThrow(/^etcd-0, etcd-2: no data .* The data is on etcd-1/);
+    await expect(stack.up()).rejects.toThrow(/^ETCD_HOST_DATA_LOST: etcd-0, etcd-2: no data .* The data is on etcd-1/);
     for (const host of stack.hosts) expect(host.inside(`cat ${BOOTSTRAP}`)).toContain('STATE="existing"');
     await stack.change({ rollout: { recover: "etcd-1" } });
     await stack.expectWhole();

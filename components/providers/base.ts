@@ -4,6 +4,7 @@ import {
   awaitPrerequisites,
   type Claim,
   Cluster,
+  codeOf,
   missingPrerequisites,
   type Ports,
   Refusal,
@@ -12,7 +13,7 @@ import {
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
-import { failureText, failWithCode } from "./failure-text";
+import { failureText } from "./failure-text";
 import { isGivenUp, isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
 
@@ -158,6 +159,13 @@ type CheckResult = { inputs: Record<string, unknown>; failures: { property: stri
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
+
+/** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
+function failWithCode(cause: Error): never {
+  const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
+  // A new error, because several resources can fail with the same one.
+  throw Object.assign(new Error(failureText(cause), { cause }), { stack: isForeseen ? "" : cause.stack });
+}
 
 /** Whether this is the resource whose row shows the plan. */
 function isRollout({ resourceUrn }: CommonInputs): boolean {

@@ -10,10 +10,3 @@ export function failureText(error: unknown): string {
   const addedLater = error.message.slice(texts.join("\n").length);
   return error.problems.map(({ code }, i) => (code ? withCode(code, texts[i]!) : texts[i])).join("\n") + addedLater;
 }
-
-/** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
-export function failWithCode(cause: Error): never {
-  const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
-  // A new error, because several resources can fail with the same one.
-  throw Object.assign(new Error(failureText(cause), { cause }), { stack: isForeseen ? "" : cause.stack });
-}

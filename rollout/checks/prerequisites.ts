@@ -101,7 +101,7 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
     reported = reason;
     return reason;
   };
-  await cluster.wait("ETCD_PREREQUISITE_MISSING", what, look, {
+  await cluster.wait(spec.hosts ? "ETCD_HOST_UNREACHABLE" : "ETCD_PREREQUISITE_MISSING", what, look, {
     deadlineMs: issueDeadlineMs(spec),
     intervalMs: 1000,
     explainsItself: true,

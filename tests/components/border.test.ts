@@ -148,7 +148,9 @@ describe("an explicit provider", () => {
       return (await rollout.check({}, inputs)).failures;
     };
     expect(await failuresAfter(new WrongGuess())).toEqual([]);
-    expect(await failuresAfter(new Error("something else"))).toEqual([{ property: "", reason: "something else" }]);
+    expect(await failuresAfter(new Error("something else"))).toEqual([
+      { property: "", reason: "ETCD_UNEXPECTED: something else (see docs/recovery.md#etcd_unexpected)" },
+    ]);
   });
 
   test("without a kubeconfig is refused if the preview knows all settings", async () => {

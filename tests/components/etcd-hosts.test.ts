@@ -167,7 +167,13 @@ describe("the provider", () => {
     });
     process.env.SSH_AUTH_SOCK ??= "/nonexistent";
     const { failures } = await provider.check({}, { ...state, spec: gone.spec, access: gone.access, leaves: {} });
-    expect(failures).toEqual([{ property: "", reason: "gone: 127.0.0.1:1: SSH: ECONNREFUSED" }]);
+    expect(failures).toEqual([
+      {
+        property: "",
+        reason:
+          "ETCD_HOST_UNREACHABLE: gone: 127.0.0.1:1: SSH: ECONNREFUSED (see docs/hosts-recovery.md#etcd_host_unreachable)",
+      },
+    ]);
   });
 
   describe("of hosts that the program itself creates", () => {
@@ -209,7 +215,8 @@ describe("the provider", () => {
       expect(failures).toEqual([
         {
           property: "",
-          reason: "waited 1 s for the hosts that this program creates: new: 127.0.0.1:1: SSH: ECONNREFUSED",
+          reason:
+            "ETCD_HOST_UNREACHABLE: waited 1 s for the hosts that this program creates: new: 127.0.0.1:1: SSH: ECONNREFUSED (see docs/hosts-recovery.md#etcd_host_unreachable)",
         },
       ]);
     });

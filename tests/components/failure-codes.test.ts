@@ -2,6 +2,7 @@ import "../world/quick";
 import { provider } from "../../components/providers/base";
 import { ConfigError, problem } from "../../config";
 import { Failure, Refusal } from "../../rollout";
+import { EtcdError } from "../../rollout/adapters/etcd/error";
 import { HostError, jointFailure } from "../../rollout/adapters/hosts/host-error";
 import { Scenario, tlsSpec } from "../world";
 import { type Config, Stack, specOf } from "../world/data/stack";
@@ -49,6 +50,17 @@ test.each<[string, Error, RegExp]>([
     coded("ETCD_HOST_SSH_REFUSED", "hosts-recovery"),
   ],
   ["a refusal with a later hint", amended, /^ETCD_NO_ANSWER: .*#etcd_no_answer\)\nthe clock is wrong$/],
+  [
+    "a denial by etcd",
+    new EtcdError({
+      member: "etcd-0",
+      call: "status",
+      code: "",
+      detail: "etcdserver: permission denied",
+      deadlineMs: 1,
+    }),
+    coded("ETCD_AUTH_FAILED"),
+  ],
   ["a config error", new ConfigError([wrong]), /^etcd:replicas = 0: is too low. Raise it$/],
   ["a bug", new TypeError("oops"), coded("ETCD_UNEXPECTED")],
 ])("every call of a provider prints %s alike", async (_, error, text) => {

@@ -110,7 +110,9 @@ describe("a check whose read fails", () => {
     const answers = [503, 404];
     const giveUp = (cause: Error): Error =>
       new DeadlineError("ETCD_KUBE_UNREACHABLE", "waited 300 s for the issuer", { cause });
-    expect(await check(false, answers, giveUp)).toBe("waited 300 s for the issuer");
+    expect(await check(false, answers, giveUp)).toBe(
+      "ETCD_KUBE_UNREACHABLE: waited 300 s for the issuer (see docs/recovery.md#etcd_kube_unreachable)",
+    );
     expect(answers).toEqual([404]);
   });
 });

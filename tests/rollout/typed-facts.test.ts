@@ -5,7 +5,7 @@ import ts from "typescript";
 const ROOT = join(__dirname, "../..");
 
 /** These return the errors that they expect, and throw all others again. */
-const SELECTS = /^(tolerate|expected|overdue|failedStep|reasonOf|blameLostData|unlessRefused|plainly)$/;
+const SELECTS = /^(tolerate|expected|overdue|failedStep|reasonOf|blameLostData|unlessRefused|failWithCode)$/;
 
 /** The names under which the engine has texts for people. */
 const PROSE = /^(message|trouble|reason|silence|denied|detail|refusal|failure|error|errors|log|said|why)$/;

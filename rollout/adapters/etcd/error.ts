@@ -1,6 +1,16 @@
 import { Failure } from "../../ports";
 import { TransportError } from "../transport";
 
+export const WRONG_PASSWORD = "authentication failed, invalid user ID or password";
+
+/** etcd's errors for a client without a user, or for a user without the right. */
+const DENIALS = ["user name is empty", "permission denied", WRONG_PASSWORD, "user name not found"];
+
+/** Whether etcd's error means that its authentication refused the call. */
+export function isDenial(detail: string): boolean {
+  return DENIALS.some((denial) => detail.includes(`etcdserver: ${denial}`));
+}
+
 export interface EtcdErrorDetails {
   /** Name of the member's pod. */
   member: string;
@@ -27,7 +37,7 @@ export class EtcdError extends Failure {
     super(
       options?.cause instanceof TransportError ? options.cause.kind : "no-answer",
       `etcd member ${member}: ${call}: ${code}: ${detail.trim()} (deadline ${deadlineMs} ms)`,
-      options,
+      { ...options, code: isDenial(detail) ? "ETCD_AUTH_FAILED" : undefined },
     );
     this.member = member;
     this.call = call;

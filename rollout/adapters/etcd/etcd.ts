@@ -22,7 +22,7 @@ import { LineError, type Transport } from "../transport";
 import { changeAccounts, readAccounts } from "./accounts";
 import { Channels } from "./channels";
 import type { MemberCall } from "./client";
-import { EtcdError } from "./error";
+import { EtcdError, isDenial } from "./error";
 import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { Pages } from "./pages";
 import { PeerHistory } from "./peers";
@@ -30,7 +30,7 @@ import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
 import { statusErrors } from "./status-errors";
 import { compact, disarm, GET, nameOf, statusStorage } from "./storage";
-import { isDenial, Tokens } from "./tokens";
+import { Tokens } from "./tokens";
 import { clusterVersion, setDowngrade, statusVersions } from "./versions";
 
 export interface EtcdAdapterOptions {

@@ -2,16 +2,7 @@ import { createHash } from "node:crypto";
 import { type CallOptions, InterceptingCall, type Interceptor } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import type { EtcdUser, MemberAddress } from "../../ports";
-
-const WRONG_PASSWORD = "authentication failed, invalid user ID or password";
-
-/** etcd's errors for a client without a user, or for a user without the right. */
-const DENIALS = ["user name is empty", "permission denied", WRONG_PASSWORD, "user name not found"];
-
-/** Whether etcd's error means that its authentication refused the call. */
-export function isDenial(detail: string): boolean {
-  return DENIALS.some((denial) => detail.includes(`etcdserver: ${denial}`));
-}
+import { WRONG_PASSWORD } from "./error";
 
 export const INVALID_TOKEN = "invalid auth token";
 

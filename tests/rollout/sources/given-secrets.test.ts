@@ -120,7 +120,7 @@ test.each<[string, string, () => (scenario: Scenario) => void, RegExp]>([
     "has a CA without CA:TRUE",
     "peer",
     () => holds(peer, leaf({}, Authority.root("none", { unconstrained: true }))),
-    /whose chain etcd refuses: CN=none .* is no CA \(BasicConstraints CA:TRUE is missing\)/,
+    /whose chain etcd refuses: CN=none .* is not a CA \(BasicConstraints CA:TRUE is missing\)/,
   ],
   [
     "has an intermediate that is only for server auth, but peers need both usages",

@@ -51,7 +51,7 @@ test.each<[string, IssueOptions, IssueOptions, RegExp]>([
     "a CA certificate without CA:TRUE",
     { intermediate: false },
     {},
-    /etcd refuses the certificate's chain: CN=ca .* is no CA/,
+    /etcd refuses the certificate's chain: CN=ca .* is not a CA/,
   ],
   [
     "a shared certificate without client auth",

@@ -7,9 +7,11 @@ import {
   OLDEST_VERSION,
   upgradesToSupported,
 } from "../../config";
-import { Cluster, observe, refuse } from "../cluster";
+import { FOREIGN_TEMPLATE } from "../../manifests";
+import { Cluster, lastingProblem, observe, refuse } from "../cluster";
 import { ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../walk";
+import { namesOf } from "./health";
 
 /**
  * Refuses what others have on the hosts, unless it is an etcd that the config takes over. Returns the notes of this
@@ -27,14 +29,33 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
     refuse(versions ? tooOldProblems(spec, versions) : []);
     refuse(takeover.problems);
   }
-  const { cluster, pods, members } = await observe(new Cluster(ports, spec));
-  refuse(versionProblems(spec, await readVersions(cluster, pods)));
-  if (members) {
-    const ids = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
-    refuse(memberProblems(members, new Map(pods.map(({ name }, i) => [name, ids[i]]))));
+  const asked = new Cluster(ports, spec);
+  const unanswered = await lastingProblem(ports.clock, () => checkMembers(asked));
+  // The health check tells best why a member does not answer.
+  await refuseUnhealthy((await observe(asked)).cluster);
+  if (unanswered) {
+    const rule = `needs the member list and the version and ID of every member, but ${unanswered}`;
+    refuse([problem("adopt", true, rule, "Run the update again when all members answer")]);
   }
-  await refuseUnhealthy(cluster);
   return takeover.notes;
+}
+
+/** Throws `Refusal` for a wrong version or member. Returns which answers are missing, if any. */
+async function checkMembers(asked: Cluster): Promise<string | undefined> {
+  const { cluster, pods, members, silence = "no member answers" } = await observe(asked);
+  const versions = await readVersions(cluster, pods);
+  refuse(versionProblems(asked.spec, versions));
+  if (!members) return `the list could not be read: ${silence}`;
+  const answers = await Promise.all(pods.map((pod) => cluster.identity(pod).catch(tolerate("no-answer"))));
+  const ids = new Map(pods.map(({ name }, i) => [name, answers[i]]));
+  // An interrupted takeover has checked these, and may have left one of them down.
+  const own = pods.filter(({ revision }) => revision !== FOREIGN_TEMPLATE).map(({ name }) => name);
+  const silent = asked.spec.hosts!.members.filter(
+    ({ name }) => !own.includes(name) && (versions.silent.includes(name) || ids.get(name) === undefined),
+  );
+  if (silent.length > 0) return `${namesOf(silent)} did not answer`;
+  refuse(memberProblems(members, ids));
+  return undefined;
 }
 
 /** An upgrade is an update of its own: until then, a person can go back to the former service file. */

@@ -46,6 +46,7 @@ export {
   applicationSecrets,
   certificateOf,
   certificateSource,
+  isSameCa,
   leafPath,
   ownCertificates,
   roleOf,

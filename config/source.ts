@@ -1,4 +1,4 @@
-import type { AddedMetadata, Alias, CertificateSource, LeafAlias, LeafSpec, TlsSpec } from "./types";
+import type { AddedMetadata, Alias, CaSpec, CertificateSource, LeafAlias, LeafSpec, TlsSpec } from "./types";
 
 /** In the order of `tls.certificates` in the spec. */
 export const ALIASES: readonly Alias[] = ["server", "peer", "client", "metrics-exporter"];
@@ -7,6 +7,15 @@ export const ALIASES: readonly Alias[] = ["server", "peer", "client", "metrics-e
 export function certificateSource(tls: { ca?: unknown; secrets?: unknown }): CertificateSource {
   if (tls.ca) return "ca";
   return tls.secrets ? "secrets" : "issuer";
+}
+
+/** Whether two settings of `tls.ca` give a CA with the same name and key. Its lifetime may differ. */
+export function isSameCa(one: CaSpec, other: CaSpec): boolean {
+  const identity = ({ generation, commonName, subject, privateKey }: CaSpec): string => {
+    const parts = Object.entries(subject).filter(([, value]) => value?.length);
+    return JSON.stringify([generation, commonName, parts.sort(), privateKey.algorithm, privateKey.size]);
+  };
+  return identity(one) === identity(other);
 }
 
 type WithLeaves = Pick<TlsSpec, "certificates" | "clients">;

@@ -1,7 +1,5 @@
-import { isDeepStrictEqual } from "node:util";
-import { type CaSpec, describeProblem, problem } from "../../config";
+import { type CaSpec, describeProblem, isSameCa, problem } from "../../config";
 import { runError } from "../arguments/run-error";
-import { keyArgs, subjectArgs } from "./own-ca";
 
 /**
  * Those of `former` that a paused change must declare beside `present`.
@@ -10,14 +8,10 @@ import { keyArgs, subjectArgs } from "./own-ca";
  */
 export function casToKeep(former: CaSpec[], present: CaSpec | undefined): CaSpec[] {
   const replaced = former.find(({ generation }) => generation === present?.generation);
-  if (present && replaced && !isDeepStrictEqual(identityOf(replaced), identityOf(present))) {
+  if (present && replaced && !isSameCa(replaced, present)) {
     const rule = "cannot keep the old CA if its subject or key changes within one generation";
     const fix = `Set etcd:tls.ca.generation to ${Math.max(...former.map(({ generation }) => generation)) + 1} as well`;
     throw runError(describeProblem(problem("tls.pauseCAChange", true, rule, fix)));
   }
   return former.filter((each) => each !== replaced);
-}
-
-function identityOf({ commonName, subject, privateKey }: CaSpec): unknown {
-  return [subjectArgs(commonName, subject), keyArgs(privateKey)];
 }

@@ -141,7 +141,7 @@ function lifetime({ duration, renewBefore }: Pick<CaSpec, "duration" | "renewBef
   return { validityPeriodHours: hoursOf(duration), earlyRenewalHours: hoursOf(renewBefore) };
 }
 
-export function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
+function keyArgs({ algorithm, size }: KeySpec): tls.PrivateKeyArgs {
   switch (algorithm) {
     case "RSA":
       return { algorithm, rsaBits: size };

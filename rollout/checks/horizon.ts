@@ -67,7 +67,7 @@ function horizonsOf({ alias, ends, caEnds, intermediate, renewal, loaded }: Leaf
 const DAY_MS = 86_400_000;
 
 /** The note becomes a warning at most this long before the event. */
-const WARN_MS = 14 * DAY_MS;
+export const WARN_MS = 14 * DAY_MS;
 
 /** Advice for a later time would be printed for years, and nobody would read it. */
 const FAR_MS = 180 * DAY_MS;

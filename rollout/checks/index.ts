@@ -4,7 +4,7 @@ export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { deletedObjects, surroundingsOf } from "./deleted-objects";
 export { otherOwners, reclaimFields } from "./field-owners";
-export { horizonNote } from "./horizon";
+export { horizonNote, WARN_MS } from "./horizon";
 export { withMissingPods } from "./missing-pods";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {

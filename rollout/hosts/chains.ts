@@ -1,9 +1,7 @@
+import { WARN_MS } from "../checks";
 import type { HostsCluster } from "../cluster";
 import { endOf, exchangedFrom, firstEnding, haveSameSigner, inOneLine, oldCaWarnings } from "../x509";
 import { foldersOf, type HandedTls } from "./tls";
-
-/** As on Kubernetes. */
-const WARN_MS = 14 * 86_400_000;
 
 /** Warns of the first certificate to expire in the chains that the program passes, because nothing on a host renews it. */
 export function endingChains({ spec, ca = "", leaves }: HandedTls, now: number): string[] {

@@ -1,9 +1,8 @@
 import { certificateOf, codedProblem } from "../../config";
-import { checkMaterial, purposesIn } from "../certificates";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
-import { anchorsOf, beyond, chainsTo, firstEnding, unadmitted, union, unservableKey } from "../x509";
+import { anchorsOf, beyond, chainsTo, firstEnding, union } from "../x509";
 import type { HostsRequest } from "./actions";
-import type { HandedLeaf } from "./tls";
+import { type HandedLeaf, leafProblem } from "./tls";
 
 const KEY = "etcd:tls.pauseCAChange";
 
@@ -50,12 +49,7 @@ async function serverLeaves({ ports, spec }: HostsCluster): Promise<HandedLeaf[]
 }
 
 function faultOf({ ports, spec }: HostsCluster, leaf: HandedLeaf, cas: string): string | undefined {
-  const asked = certificateOf(spec.tls, "server")!;
-  return (
-    checkMaterial(leaf, asked, cas, ports.clock.now(), purposesIn(spec, asked)) ??
-    unservableKey(spec, asked, leaf.certificate) ??
-    unadmitted(spec, asked, leaf.certificate)?.rule
-  );
+  return leafProblem(spec, certificateOf(spec.tls, "server")!, leaf, cas, ports.clock.now())?.rule;
 }
 
 function cannotKeep(why: string): Refusal {

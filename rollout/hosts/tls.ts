@@ -1,4 +1,4 @@
-import { type CodedProblem, certificateOf, type EtcdSpec } from "../../config";
+import { type CodedProblem, certificateOf, type EtcdSpec, type LeafSpec } from "../../config";
 import { type MemberTls, trustRevision } from "../../manifests";
 import {
   awaitServing,
@@ -128,13 +128,23 @@ export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: Han
       const leaf = leaves[asked.alias];
       if (!leaf)
         return [{ code: null, path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
-      const wrong = wrongWith(leaf, asked, ca, clock.now(), purposesIn(spec, asked));
-      const rule = wrong ?? unservableKey(spec, asked, leaf.certificate);
-      const fix =
-        "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
-      const found = rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
+      const found = leafProblem(spec, asked, leaf, ca, clock.now());
       return found ? [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, ...found }] : [];
     });
+}
+
+/** Why members that trust `ca` cannot use this certificate. */
+export function leafProblem(
+  spec: EtcdSpec,
+  asked: LeafSpec,
+  leaf: HandedLeaf,
+  ca: string,
+  now: number,
+): Pick<CodedProblem, "rule" | "fix"> | undefined {
+  const rule = wrongWith(leaf, asked, ca, now, purposesIn(spec, asked)) ?? unservableKey(spec, asked, leaf.certificate);
+  const fix =
+    "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
+  return rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { CaSpec, EtcdSpec } from "../../config";
+import { type EtcdSpec, isSameCa } from "../../config";
 import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
 import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
@@ -33,13 +33,8 @@ export async function foreseeCas(
   const coming = ca ?? (issuer?.issuerRef ? undefined : issuer);
   if (!coming) return { warnings: [] };
   const others = (await readTrustedCas(cluster)).join("\n");
-  const renewed = ca !== undefined && !request.createsCaKey && keepsKey(previous?.tls?.ca, ca);
+  const before = previous?.tls?.ca;
+  const renewed = ca !== undefined && before !== undefined && !request.createsCaKey && isSameCa(before, ca);
   const trust = { ...(others !== "" && { pem: others }), coming: { subject: subjectOf(coming), keepsKey: renewed } };
   return { trust, warnings: [] };
-}
-
-/** Whether the cluster's own CA is only renewed, with the same name and key. */
-function keepsKey(before: CaSpec | undefined, ca: CaSpec): boolean {
-  const identity = ({ generation, privateKey }: CaSpec): string => JSON.stringify([generation, privateKey]);
-  return before !== undefined && identity(before) === identity(ca) && subjectOf(before) === subjectOf(ca);
 }

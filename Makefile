@@ -54,11 +54,12 @@ test-cold: ## `make demo` and `make test-quick` in a fresh clone with empty cach
 test-hosts: build ## Tests of etcd on hosts, which this machine simulates with SSH servers.
 	@node tools/test.ts hosts
 
-test-systemd: build ## Tests of etcd on machines whose process 1 is systemd, in containers, with one fault of each kind.
-	@node tools/test.ts systemd host-faults
+test-systemd: build ## Tests on machines with systemd, in containers, with some faults; writes docs/reports/hosts-faults.md.
+	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts systemd host-faults \
+		tests/host-faults/one-of-each.test.ts tests/host-faults/members-full.test.ts
 
-test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts; updates docs/reports/hosts-faults.md.
-	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts host-faults $(FILE)
+test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts.
+	@node tools/test.ts host-faults $(FILE)
 
 test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/reports/apiserver.md.
 	@node tools/test.ts apiserver

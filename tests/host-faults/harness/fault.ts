@@ -8,7 +8,7 @@ import type { HostUpdate } from "./update";
 
 /** Something that goes wrong during an update of three members on hosts, and its expected outcome. */
 export interface HostFault {
-  /** Title of its table in docs/reports/hosts-faults.md. A table belongs to one test file. */
+  /** The first part of the test's title. */
   group: string;
   /** Purpose of the update, such as `adding TLS`. */
   during: string;

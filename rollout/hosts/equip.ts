@@ -1,5 +1,5 @@
 import { type CodedProblem, codedProblem, hostChanges, withoutToken } from "../../config";
-import { finalStage, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
+import { finalStage, layoutOf, type MemberTls, PLAIN, type Stage, stageOf, TRUST_REVISION } from "../../manifests";
 import type { Action, Update } from "../action";
 import {
   type HostsCluster,
@@ -11,7 +11,7 @@ import {
   refuse,
   startedBundles,
 } from "../cluster";
-import type { HostFacts } from "../ports";
+import type { HostFacts, LivePod } from "../ports";
 import { changeLedger, dueSource, isSamePlace, type Place, unused, withUnsettled } from "../requests";
 import { renderStage } from "../walk";
 import { chainsTo } from "../x509";
@@ -117,7 +117,34 @@ function isTrustedByAll({ certificate }: { certificate: string }, bundles: strin
 
 async function equipProblems(update: Update, work: HostsWork): Promise<CodedProblem[]> {
   const { observation } = await update.live();
-  return [...unaskedMoves(update, observation), ...(await untrustedLeaves(update, observation, work))];
+  const outdated = outdatedHosts(update, observation, work);
+  const ofTls = outdated.length > 0 ? outdated : await untrustedLeaves(update, observation, work);
+  return [...unaskedMoves(update, observation), ...ofTls];
+}
+
+/** A machine that was dead when it left keeps its files. If TLS has changed since, they would be read as the cluster's. */
+function outdatedHosts(
+  { cluster, previous, review }: Update,
+  { pods, members }: Observation,
+  work: HostsWork,
+): CodedProblem[] {
+  const { added, moved } = hostChanges(previous, cluster.spec);
+  const mayHaveJoined = (host: Place): boolean | undefined =>
+    members?.some((member) => isRegisteredAt(member, host)) ??
+    review.ledger.unsettled?.some((each) => isSamePlace(each, host));
+  const coming = [...added, ...moved].filter((host) => !mayHaveJoined(host)).map(({ name }) => name);
+  const withData = pods.filter((pod) => work.standing.facts.some(({ name, hasData }) => name === pod.name && hasData));
+  const tlsOf = ({ annotations }: LivePod): string =>
+    JSON.stringify([stageOf(annotations), annotations[TRUST_REVISION]]);
+  const present = withData.filter(({ name }) => !coming.includes(name)).map(tlsOf);
+  if (present.length === 0) return [];
+  const hosts = cluster.spec.hosts!;
+  const { unit, state, tls } = layoutOf(hosts);
+  const rule = "still has the files of a former member, and the cluster's TLS has changed since that member left";
+  const fix = `Reinstall the machine. Or stop its service ${hosts.service}, delete ${unit}, ${state} and ${tls}, move the contents of ${hosts.dataDir} elsewhere, and run systemctl daemon-reload`;
+  return withData
+    .filter((pod) => !present.includes(tlsOf(pod)))
+    .map(({ name }) => codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}]`, undefined, rule, fix));
 }
 
 /** The config alone cannot tell whether its request is still to be carried out. */

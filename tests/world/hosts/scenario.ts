@@ -122,7 +122,8 @@ export class HostsScenario {
 
   /** A value that was declined stays for one update, which mends what stood against it. */
   private followAdvice(message: string): void {
-    const { raft } = this.world;
+    const { raft, machines } = this.world;
+    for (const machine of machines) if (message.includes(`[${machine.name}]: still has the files`)) machine.reimage();
     const learner = raft.members.find(
       ({ id, process }) => process && message.includes(`etcdctl member promote ${id})`),
     );

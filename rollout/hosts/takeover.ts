@@ -21,15 +21,17 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
   refuse(await ports.hosts.occupied());
   const takeover = await ports.hosts.takeover(spec);
   if (!takeover) return [];
+  const asked = new Cluster(ports, spec);
   if (takeover.problems.length > 0) {
     // The upgrade comes first: it may need other flags than those that the problems name.
-    const versions = await observe(new Cluster(ports, spec))
-      .then(({ cluster, pods }) => readVersions(cluster, pods))
-      .catch(tolerate(...ANY_FAILURE));
-    refuse(versions ? tooOldProblems(spec, versions) : []);
+    await lastingProblem(ports.clock, async () => {
+      const { cluster, pods } = await observe(asked);
+      const versions = await readVersions(cluster, pods);
+      refuse(tooOldProblems(spec, versions));
+      return pods.find(({ name }) => versions.silent.includes(name));
+    }).catch(tolerate(...ANY_FAILURE));
     refuse(takeover.problems);
   }
-  const asked = new Cluster(ports, spec);
   const unanswered = await lastingProblem(ports.clock, () => checkMembers(asked));
   // The health check tells best why a member does not answer.
   await refuseUnhealthy((await observe(asked)).cluster);

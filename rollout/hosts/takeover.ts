@@ -37,7 +37,7 @@ export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<str
   await refuseUnhealthy((await observe(asked)).cluster);
   if (unanswered) {
     const rule = `needs the member list and the version and ID of every member, but ${unanswered}`;
-    refuse([problem("adopt", true, rule, "Run the update again when all members answer")]);
+    refuse([codedProblem("ETCD_NO_ANSWER", "adopt", true, rule, "Run the update again when all members answer")]);
   }
   return takeover.notes;
 }

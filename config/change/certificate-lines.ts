@@ -15,14 +15,13 @@ interface Facts {
 /** Of a certificate that comes or goes. Changes of names are listed in full. */
 const MAX_NAMES = 3;
 
-/** A table of the certificates that change, old beside new; empty if none does. */
+/** A table of the certificates that change, old beside new; empty if none does, and on hosts, whose spec does not tell. */
 export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const rotates = old.tls !== undefined && isRotation(old, next);
   const aliases = new Set([next, old].flatMap(({ tls }) => ownCertificates(tls).map(({ alias }) => alias)));
   const changed = [...aliases]
     .map((alias) => ({ alias, before: factsOf(old.tls, alias), after: factsOf(next.tls, alias) }))
     .filter(({ before, after }) => rotates || JSON.stringify(before) !== JSON.stringify(after));
-  if (changed.length === 0) return [];
   const rows = (["issuer", "names", "key", "lifetime"] as const).flatMap((field) => {
     const cells = new Map<string, LeafAlias[]>();
     for (const { alias, before, after } of changed) {
@@ -39,6 +38,7 @@ export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
         `  ${field.padEnd(10)}${owners.length < changed.length ? `${owners.join(", ")}: ` : ""}${cell}`,
     );
   });
+  if (rows.length === 0) return [];
   return [`Certificates: ${changed.map(({ alias }) => alias).join(", ")}`, ...rows];
 }
 

@@ -13,7 +13,7 @@ const SOURCES = files("{config,manifests,rollout,components,construct,synth}/**/
 describe("README.md", () => {
   test("shows lines of a recorded plan", () => {
     // Who leads differs from one recording to the next.
-    const lines = (text: string) => text.replace(/etcd-\d/g, "member").split("\n");
+    const lines = (text: string) => text.replace(/etcd-\d/g, "member").split(/\n */);
     const shown = lines(/^```text\n(.*?)\n```$/ms.exec(README)![1]!).filter((line) => line !== "...");
     expect(shown.length).toBeGreaterThan(2);
     expect(lines(read("docs/previews/add-tls.txt"))).toEqual(expect.arrayContaining(shown));

@@ -154,7 +154,7 @@ export class PassWalker {
   private async setTemplate(step: NextStep, { workload: before, pods }: Look): Promise<void> {
     const patientUntil = this.cluster.ports.clock.monotonic() + SILENT_MS;
     const seen = [pods];
-    await this.cluster.wait("ETCD_VERSION_MISMATCH", "the members to accept the template's etcd version", async () => {
+    await this.cluster.wait("ETCD_VERSION_MISMATCH", "the members to accept the new etcd version", async () => {
       return (await startProblem(this.cluster, patientUntil, seen.pop())) ?? { done: undefined };
     });
     await this.cluster.platform.members.setTemplate(this.manifest);

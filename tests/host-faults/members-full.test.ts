@@ -47,9 +47,7 @@ describeStack(
       await whileWriting(stack, row, async () => {
         await stack.hosts[1].stop();
         expect(await stack.refusal()).toMatch(/^ETCD_HOST_UNREACHABLE: etcd-1: .*\nIf a machine is gone for good/);
-        expect(await stack.refusal({ hosts })).toMatch(
-          /^ETCD_HOST_MISMATCH: etcd:hosts\[etcd-1\].address .* etcd:rollout.replace/,
-        );
+        expect(await stack.refusal({ hosts })).toMatch(/^etcd:hosts\[etcd-1\].address .* etcd:rollout.replace/);
         expect(await stack.refusal({ hosts, rollout: { replace: "etcd-1/new" } }, true)).toBe("the preview has passed");
         await stack.change({ hosts, rollout: { replace: "etcd-1/new" } });
       });

@@ -246,7 +246,7 @@ describe("a repair", () => {
         }),
       }),
     });
-    expect(message).toMatch(/^no further member is restarted: .* does not have the mark .*See docs\/recovery\.md$/);
+    expect(message).toMatch(/^no further member is restarted: .* does not have the mark .*recreated$/);
     expect(restarts).toBe(1);
   });
 

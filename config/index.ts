@@ -79,3 +79,4 @@ export {
   promotionRisk,
   upgradesToSupported,
 } from "./versions";
+export { wrap, wrapWarning } from "./wrap";

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type CaSpec, hoursOf } from "../../config";
-import { wrapWarning } from "../state/wrap";
+import { type CaSpec, hoursOf, wrapWarning } from "../../config";
 
 const HOUR_MS = 3_600_000;
 

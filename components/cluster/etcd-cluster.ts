@@ -7,6 +7,7 @@ import {
   endpointsOf,
   newBackupSize,
   trustBundleName,
+  wrapWarning,
 } from "../../config";
 import {
   CLIENT_STAGE,
@@ -34,7 +35,6 @@ import { Part } from "../resources/parts";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { mountedSpec, type WalkedSpec } from "../state/walked-spec";
-import { wrapWarning } from "../state/wrap";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";

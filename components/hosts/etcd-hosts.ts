@@ -10,6 +10,7 @@ import {
   type PemLeaf,
   parseHosts,
   type TrustedCa,
+  wrapWarning,
 } from "../../config";
 import { cloudInit, type HostMaterial, installScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
@@ -25,7 +26,6 @@ import { onceThere } from "../resources/once-there";
 import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
-import { wrapWarning } from "../state/wrap";
 import { handedCa, handedLeaves } from "./handed-pem";
 import { casOfHosts } from "./stored-cas";
 

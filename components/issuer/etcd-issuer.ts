@@ -6,6 +6,7 @@ import {
   issuerRefOf,
   type ParsedIssuer,
   parseIssuer,
+  wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
@@ -15,7 +16,6 @@ import { connectionOf, providerRef } from "../resources/connection";
 import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
-import { wrapWarning } from "../state/wrap";
 import { declareIssuer, issuerKeeper } from "./issuer";
 import { noteSharedIssuer } from "./shared";
 

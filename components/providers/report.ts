@@ -1,8 +1,8 @@
 import { credentials, Metadata } from "@grpc/grpc-js";
 import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
+import { wrap, wrapWarning } from "../../config";
 import { plainText, type ReportPort, rollingLabel, type StepReport } from "../../rollout";
-import { wrap, wrapWarning } from "../state/wrap";
 import { engineAddress } from "./engine-connection";
 
 let client: EngineClient | undefined;

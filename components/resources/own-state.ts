@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withCode } from "../../config";
+import { withCode, wrapWarning } from "../../config";
 import { runError } from "../arguments/run-error";
 import { fromWire } from "../state/wire";
-import { wrapWarning } from "../state/wrap";
 import { ifPresent } from "./known";
 import { stackName } from "./rollout-outputs";
 

@@ -1,4 +1,4 @@
-import { LEAF_DURATION } from "../rules/issuer";
+import { LEAF_DURATION } from "../rules";
 import { certificateOf, ownCertificates, roleOf } from "../source";
 import type { EtcdSpec, LeafAlias, LeafSpec, TlsSpec } from "../types";
 import { isRotation } from "./kinds";

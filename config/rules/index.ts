@@ -3,7 +3,7 @@ export { clusterProblems, isBuiltInNamespace, versionInTag, warnings } from "./c
 export { isEtcdFlag } from "./etcd-flags";
 export { exposureWarnings } from "./exposure";
 export { hostsProblems } from "./hosts";
-export { issuerSettingsProblems } from "./issuer";
+export { issuerSettingsProblems, LEAF_DURATION } from "./issuer";
 export { allowedNameProblems } from "./risky-flags";
 export { electionKey, electionTimes } from "./settings";
 export { isServed, servableKeys } from "./suite-keys";

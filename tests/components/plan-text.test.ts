@@ -1,5 +1,5 @@
-import { wrap, wrapWarning } from "../../components/state/wrap";
 import type { EtcdSpec } from "../../config";
+import { wrap, wrapWarning } from "../../config";
 import { planDifference, planLines } from "../e2e/harness/program/plan-lines";
 import { plainSpec, Scenario, tlsSpec } from "../world";
 import { up } from "../world/program";

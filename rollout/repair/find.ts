@@ -208,7 +208,8 @@ export async function repairOrder({ cluster, pods }: Observation, names: string[
   const left = pods.filter(({ name }) => names.includes(name));
   const turns = await Promise.all(
     left.map(async (pod) => {
-      if (!pod.ready || pod.terminating) return 0;
+      // A process that has just started may be part of the quorum before its pod is ready.
+      if (!pod.ready || pod.terminating) return pod.running ? 0 : -1;
       return (await cluster.vitals(pod).catch(tolerate("no-answer")))?.leads ? 2 : 1;
     }),
   );

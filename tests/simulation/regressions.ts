@@ -285,5 +285,16 @@ export const REGRESSIONS: Record<string, Kept> = {
       { kind: "kill-after", after: "update 2", choice: 0 },
     ],
   },
+  "a repair finds one member that has just started, and one that cannot": {
+    replicas: 3,
+    change: "secrets: add",
+    budget: false,
+    durations: [],
+    faults: [
+      { kind: "kubelet-lags", after: "trust bundle: add CN=given", choice: 6 },
+      { kind: "pods-replaced", after: "apply ConfigMap db-trust-bundle", choice: 39 },
+      { kind: "object-deleted", after: "apply StatefulSet db", choice: 12 },
+    ],
+  },
   ...BY_PEOPLE,
 };

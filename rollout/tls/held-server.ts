@@ -3,7 +3,7 @@ import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
 import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
 import { demandSecretRights } from "../checks";
-import { type Cluster, FatalError, type Observation, type PlanStep } from "../cluster";
+import { type Cluster, FatalError, isOnKubernetes, type Observation, type PlanStep } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { beyond, chainsTo, type Trust } from "../x509";
 
@@ -81,6 +81,14 @@ export const releaseServer: KubeAction = {
     journal.note(releaseStep(cluster.spec), "", "CertificateSynced");
   },
 };
+
+/** An interrupted update can leave pods on the copy although the template no longer mounts it. They get renewals through it. */
+export async function refreshReleased(observation: Observation): Promise<void> {
+  const { cluster, pods, workload, liveTls } = observation;
+  if (!isOnKubernetes(cluster) || !liveTls || isHeld(observation)) return;
+  if (pods.every(({ revision }) => revision === workload?.updateRevision)) return;
+  if (await cluster.secret(heldSecretName(cluster.spec))) await copyToHeld(cluster, liveTls);
+}
 
 /** Whether members still serve the copy after this update. */
 export async function staysHeld(update: Update): Promise<boolean> {

@@ -17,7 +17,7 @@ import type { KubePorts } from "../ports";
 import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
-import { dropHeldStep, holdServer, isHeld, staysHeld } from "./held-server";
+import { dropHeldStep, holdServer, isHeld, refreshReleased, staysHeld } from "./held-server";
 import { DROP_STEP, SERVE_STEP, SWEEP_STEP } from "./steps";
 
 /** Deletes the throwaway certificates that a killed update left behind. */
@@ -116,6 +116,7 @@ export const serveLeaves: Action = {
     const { observation } = await running.look();
     // A member that is down starts only if its bootstrap settings are there.
     await guardBootstrap(observation.cluster, currentStage(observation).peer);
+    await refreshReleased(observation);
     await Promise.all([awaitServing(observation.cluster), refreshApplications(running.cluster)]);
     running.journal.note(SERVE_STEP, "", "CertificateSynced");
   },

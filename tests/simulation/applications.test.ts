@@ -1,6 +1,6 @@
 import "../world/quick";
 import fc from "fast-check";
-import { Tally } from "../world";
+import { EngineKilled, Tally } from "../world";
 import { SHAPES } from "../world/application";
 import { CLIENT_CHANGES, ClientStory, clientSchedule } from "../world/client-story";
 import { refresh } from "../world/program";
@@ -61,6 +61,17 @@ describe.each(SHAPES)("an application that does not become ready (%s)", (shape) 
     story.verify();
     expect(story.restarts).toEqual({ members: 6, applications: [2] });
   });
+});
+
+test("a renewal reaches members that an interrupted update has left on the copy of the server certificate", async () => {
+  const story = await begin("another issuer");
+  story.disturb([{ kind: "kill-after", after: "copy the new server certificate", at: "apply StatefulSet" }]);
+  await expect(story.once(story.spec("to"))).rejects.toBeInstanceOf(EngineKilled);
+  story.world.certManager.renew("db-server-cert");
+  story.world.timeline.advance(10_000);
+  await story.once(story.spec("to"));
+  story.checkReached(story.spec("to"));
+  story.verify();
 });
 
 test("a rotation waits for an application that is not ready for a moment", async () => {

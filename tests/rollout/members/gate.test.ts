@@ -83,8 +83,7 @@ test.each<[string, (scenario: Scenario) => void, string]>([
     "a pod that cannot start",
     (s) => {
       // A pod without a container is not probed.
-      jest.spyOn(s.world, "probe").mockImplementation(() => {});
-      Object.assign(pod(s, 1), { ready: false, trouble: "ImagePullBackOff: no such image" });
+      Object.assign(pod(s, 1), { phase: "waiting", ready: false, trouble: "ImagePullBackOff: no such image" });
     },
     "db-1: is not ready (ImagePullBackOff: no such image)",
   ],

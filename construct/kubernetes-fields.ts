@@ -30,7 +30,7 @@ const isQuantity = (value: unknown): boolean => (isText(value) ? QUANTITY.test(v
 
 const VALUES = {
   string: [isText, "text", "Write it in quotes"],
-  integer: [Number.isInteger, "a whole number", "Write a number without quotes"],
+  integer: [Number.isInteger, "a whole number", "Write a number without quotes or a fraction"],
   boolean: [(value) => typeof value === "boolean", "true or false", "Write one of them without quotes"],
   array: [Array.isArray, "a list", "Write it as `[a, b]`"],
   object: [isMap, "a map of keys and values", "Write it as `{ key: value }`"],

@@ -1,5 +1,5 @@
 import { accessAfter, type EtcdSpec } from "../../config";
-import { type Cost, costOf, type Findings, lossWarnings, notesWithoutLeader } from "../../rollout";
+import { type Cost, costOf, type Findings, lossWarnings, notesWithoutLeader, type Timeline } from "../../rollout";
 import type { Connection } from "./connection";
 import type { EngineReport } from "./report";
 
@@ -74,11 +74,15 @@ export function warnOf(
 }
 
 /** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */
-export function lastRun({ restarts, durationMs, operation, completedAt }: LastRun): string | undefined {
-  if (!restarts?.length || durationMs === undefined || completedAt === undefined) return undefined;
-  const seconds = Math.round(durationMs / 1000);
+export function lastRun({ operation, completedAt, __timeline, ...own }: LastRun): string | undefined {
+  // Only the timeline has the rolling restart of TrustBundle. Records of earlier releases may lack it.
+  const steps = __timeline?.steps ?? [];
+  const restarts = Math.max(steps.filter(({ restart }) => restart).length, own.restarts?.length ?? 0);
+  if (restarts === 0 || own.durationMs === undefined || completedAt === undefined) return undefined;
+  const wholeMs = steps[0] ? Date.parse(completedAt) - Date.parse(steps[0].startedAt) : own.durationMs;
+  const seconds = Math.round(wholeMs / 1000);
   const kind = operation === "template" ? "restart" : operation;
-  return `the last operation (${kind}, ${completedAt.slice(0, 10)}) took ${seconds} s for ${restarts.length} restarts`;
+  return `the last operation (${kind}, ${completedAt.slice(0, 10)}) took ${seconds} s for ${restarts} restart${restarts > 1 ? "s" : ""}`;
 }
 
 export interface LastRun {
@@ -86,4 +90,5 @@ export interface LastRun {
   restarts?: unknown[];
   durationMs?: number;
   completedAt?: string;
+  __timeline?: Timeline;
 }

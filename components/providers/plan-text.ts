@@ -1,4 +1,12 @@
-import { accessAfter, certificateLines, changeLines, diffSpecs, type EtcdSpec, lostServerNames } from "../../config";
+import {
+  accessAfter,
+  applicationOf,
+  certificateLines,
+  changeLines,
+  diffSpecs,
+  type EtcdSpec,
+  lostServerNames,
+} from "../../config";
 import { costLine, type PlanStep, plainText, rollingLabel } from "../../rollout";
 import type { Page } from "./page";
 
@@ -40,6 +48,7 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
   const restarted = steps.flatMap(({ application }) => application ?? []);
   const risks = [
     ...lockouts.map(({ summary }) => summary),
+    ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
     ...(previous ? configRisks(previous, spec) : []),
     ...(cost.replacesData ? ["all clients lose the writes that are newer than the restored data"] : []),
     ...(cost.pausesWrites ? ["all clients must wait or retry while writes pause"] : []),
@@ -57,6 +66,14 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
         ? ["clients must load their new certificate before the old one expires"]
         : []),
   ];
+}
+
+/** Their pods may run where the preview does not look. */
+function undeclaredClients({ tls }: EtcdSpec): string[] {
+  const declared = (tls?.applications ?? []).filter(({ restart, reloads }) => restart?.length || reloads);
+  const others = (tls?.clients ?? []).filter(({ alias }) => !declared.some((each) => each.alias === alias));
+  const names = others.map(({ alias }) => applicationOf(alias)).join(", ");
+  return names ? [`etcd:tls.clients has neither \`restart\` nor \`reloads\` for ${names}`] : [];
 }
 
 function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {

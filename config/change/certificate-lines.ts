@@ -22,12 +22,14 @@ export function certificateLines(old: EtcdSpec, next: EtcdSpec): string[] {
   const changed = [...aliases]
     .map((alias) => ({ alias, before: factsOf(old.tls, alias), after: factsOf(next.tls, alias) }))
     .filter(({ before, after }) => rotates || JSON.stringify(before) !== JSON.stringify(after));
+  // With tls.ca, keys are resources of their own, which outlive a new certificate.
+  const getsNewKey = (alias: LeafAlias): boolean =>
+    (rotates || !next.tls?.ca) && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
   const rows = (["issuer", "names", "key", "lifetime"] as const).flatMap((field) => {
     const cells = new Map<string, LeafAlias[]>();
     for (const { alias, before, after } of changed) {
       if (!before?.[field] && !after?.[field]) continue;
-      const isNew =
-        field === "key" && rotates && certificateOf(next.tls, alias)?.privateKey.rotationPolicy === "Always";
+      const isNew = field === "key" && before && after?.key && getsNewKey(alias);
       const cell = isNew
         ? `${shown(before, field)} => a new ${shown(after, field)} key`
         : compared(before, after, field);
@@ -76,7 +78,7 @@ function compared(before: Facts | undefined, after: Facts | undefined, field: ke
     return [...added, ...removed].join(", ") || "unchanged";
   }
   const [old, next] = [shown(before, field), shown(after, field)];
-  return old === next ? `${old}, as before` : `${old} => ${next}`;
+  return old === next ? `${old}, ${field === "key" ? "the same type " : ""}as before` : `${old} => ${next}`;
 }
 
 function shown(facts: Facts | undefined, field: keyof Facts): string {

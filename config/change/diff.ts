@@ -60,6 +60,7 @@ export function configKey(path: string): string {
   return path
     .replace(/^storage\.className$/, "storage.class")
     .replace(/^tls\.(clients|applications)\[client-/, "tls.clients[")
+    .replace(/^(rollout\.\w+Timeout)Seconds$/, "$1")
     .replace(/^claims\b/, "storage")
     .replace(/^hosts\.members/, "hosts")
     .replace(/^hosts\./, "");

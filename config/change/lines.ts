@@ -49,10 +49,14 @@ function applicationLines(old: EtcdSpec, next: EtcdSpec): string[] {
 function lines(fields: FieldChange[]): string[] {
   const all = fields
     .filter(({ path }) => !/^tls\.applications\[.*\]\.alias$/.test(path))
-    .map(({ path, old, new: next }) => `${configKey(path)}: ${change(old, next)}`);
+    .map(({ path, old, new: next }) => `${configKey(path)}: ${change(asWritten(path, old), asWritten(path, next))}`);
   const more = all.length - MAX_LINES;
   if (more <= 0) return all;
   return [...all.slice(0, MAX_LINES), `and ${more} more fields (pulumi preview --json shows the whole spec)`];
+}
+
+function asWritten(path: string, value: unknown): unknown {
+  return /^rollout\..*Seconds$/.test(path) && value !== undefined ? `${value}s` : value;
 }
 
 /** Whether a reference to an issuer changes only because `tls.issuer` or `tls.issuerRef` does. */

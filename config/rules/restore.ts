@@ -42,6 +42,6 @@ function* memberProblems(
     key,
     value,
     `must name a member of the cluster: ${names.join(", ")}`,
-    `Remove the key if it is left from an earlier update. ${meant} otherwise`,
+    `${meant}. Remove the key if it is left from an earlier update`,
   );
 }

@@ -168,6 +168,7 @@ function notesFor(
   const pause = needsEveryVoter(voters) ? [pauseNote(voters)] : [];
   if (replicas === 1) return { notes: pause };
   if (!leader) return { notes: ["the leader is not known now; it is restarted last", ...pause] };
+  if (!steps.some(({ kind, member }) => kind === "restart" && member === leader)) return { notes: pause };
   const leaderNote = `${leader} leads now and is restarted last; the order changes if another member takes over`;
   return { notes: [leaderNote, ...pause], leaderNote };
 }

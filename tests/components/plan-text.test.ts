@@ -7,6 +7,7 @@ import { up } from "../world/program";
 const tls = (more: object = {}, others: object = {}): EtcdSpec =>
   tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, ...more }, ...others });
 const OTHER_ISSUER = { issuerRef: { name: "ca-b", kind: "Issuer" } };
+const CLIENTS = [{ name: "orders" }, { name: "billing", reloads: true }];
 const SERVER = {
   alias: "server",
   dnsNames: ["etcd.example.org"],
@@ -43,6 +44,8 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["2 of 2: members stop trusting the old CA\n", tls(), tls(OTHER_ISSUER, { rollout: { restart: "1" } })],
   ["clients can no longer connect to etcd.example.org\n", tls({ certificates: [SERVER] }), tls()],
   ["clients must load both CAs", tls(), tls({ ...OTHER_ISSUER, pauseCAChange: true })],
+  ["nor `reloads` for orders\n", tls({ clients: CLIENTS }), tls({ ...OTHER_ISSUER, clients: CLIENTS })],
+  ['rollout.lockTimeout: absent => "60s"', tls(), tls({}, { rollout: { lockTimeout: "1m" } })],
   ["scale up: add db-3 as a learner", plainSpec(3), plainSpec(5)],
 ])("a preview says %j", async (part, from, to) => expect(await printed(from, to)).toContain(part));
 
@@ -54,6 +57,17 @@ test("an edited image is the purpose of the restart that reverts it", async () =
     world.timeline.advance(60_000);
   });
   expect(text).toMatch(/Rolling restart 1 of 1: members run the image \S+\s+instead\s+of\s+example.org/);
+});
+
+test("a preview does not say that the leader is restarted last if it is not restarted", async () => {
+  const text = await printed(tls(), tls(), ({ world }) => {
+    world.people.editImage("example.org/etcd", "edited");
+    world.timeline.advance(10_000);
+    world.deletePod(world.pods[2]);
+    world.timeline.advance(60_000);
+  });
+  expect(text).toContain("\n    db-2\n");
+  expect(text).not.toContain("restarted last");
 });
 
 test("a command in backticks stays on one line, unless it is longer than that", () => {

@@ -1,4 +1,6 @@
-import { pluginVersion, pulumiVersion } from "./pulumi-versions.ts";
+import { asReleased, type Edit, forNewerLibraries, kubernetesPlugin } from "./plugin-edits.ts";
+import { kubernetesPluginSource, pluginVersion, pulumiVersion } from "./pulumi-versions.ts";
+import type { VersionLabel } from "./version-labels.ts";
 
 /** Binaries that are built from one Go module. */
 export interface GoTool {
@@ -11,12 +13,14 @@ export interface GoTool {
   names?: Record<string, string[]>;
   /** Variables that the linker sets. */
   variables?: Record<string, string>;
+  /** The sources of those variables that are versions. */
+  labels?: VersionLabel[];
   /** Files to copy from dependencies, either into the source before the build, or into the tool's folder. */
   copies?: { module: string; into: "source" | "tool"; files: Record<string, string> }[];
   /** Whether the packages below `stubs` replace the dependencies' packages with the same paths. */
   stubs?: boolean;
   /** Text to replace in files of dependencies. */
-  edits?: { module: string; file: string; from: string; to: string }[];
+  edits?: Edit[];
   /** Estimate of the build without any caches, in seconds of one core. */
   seconds: number;
 }
@@ -30,7 +34,23 @@ const kubernetesCommands = [
   "kubectl",
 ];
 
-const kubernetesPlugin = "github.com/pulumi/pulumi-kubernetes/provider/v4";
+const kubernetesPluginLabel: VersionLabel = {
+  variable: "main.pluginVersion",
+  module: kubernetesPlugin,
+  commit: { hash: "f47bc2d6f199", release: kubernetesPluginSource },
+};
+
+const kubernetesPluginFiles: NonNullable<GoTool["copies"]>[number] = {
+  module: kubernetesPlugin,
+  into: "source",
+  files: {
+    "cmd/pulumi-resource-kubernetes/schema.json": "pulumi-resource-kubernetes/generated-schema.json",
+    "cmd/pulumi-resource-kubernetes/terraform-mapping.json":
+      "pulumi-resource-kubernetes/generated-terraform-mapping.json",
+  },
+};
+
+const cliVersion = "github.com/pulumi/pulumi/sdk/v3/go/common/version.Version";
 
 /** The programs of a release of etcd. `suffix` tells their binaries from those of other releases. */
 function etcdPackages(suffix: string): Record<string, string> {
@@ -59,6 +79,7 @@ export const goTools: GoTool[] = [
       "k8s.io/component-base/version.gitMajor": "1",
       "k8s.io/component-base/version.gitMinor": "37",
     },
+    labels: [{ variable: "k8s.io/component-base/version.gitVersion", module: "k8s.io/kubernetes" }],
     copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
     seconds: 600,
   },
@@ -79,19 +100,15 @@ export const goTools: GoTool[] = [
     },
     variables: {
       // The Automation API refuses a CLI without a version.
-      "github.com/pulumi/pulumi/sdk/v3/go/common/version.Version": `v${pulumiVersion}`,
+      [cliVersion]: `v${pulumiVersion}`,
       "main.pluginVersion": pluginVersion("kubernetes"),
     },
+    labels: [
+      { variable: cliVersion, module: "github.com/pulumi/pulumi/pkg/v3" },
+      { ...kubernetesPluginLabel, standsInFor: "4.34.2" },
+    ],
     copies: [
-      {
-        module: kubernetesPlugin,
-        into: "source",
-        files: {
-          "cmd/pulumi-resource-kubernetes/schema.json": "pulumi-resource-kubernetes/generated-schema.json",
-          "cmd/pulumi-resource-kubernetes/terraform-mapping.json":
-            "pulumi-resource-kubernetes/generated-terraform-mapping.json",
-        },
-      },
+      kubernetesPluginFiles,
       // The script that starts dynamic providers.
       {
         module: "github.com/pulumi/pulumi/sdk/v3",
@@ -100,29 +117,36 @@ export const goTools: GoTool[] = [
       },
     ],
     stubs: true,
-    // The plugin's go.mod requires older versions than the other programs of this module.
-    edits: [
-      {
-        module: kubernetesPlugin,
-        file: "pkg/await/await.go",
-        from: "sigs.k8s.io/structured-merge-diff/v4/",
-        to: "sigs.k8s.io/structured-merge-diff/v6/",
-      },
-      {
-        module: kubernetesPlugin,
-        file: "pkg/gen/schema.go",
-        from: "Provider: pschema.ResourceSpec{",
-        to: "Provider: &pschema.ResourceSpec{",
-      },
-    ],
+    edits: [...forNewerLibraries, ...asReleased],
     seconds: 330,
   },
   {
     name: "pulumi-resource-tls",
     packages: { ".": "pulumi-resource-tls" },
     variables: { "main.version": pluginVersion("tls") },
+    labels: [
+      {
+        variable: "main.version",
+        module: "github.com/hashicorp/terraform-provider-tls",
+        // The release of Pulumi's plugin that has this commit of HashiCorp's provider.
+        commit: { hash: "857b38cda3fc", release: "5.3.0" },
+        standsInFor: "5.6.1",
+      },
+    ],
     stubs: true,
     seconds: 150,
+  },
+  // Only for tests: the plugin as it was before it created objects with a POST.
+  {
+    name: "lowest-kubernetes-plugin",
+    module: "programs",
+    packages: { "./pulumi-resource-kubernetes": "lowest-kubernetes-plugin" },
+    variables: { "main.pluginVersion": kubernetesPluginSource },
+    labels: [kubernetesPluginLabel],
+    copies: [kubernetesPluginFiles],
+    stubs: true,
+    edits: forNewerLibraries,
+    seconds: 30,
   },
   { name: "etcd-writer", packages: { ".": "etcd-writer" }, seconds: 20 },
   {

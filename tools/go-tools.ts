@@ -5,6 +5,7 @@ import { cached, cachedFolder, hash, hashFolder } from "./cache.ts";
 import { UserError } from "./errors.ts";
 import { compile, flags, modulesRoot, prepare } from "./go-build.ts";
 import { type GoTool, goTools } from "./go-tool-list.ts";
+import { demandTrueLabels } from "./version-labels.ts";
 
 export function goTool(name: string): GoTool {
   const tool = goTools.find((candidate) => candidate.name === name);
@@ -30,8 +31,13 @@ function binaryNames({ packages, names = {} }: GoTool): string[] {
 
 export async function buildGoTool(tool: GoTool): Promise<void> {
   await cached(tool.name, goToolKey(tool), async (folder) => {
+    demandTrueLabels(tool, moduleFolder(tool));
     await compile(tool, folder, await prepare(tool, folder));
   });
+}
+
+export function moduleFolder({ module, name }: GoTool): string {
+  return join(modulesRoot, module ?? name);
 }
 
 const keys = new Map<string, string>();
@@ -39,10 +45,15 @@ const keys = new Map<string, string>();
 function goToolKey(tool: GoTool): string {
   let key = keys.get(tool.name);
   if (!key) {
-    const { seconds: _, ...built } = tool; // the estimate does not change the binaries
-    const module = join(modulesRoot, tool.module ?? tool.name);
+    const { seconds: _, labels: __, ...built } = tool; // these do not change the binaries
     const builder = readFileSync(join(import.meta.dirname, "go-build.ts"));
-    key = hash(hashFolder(module), JSON.stringify(built), JSON.stringify(flags(tool)), builder, goVersion());
+    key = hash(
+      hashFolder(moduleFolder(tool)),
+      JSON.stringify(built),
+      JSON.stringify(flags(tool)),
+      builder,
+      goVersion(),
+    );
     keys.set(tool.name, key);
   }
   return key;

@@ -6,6 +6,9 @@ const lockFile = join(import.meta.dirname, "..", "package-lock.json");
 /** Version of the Pulumi CLI, the same as the SDK's. */
 export const pulumiVersion = "3.276.0";
 
+/** The release whose source the Kubernetes plugin is built from. It is also the lowest that package.json allows. */
+export const kubernetesPluginSource = "4.25.0";
+
 /** Pulumi packages of the product. Each needs a plugin. */
 export const pulumiPackages = ["kubernetes", "tls"] as const;
 

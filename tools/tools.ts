@@ -112,6 +112,7 @@ export const clusterTools = ["debian", "cluster", "cert-manager-webhook", "etcd"
 export const testTools = [
   "test-programs",
   "foreign-programs",
+  "lowest-kubernetes-plugin",
   "etcd-writer",
   "example-application",
   "etcd-3.6",

@@ -29,6 +29,8 @@ func main() {
 		MetadataInfo: tfbridge.NewProviderMetadata([]byte("{}")),
 		// As in Pulumi's own plugin, so that both plugins can read the same state.
 		EnableZeroDefaultSchemaVersion: true,
+		// As in Pulumi's own plugin, so that previews show the same differences.
+		EnableAccurateBridgePreview: true,
 	}
 	// tls_private_key becomes tls:index/privateKey:PrivateKey, as in the npm package.
 	if err := info.ComputeTokens(tokens.SingleModule("tls_", "index", tokens.MakeStandard("tls"))); err != nil {

@@ -35,8 +35,11 @@ export function ownerText(stack: string, id: string): string {
  */
 export const FIELD_MANAGER = "pulumi-etcd";
 
+/** Names the field manager with which Pulumi applies an object. */
+export const PATCH_FIELD_MANAGER = "pulumi.com/patchFieldManager";
+
 /** Makes Pulumi apply an object under the same field manager, and not wait for it. */
-export const FOR_PULUMI = { "pulumi.com/patchFieldManager": FIELD_MANAGER, "pulumi.com/skipAwait": "true" };
+export const FOR_PULUMI = { [PATCH_FIELD_MANAGER]: FIELD_MANAGER, "pulumi.com/skipAwait": "true" };
 
 export function templateAnnotations(
   spec: MemberSpec,

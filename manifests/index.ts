@@ -1,5 +1,6 @@
 import { App, Chart } from "cdk8s";
 import { type BackupSpec, type EtcdSpec, type IssuerSpec, type LeafSpec, ownCertificates } from "../config";
+import { OWNER } from "./annotations";
 import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
@@ -26,6 +27,7 @@ export {
   NO_OWNER,
   OWNER,
   ownerText,
+  PATCH_FIELD_MANAGER,
   PEER_STAGE,
   RESTART_TOKEN,
   SNAPSHOT_FOR,
@@ -47,6 +49,7 @@ export {
 export { CERT_MANAGER } from "./certificate";
 export * from "./hosts";
 export { labels, memberSelector } from "./labels";
+export { fullName, objectKey, pulumiId } from "./object-names";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
 export { DATABASE, writeFlags } from "./restore";
@@ -148,6 +151,14 @@ export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeOb
 /** The objects of an issuer that the program creates, each after the one that it needs; none without an issuer. */
 export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
   return issuer ? synthesize((scope) => new CaIssuer(scope, "issuer", issuer)) : [];
+}
+
+/** The same with the annotation of their owner. A cluster's own issuer has none. */
+export function renderOwnedIssuer(issuer: IssuerSpec, stack: string | undefined): KubeObject[] {
+  return renderIssuer(issuer).map(({ metadata, ...object }) => ({
+    ...object,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...(stack !== undefined && { [OWNER]: stack }) } },
+  })) as KubeObject[];
 }
 
 /** The ConfigMap with the CA certificates in `pem`. Throws if there is none. */

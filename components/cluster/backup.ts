@@ -1,16 +1,11 @@
-import type * as pulumi from "@pulumi/pulumi";
 import { renderBackup, renderBackupClaim } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import type { Membership, Place } from "../resources/dynamic";
-import { declareObject } from "../resources/kubernetes-resource";
+import { type ComingObject, declareObject, type ObjectOptions } from "../resources/kubernetes-resource";
 import { forcedIfContested } from "./forced";
 
 /** Declares the volume for the snapshots, if the config asks for one. It outlives the cluster and the stack. */
-export function declareBackupClaim(
-  name: string,
-  cluster: ClusterArgs,
-  opts: pulumi.CustomResourceOptions,
-): pulumi.Resource[] {
+export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: ObjectOptions): ComingObject[] {
   return renderBackupClaim(cluster.shape).map((_, index) =>
     declareObject(`${name}-backups`, cluster, (spec) => renderBackupClaim(spec)[index]!, {
       ...opts,
@@ -23,14 +18,14 @@ export function declareBackupClaim(
  * Declares the CronJob, if the config asks for it. It follows the members: it connects to them as they are after the
  * walk.
  */
-export function declareBackup(place: Place, cluster: ClusterArgs, membership: Membership): pulumi.Resource[] {
-  const { name, parent } = place;
+export function declareBackup(place: Place, cluster: ClusterArgs, membership: Membership): ComingObject[] {
+  const { name, parent, first } = place;
   return renderBackup(cluster.shape).map((_, index) =>
     declareObject(
       name,
       cluster,
       (spec) => renderBackup(spec)[index]!,
-      { parent, dependsOn: [membership] },
+      { parent, existing: first!.existing, dependsOn: [membership] },
       (object) => forcedIfContested(object, place),
     ),
   );

@@ -12,7 +12,7 @@ import {
   type Place,
   TrustBundle,
 } from "../resources/dynamic";
-import { declareObject } from "../resources/kubernetes-resource";
+import { type Dependency, declareObject } from "../resources/kubernetes-resource";
 import { Part } from "../resources/parts";
 import { forcedIfContested } from "./forced";
 import { onlyTrusted } from "./only-trusted";
@@ -21,7 +21,7 @@ import { declareFormerSource, type FormerSource } from "./pause";
 /** The resources that must exist before Rollout, and its inputs from them. */
 export interface DeclaredTls {
   bundle?: TrustBundle;
-  certificates: pulumi.Resource[];
+  certificates: Dependency[];
   /** The cluster's own CA, PEM. */
   ca?: pulumi.Input<string> | undefined;
   caKey?: pulumi.Input<string> | undefined;
@@ -36,7 +36,7 @@ export function declareTls(
   place: Place,
   cluster: ClusterArgs,
   owner: pulumi.Output<string>,
-  prerequisites: pulumi.Resource[],
+  prerequisites: Dependency[],
 ): DeclaredTls {
   const { tls } = cluster.shape;
   if (!tls) return { certificates: [] };
@@ -62,7 +62,7 @@ export function declareTls(
     {
       parent,
       connection,
-      dependsOn: former?.then<pulumi.Resource[], never>(({ resources }) => [...needed, ...resources]) ?? needed,
+      dependsOn: former?.then<Dependency[], never>(({ resources }) => [...needed, ...resources]) ?? needed,
     },
   );
   const declared = { name, cluster, opts: { ...within, connection, dependsOn: [bundle] } };
@@ -79,7 +79,7 @@ interface Declared {
 }
 
 /** cert-manager's Certificates. Each depends on the resource for its Secret. */
-function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: Place): pulumi.Resource[] {
+function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: Place): Dependency[] {
   const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
   return aliases.map((alias, index) =>
@@ -87,7 +87,7 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: P
       `${name}-${alias}`,
       cluster,
       (spec) => renderCertificates(spec)[index]!,
-      { parent: opts.parent, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
+      { parent: opts.parent!, existing: place.first!.existing, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
       (certificate, spec) => onlyTrusted(forcedIfContested(certificate, place), bundle.spec, spec),
     ),
   );

@@ -28,7 +28,8 @@ import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerOf, providerRef } from "../resources/connection";
 import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
-import { declareObject, kubernetesResource } from "../resources/kubernetes-resource";
+import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
+import { ObjectParent } from "../resources/object-parent";
 import { onceThere } from "../resources/once-there";
 import { findOwner } from "../resources/own-state";
 import { Part } from "../resources/parts";
@@ -43,7 +44,7 @@ import { forcedIfContested } from "./forced";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { Protection } from "./protection";
-import { onlyAfterWalk, withOwner, workloadArgs } from "./workload";
+import { existingWorkload, onlyAfterWalk, withOwner, workloadArgs } from "./workload";
 
 const OUTPUTS = [
   "endpoints",
@@ -88,7 +89,7 @@ const KEPT = ["spec.volumeClaimTemplates"];
  *
  * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
  */
-export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResource {
+export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   /** Client URLs of the Service and of every member, in this order. */
   readonly endpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
@@ -216,25 +217,32 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
   /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept`: with the stack's defaults. */
   private declareSurroundings(place: Place, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
-    const cleared = identity.cleared();
+    const { existing } = identity;
     const namespace = cluster.shape.createNamespace
       ? [
-          kubernetesResource(name, cluster.object(renderNamespace), {
-            parent: this,
-            dependsOn: [cleared],
-            // Deleting the namespace would delete the members' volumes.
-            retainOnDelete: true,
-            ...protection(cluster.protect),
-          }),
+          kubernetesResource(
+            name,
+            cluster.object(renderNamespace),
+            {
+              parent: this,
+              existing,
+              dependsOn: [identity],
+              // Deleting the namespace would delete the members' volumes.
+              retainOnDelete: true,
+              ...protection(cluster.protect),
+            },
+            renderNamespace(cluster.shape),
+          ),
         ]
       : [];
     // Pulumi reaches it before all other objects, so that its protection stops a replacement of any of them.
     const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
       parent: this,
-      dependsOn: [cleared, ...namespace],
+      existing,
+      dependsOn: [identity, ...namespace],
       ...protection(cluster.protect),
     });
-    const opts = { parent: this, dependsOn: [identity, ...namespace, headless] };
+    const opts = { parent: this, existing, dependsOn: [identity, ...namespace, headless] };
     const services = [declareObject(name, cluster, (spec) => renderServices(spec)[0]!, opts), headless];
     const memberServices = renderMemberServices(cluster.shape).map((_, ordinal) =>
       declareObject(`${name}-${ordinal}`, cluster, (spec) => renderMemberServices(spec)[ordinal]!, opts),
@@ -253,7 +261,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     const dependsOn = [
       membership,
       ...declareAuthentication(place, cluster, membership),
-      ...declareMonitoring(name, cluster, membership, this),
+      ...declareMonitoring(place, cluster, membership),
       ...declareBackup(place, cluster, membership),
     ];
     new Protection(name, { parent: this, dependsOn, ...protection(cluster.protect) });
@@ -265,7 +273,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
     rollout: Rollout,
     owner: pulumi.Output<string>,
     opts: pulumi.CustomResourceOptions,
-  ): pulumi.Resource {
+  ): ComingObject {
     const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
     const render = (spec: EtcdSpec) => {
       const rendered = (trustRevision: string | undefined, walked?: WalkedSpec) =>
@@ -282,6 +290,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends pulumi.ComponentResour
       render,
       {
         ...new Part("EtcdWorkload", place).within,
+        existing: existingWorkload(place.first!.existing, rollout, cluster),
         dependsOn: [rollout],
         hideDiffs: FOLLOWING,
         ignoreChanges: KEPT,

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../arguments/args";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { Migration, type Place } from "../resources/dynamic";
+import type { Dependency } from "../resources/kubernetes-resource";
 
 export interface DeclaredMigration {
   resources: pulumi.Resource[];
@@ -14,7 +15,7 @@ export function declareMigration(
   { name, parent, connection }: Place,
   cluster: ClusterArgs,
   migrate: EtcdClusterArgs["migrate"],
-  dependsOn: pulumi.Resource[],
+  dependsOn: Dependency[],
 ): DeclaredMigration {
   if (!migrate) return { resources: [], workload: {} };
   const removeOld: unknown = migrate.removeOld;

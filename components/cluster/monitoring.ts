@@ -1,9 +1,8 @@
-import type * as pulumi from "@pulumi/pulumi";
 import { type KubeObject, renderMonitoring } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { filledIn } from "../arguments/placeholder";
-import type { Membership } from "../resources/dynamic";
-import { declareObject } from "../resources/kubernetes-resource";
+import type { Membership, Place } from "../resources/dynamic";
+import { type ComingObject, declareObject } from "../resources/kubernetes-resource";
 
 /** Replaced by the time at which the trust ends. */
 const PLACEHOLDER = "end-of-the-trust";
@@ -13,18 +12,17 @@ const PLACEHOLDER = "end-of-the-trust";
  * is open only after the walk, and an alert needs the date that the verification finds.
  */
 export function declareMonitoring(
-  name: string,
+  { name, parent, first }: Place,
   cluster: ClusterArgs,
   membership: Membership,
-  parent: pulumi.Resource,
-): pulumi.Resource[] {
+): ComingObject[] {
   const end = membership.trustHoldsUntil.apply(secondsOf);
   return renderMonitoring(cluster.shape).map((_, index) =>
     declareObject(
       name,
       cluster,
       (spec) => renderMonitoring(spec, PLACEHOLDER)[index]!,
-      { parent, dependsOn: [membership] },
+      { parent, existing: first!.existing, dependsOn: [membership] },
       (object) => filledIn(object, PLACEHOLDER, end) as KubeObject,
     ),
   );

@@ -6,12 +6,13 @@ import { OwnCa } from "../certificates/own-ca";
 import type { KeepIssuer } from "../issuer/issuer";
 import { keepSharedIssuers } from "../issuer/shared";
 import type { Place } from "../resources/dynamic";
+import type { Dependency } from "../resources/kubernetes-resource";
 import { readLastUpdate } from "../resources/own-state";
 import type { WalkedSpec } from "../state/walked-spec";
 
 /** What a pause keeps: the objects of an issuer, or a server certificate of `tls.ca`. */
 export interface FormerSource {
-  resources: pulumi.Resource[];
+  resources: Dependency[];
   leaf?: pulumi.Output<PemLeaf> | undefined;
 }
 

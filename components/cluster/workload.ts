@@ -1,8 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, withCode } from "../../config";
-import { DEFAULT_CONTAINER, type KubeObject, OWNER, POD_DEFAULTS, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
+import {
+  DEFAULT_CONTAINER,
+  type KubeObject,
+  OWNER,
+  objectKey,
+  POD_DEFAULTS,
+  pulumiId,
+  TEMPLATE_HASH,
+  TLS_SETTINGS,
+} from "../../manifests";
+import type { ClusterArgs } from "../arguments/cluster-args";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
+import type { ExistingObjects } from "../providers";
+import type { Rollout } from "../resources/dynamic";
+import { ifPresent } from "../resources/known";
 import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { onlyIf } from "./only-if";
@@ -58,6 +71,20 @@ export function workloadArgs(
 
 function serverVolume({ spec }: Template): { secretName: unknown } | undefined {
   return spec.volumes?.find(({ name }) => name === "tls-server")?.secret;
+}
+
+/** A migration or a restore creates the workload before Pulumi does, and deletes it if it is called off. */
+export async function existingWorkload(
+  before: Promise<ExistingObjects>,
+  rollout: Rollout,
+  cluster: ClusterArgs,
+): Promise<ExistingObjects> {
+  const { name, workload } = cluster.shape;
+  const key = objectKey({ kind: workload.kind, metadata: { name } });
+  const [{ [key]: found }, { created, deleted } = {}] = await Promise.all([before, rollout.workloadChange]);
+  if (found && found.uid !== deleted) return { [key]: found };
+  const id = created && (await ifPresent(pulumi.output(cluster.from((metadata) => pulumiId({ metadata })))));
+  return id ? { [key]: { id, uid: created, filledIn: [] } } : {};
 }
 
 /** Adds the owner's annotation. The first preview does not know the owner's ID. */

@@ -13,6 +13,7 @@ import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
+import { ObjectParent } from "../resources/object-parent";
 import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
@@ -23,7 +24,7 @@ import { noteSharedIssuer } from "./shared";
  * A cert-manager issuer with a CA that suits etcd: it is long-lived, and keeps its key. Several clusters can share one. For
  * one cluster alone, `tls.issuer` is shorter.
  */
-export class EtcdIssuer extends pulumi.ComponentResource {
+export class EtcdIssuer extends ObjectParent {
   /** For `tls.issuerRef` of a cluster. Each generation has another name. */
   readonly issuerRef: pulumi.Output<IssuerReference>;
 

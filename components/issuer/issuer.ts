@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
-import { type KubeObject, OWNER, renderIssuer } from "../../manifests";
+import { type KubeObject, renderIssuer, renderOwnedIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { IssuerSecret, type IssuerSecretArgs, type Place } from "../resources/dynamic";
-import { kubernetesResource } from "../resources/kubernetes-resource";
+import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
 import { findInState } from "../resources/own-state";
 import { Part } from "../resources/parts";
 
@@ -22,29 +22,26 @@ interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | 
 export function declareIssuer(
   { name, parent, connection }: Place,
   { shape, from, ...facts }: Settings,
-  dependsOn: pulumi.Resource[] = [],
+  dependsOn: Dependency[] = [],
   hasRoot = false,
-): pulumi.Resource[] {
+): Dependency[] {
   const title = `${name}-${shape.generation}`;
   const namespace = from((issuer) => issuer.namespace);
   const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
   const issuer = from((each) => each);
   const knownAs = facts.stack === undefined ? undefined : findKey(secret.secretName, namespace, connection);
   const key = new IssuerSecret(title, { ...secret, issuer, knownAs, ...facts }, { parent, connection, dependsOn });
-  const cleared = facts.stack === undefined ? key : key.cleared();
-  const declared: pulumi.Resource[] = [key];
-  for (const [index, { metadata, ...outline }] of renderIssuer(shape).entries()) {
-    const annotations = { ...metadata.annotations, ...(facts.stack !== undefined && { [OWNER]: facts.stack }) };
+  const declared: Dependency[] = [key];
+  for (const [index, { metadata, ...outline }] of renderOwnedIssuer(shape, facts.stack).entries()) {
     const object = {
       ...outline,
-      metadata: { ...metadata, annotations, ...(metadata.namespace !== undefined && { namespace }) },
+      metadata: { ...metadata, ...(metadata.namespace !== undefined && { namespace }) },
       spec: from((each) => renderIssuer(each)[index]!.spec),
     } as KubeObject;
     const isRoot = metadata.name !== secret.secretName;
     if (isRoot && hasRoot) continue;
-    declared.push(
-      kubernetesResource(isRoot ? `${name}-root` : title, object, { parent, dependsOn: [cleared, ...declared] }),
-    );
+    const opts = { parent, existing: key.existing, dependsOn: [...declared] };
+    declared.push(kubernetesResource(isRoot ? `${name}-root` : title, object, opts));
   }
   return declared;
 }
@@ -65,13 +62,13 @@ function findKey(
 }
 
 /** Declares an earlier generation of an issuer, unless the program has it already. Returns its objects. */
-export type KeepIssuer = (former: IssuerSpec) => pulumi.Resource[];
+export type KeepIssuer = (former: IssuerSpec) => Dependency[];
 
 export function issuerKeeper(
   place: () => Place,
   present: IssuerSpec | undefined,
   facts: Omit<Settings, "shape" | "from">,
-  dependsOn: pulumi.Resource[],
+  dependsOn: Dependency[],
 ): KeepIssuer {
   const declared = present ? [present] : [];
   return (shape) => {
@@ -86,8 +83,8 @@ export function issuerKeeper(
 export function declareOwnIssuer(
   place: Place,
   cluster: ClusterArgs,
-  dependsOn: pulumi.Resource[],
-): { objects: pulumi.Resource[]; keep: KeepIssuer } {
+  dependsOn: Dependency[],
+): { objects: Dependency[]; keep: KeepIssuer } {
   const shape = ownIssuerOf(cluster.shape);
   const from: Settings["from"] = (map) => cluster.from((spec) => map(ownIssuerOf(spec)!));
   const part = shape && new Part("EtcdIssuer", place);

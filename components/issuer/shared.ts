@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownCertificates, type TlsSpec } from "../../config";
+import type { Dependency } from "../resources/kubernetes-resource";
 import type { State } from "../resources/own-state";
 import { fromWire } from "../state/wire";
 import type { KeepIssuer } from "./issuer";
@@ -24,7 +25,7 @@ export function noteSharedIssuer(issuer: Shared): void {
 }
 
 /** Lets the program's `EtcdIssuer` components declare the generations to which `tls` refers. */
-export function keepSharedIssuers(state: State, tls: TlsSpec, namespace: string): pulumi.Resource[] {
+export function keepSharedIssuers(state: State, tls: TlsSpec, namespace: string): Dependency[] {
   const refs = [tls.issuer?.issuerRef, ...ownCertificates(tls).map(({ issuerRef }) => issuerRef)];
   const isUsed = (issuer: IssuerSpec): boolean =>
     (issuer.kind === "ClusterIssuer" || issuer.namespace === namespace) &&

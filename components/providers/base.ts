@@ -7,6 +7,7 @@ import {
   codeOf,
   missingPrerequisites,
   type Ports,
+  type RecordedObjects,
   Refusal,
   tolerate,
 } from "../../rollout";
@@ -25,6 +26,8 @@ export interface CommonInputs {
   dryRun?: boolean;
   /** The spec that later resources get, only to read ahead. `check` removes it from the inputs. */
   coming?: EtcdSpec;
+  /** What the state has, for the first resource of a component. `check` removes it from the inputs. */
+  recorded?: RecordedObjects;
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
   connection?: Connection;
   [key: string]: unknown;
@@ -179,7 +182,7 @@ function isRollout({ resourceUrn }: CommonInputs): boolean {
  * If an input comes from a resource that this update creates, a preview cannot check anything, and says so.
  */
 async function check(
-  { dryRun, coming: _, ...inputs }: CommonInputs,
+  { dryRun, coming: _, recorded: __, ...inputs }: CommonInputs,
   find: () => Promise<object>,
 ): Promise<CheckResult> {
   const unknown = ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));

@@ -1,6 +1,12 @@
 import { CodedError, withCode } from "../../config";
 import { OWNER } from "../../manifests";
-import { type LiveWorkload, otherOwners, type WorkloadPlace } from "../../rollout";
+import {
+  type ExistingObjects,
+  type LiveWorkload,
+  otherOwners,
+  sharedManagers,
+  type WorkloadPlace,
+} from "../../rollout";
 import { same } from "../state/same";
 import { configuredAccess } from "./access";
 import type { CommonInputs } from "./base";
@@ -18,6 +24,10 @@ export interface Clearance {
   contested?: boolean;
   /** Whether this update takes fields back. */
   reclaims?: boolean;
+  /** Whether the workload's field managers must be rearranged before anybody writes it. That alone is no reason for an update. */
+  shares?: boolean;
+  /** The objects that Pulumi imports, or has imported. */
+  existing?: ExistingObjects | undefined;
 }
 
 /** Routes for which an earlier update has stopped at another component. Those that depend on it need not stop again. */
@@ -57,7 +67,8 @@ export function reviewWorkload(
   const { copiedBy, isEdited } = otherOwners(workload.object);
   const reclaims = copiedBy.length > 0;
   if (reclaims && news.dryRun) ports.report.plan([`take the fields of ${name} back from ${copiedBy.join(", ")}`]);
-  return reclaims || isEdited ? { contested: true, reclaims } : {};
+  const shares = sharedManagers(workload.object) && { shares: true };
+  return { ...((reclaims || isEdited) && { contested: true, reclaims }), ...shares };
 }
 
 const claimed: { urn: unknown; place: string; server: string; kubeSystem: string | undefined }[] = [];

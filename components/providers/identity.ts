@@ -1,17 +1,23 @@
 import { randomUUID } from "node:crypto";
 import { CodedError, type EtcdSpec, type Liveness } from "../../config";
-import { ownerText } from "../../manifests";
+import { fullName, ownerText } from "../../manifests";
 import {
   claimCluster,
+  demandOwner,
   demandOwnNamespace,
   deployedBackupSize,
   deployedVersion,
+  type ExistingObjects,
   early,
   ForeignOwner,
+  findExisting,
   livenessOf,
+  objectsOf,
   reclaimFields,
+  shareFields,
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
+import { same } from "../state/same";
 import { type CommonInputs, ifKnown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import { failureText } from "./failure-text";
@@ -70,6 +76,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
+    const existing = early(existingOf(ports, olds, news));
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -77,6 +84,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     });
     if (step instanceof ForeignOwner) return { stop: failureText(step), otherOwner: step.owner };
     if (step !== undefined && dryRun) ports.report.plan([step]);
+    const workloadName = fullName({ kind: place.workload.kind, metadata: place });
+    if (news.recorded?.names.includes(workloadName) === false) demandOwner(place, { owner }, await live);
     const adopts = step !== undefined;
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
@@ -87,21 +96,25 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...route,
       ...reviewWorkload(ports, place, await live, olds, news),
       adopts,
+      existing: await existing,
       defaultVersion: running ?? defaultVersion,
       ...(workload && { liveness: livenessOf(workload) }),
       backupSize: (isSizeOpen ? await deployedBackupSize(ports, place) : undefined) ?? backupSize,
     };
   },
 
-  needsApply: ({ reclaims }) => reclaims === true,
+  needsApply: ({ reclaims, shares }) => reclaims === true || shares === true,
 
-  async apply(ports, _olds, { place }) {
-    await reclaimFields(ports!, place!);
+  async apply(ports, _olds, { place, reclaims, shares }) {
+    if (reclaims) await reclaimFields(ports!, place!);
+    // Pulumi may write the workload in an update without a rollout, as for a new name of the stack.
+    if (shares) await shareFields(ports!, place!);
     return {};
   },
 
   unforeseen: (olds, news) => ({
     contested: olds.contested,
+    existing: olds.existing,
     defaultVersion: olds.defaultVersion ?? news.defaultVersion,
     ...(news.place && { liveness: olds.liveness ?? (olds.ownerId === undefined ? "process" : "read") }),
     backupSize: news.backupSize && (olds.backupSize ?? news.backupSize),
@@ -116,6 +129,16 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     olds.rollCall !== news.rollCall ||
     olds.stop !== news.stop ||
     olds.contested !== news.contested ||
+    !same(olds.existing, news.existing) ||
     news.reclaims === true ||
     news.adopts === true,
 };
+
+async function existingOf(
+  ports: ProviderPorts,
+  { existing: before, ownerId }: Partial<IdentityInputs>,
+  { coming, recorded }: IdentityInputs,
+): Promise<ExistingObjects | undefined> {
+  const spec = ifKnown(coming);
+  return spec ? findExisting(ports, objectsOf(spec), { recorded, before, isNew: ownerId === undefined }) : before;
+}

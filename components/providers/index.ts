@@ -1,6 +1,7 @@
 import { kubernetesProviders } from "./kubernetes";
 import { portsFor } from "./ports";
 
+export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../rollout";
 export type { Connection } from "./connection";
 export { hosts } from "./hosts";
 export const {

@@ -1,7 +1,15 @@
 import { CodedError, changedCaProblems, type IssuerSpec, withoutCode } from "../../config";
-import { renderIssuer } from "../../manifests";
-import { deletedObjects, foreignIssuerProblems, ownIssuerProblems, Refusal, releaseIssuedSecret } from "../../rollout";
+import { renderOwnedIssuer } from "../../manifests";
+import {
+  deletedObjects,
+  findExisting,
+  foreignIssuerProblems,
+  ownIssuerProblems,
+  Refusal,
+  releaseIssuedSecret,
+} from "../../rollout";
 import { renamedText } from "../state/renamed";
+import { same } from "../state/same";
 import { ifKnown } from "./base";
 import { type Clearance, checkRoute } from "./clearance";
 import { type HeldSecret, secretMethods } from "./held-secret";
@@ -45,13 +53,20 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       ...foreign,
     ];
     if (problems.length > 0) throw new Refusal(problems);
-    const drift = isNew ? [] : await deletedObjects(ports, renderIssuer(issuer));
+    const objects = renderOwnedIssuer(issuer, stack);
+    const [drift, existing] = await Promise.all([
+      isNew ? [] : deletedObjects(ports, objects),
+      findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
+    ]);
     // An update with a refresh creates them right after this check.
     for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
-    return drift.length > 0 ? { ...route, drift } : route;
+    return { ...route, existing, ...(drift.length > 0 && { drift }) };
   },
 
-  diff: (olds, { drift, stop }) => drift !== undefined || olds.stop !== stop,
+  unforeseen: ({ existing }) => ({ existing }),
+
+  diff: (olds, { drift, stop, existing }) =>
+    drift !== undefined || olds.stop !== stop || !same(olds.existing, existing),
 
   delete: releaseIssuedSecret,
 });

@@ -15,7 +15,7 @@ import {
   unforeseenCost,
   withLiveMigration,
 } from "../../rollout";
-import type { LastOperation } from "../state/outputs";
+import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
@@ -51,6 +51,10 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   wholePlan?: string[];
   /** The cost of the whole plan. */
   cost?: Cost;
+  /** The uid of the workload before the update. */
+  workloadUid?: string | undefined;
+  /** An output, if the update has created or deleted the workload itself. */
+  workloadChange?: WorkloadChange;
 }
 
 /** URNs of the rollouts with restarts in this preview. Only these previews show the duration of the last operation. */
@@ -89,7 +93,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
     const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
-    const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost };
+    const workloadUid = (await cluster.workload())?.uid;
+    const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost, workloadUid };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
     onlyReconnected.add(placeOf(news));
     const bundle = spec.tls && (await readBundle(cluster));
@@ -117,8 +122,12 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const { timeline, ...outcome } = await carryOut(ports, request, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) };
-    const { now: podDefaults } = await cluster.retry("the workload to be read", () => readPodDefaults(cluster));
-    return { ...record, spec: { ...news.spec, podDefaults } };
+    const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>
+      Promise.all([readPodDefaults(cluster), cluster.workload()]),
+    );
+    const [deleted, created] = [news.workloadUid, workload?.uid];
+    const change = deleted !== created && { workloadChange: { deleted, created } };
+    return { ...record, spec: { ...news.spec, podDefaults }, ...change };
   },
 
   /** After the cluster was deleted, a refresh removes this resource from the state, so that an update can recreate it. */
@@ -157,5 +166,7 @@ function formerTlsOf({ spec }: Partial<RolloutInputs>): TlsSpec | undefined {
 
 function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {
   if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
+  // Pulumi would try to import a workload that is gone.
+  if (olds.workloadChange?.created !== undefined && news.workloadUid === undefined) return true;
   return (news.plan ?? []).length > 0;
 }

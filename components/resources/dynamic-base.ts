@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { runError } from "../arguments/run-error";
-import type { Connection } from "../providers";
+import type { Connection, ExistingObjects } from "../providers";
 import { toWire, wireName } from "../state/wire";
 import { ifPresent } from "./known";
 import { loader, type ProviderName } from "./loader";
@@ -37,12 +37,19 @@ export class EtcdDynamicResource extends pulumi.CustomResource {
 
 /** The first resource of a component. */
 export class Gatekeeper extends EtcdDynamicResource {
-  /** This resource as a dependency. It fails the program if Pulumi must not plan the component's objects. */
-  async cleared(): Promise<pulumi.Resource> {
+  private cleared: Promise<ExistingObjects> | undefined;
+
+  /** The objects to import. It fails the program if Pulumi must not plan the component's objects. */
+  get existing(): Promise<ExistingObjects> {
+    this.cleared ??= this.clear();
+    return this.cleared;
+  }
+
+  private async clear(): Promise<ExistingObjects> {
     const found = ifPresent(this.output<string>("stop"));
     pending.add(found);
     const stop = await found.finally(() => pending.delete(found));
-    if (!stop) return this;
+    if (!stop) return (await ifPresent(this.output<ExistingObjects>("existing"))) ?? {};
     // Otherwise each component would stop an update of its own. One that depends on this one never gets that far.
     await Promise.race([Promise.allSettled(pending), sleep(RECORDING_MS)]);
     throw runError(await this.explain(stop));

@@ -2,12 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, type HostsAccess, type IssuerSpec, type Liveness, type PemLeaf, withCode } from "../../config";
 import { ownerText } from "../../manifests";
 import type { ProviderRef } from "../providers";
-import type { Condition, LastOperation, Member } from "../state/outputs";
+import type { Condition, LastOperation, Member, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
 import type { WalkedSpec } from "../state/walked-spec";
 import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
 import { ifPresent } from "./known";
 import { findOwner } from "./own-state";
+import { recordedObjects } from "./recorded-objects";
 
 export type { DynamicOptions };
 
@@ -44,6 +45,8 @@ export class Identity extends Gatekeeper {
       stop: undefined,
       otherOwner: undefined,
       contested: undefined,
+      existing: undefined,
+      recorded: args.place && recordedObjects(),
     };
     super("identity", "Identity", name, { ...args, ...found, liveness }, opts);
   }
@@ -156,12 +159,18 @@ export interface RolloutArgs {
 export class Rollout extends WalkResource {
   constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
     const secrets = args.formerLeaf && { additionalSecretOutputs: ["__formerLeaf"] };
-    super("rollout", "Rollout", name, { ...args, ...WALK_RECORD }, { ...opts, ...secrets, hideDiffs: ["cost"] });
+    const outputs = { ...WALK_RECORD, workloadChange: undefined };
+    super("rollout", "Rollout", name, { ...args, ...outputs }, { ...opts, ...secrets, hideDiffs: ["cost"] });
   }
 
   /** The spec that all members match. */
   get spec(): pulumi.Output<WalkedSpec> {
     return this.output("spec");
+  }
+
+  /** A preview does not know it. */
+  get workloadChange(): Promise<WorkloadChange | undefined> {
+    return ifPresent(this.output<WorkloadChange>("workloadChange"));
   }
 
   get trustRevision(): pulumi.Output<string | undefined> {
@@ -247,7 +256,8 @@ export interface IssuerSecretArgs extends CertificateSecretArgs {
 /** The Secret with the key of an issuer's CA. It is deleted after the issuer. */
 export class IssuerSecret extends Gatekeeper {
   constructor(name: string, args: IssuerSecretArgs, opts: DynamicOptions) {
-    super("issuerSecret", "IssuerSecret", name, { ...args, stop: undefined }, opts);
+    const found = { stop: undefined, existing: undefined, recorded: recordedObjects() };
+    super("issuerSecret", "IssuerSecret", name, { ...args, ...found }, opts);
   }
 }
 

@@ -1,50 +1,101 @@
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
-import type { KubeObject } from "../../manifests";
+import { type KubeObject, objectKey, PATCH_FIELD_MANAGER } from "../../manifests";
 import type { ClusterArgs, Guard } from "../arguments/cluster-args";
+import type { ExistingObject, ExistingObjects } from "../providers";
+import { changedByAdmission } from "./admitted";
+import { ifPresent } from "./known";
+import { noteComingChild } from "./object-parent";
+
+/** Pulumi must know when a resource is declared whether to import it, so an object is declared only once that is known. */
+export type ComingObject = Promise<pulumi.CustomResource>;
+
+/** What a resource may depend on. */
+export type Dependency = pulumi.Resource | Promise<pulumi.Resource>;
+
+export interface ObjectOptions extends pulumi.CustomResourceOptions {
+  parent: pulumi.Resource;
+  /** The objects to import. */
+  existing: Promise<ExistingObjects>;
+}
 
 /** Declares a rendered object. `name` begins with the component's name, so that two clusters never share a name. */
 export function declareObject(
   name: string,
   cluster: ClusterArgs,
   render: (spec: EtcdSpec) => KubeObject,
-  opts: pulumi.CustomResourceOptions,
+  opts: ObjectOptions,
   guard?: Guard,
-): pulumi.CustomResource {
+): ComingObject {
+  const outline = render(cluster.shape);
   // Releases before 0.1.0 named the resource like its Kubernetes object.
-  const formerName = render(cluster.shape).metadata.name;
+  const formerName = outline.metadata.name;
   const former = (opts.aliases ?? []) as pulumi.Alias[];
   const renamed =
     formerName === name ? [] : (former.length > 0 ? former : [{}]).map((alias) => ({ ...alias, name: formerName }));
   const aliases = [...former, ...renamed];
-  return kubernetesResource(name, cluster.object(render, guard), { ...opts, aliases });
+  return kubernetesResource(name, cluster.object(render, guard), { ...opts, aliases }, outline);
 }
 
-/** A Kubernetes object as the Pulumi resource of its kind. */
+/** A Kubernetes object as the Pulumi resource of its kind. `outline`: the same object, with a name that is no Output. */
 export function kubernetesResource(
   name: string,
   object: KubeObject,
-  opts: pulumi.CustomResourceOptions,
-): pulumi.CustomResource {
-  // The classes take the object's own fields.
-  const args: object = object;
-  switch (`${object.apiVersion}/${object.kind}`) {
+  { existing, ...opts }: ObjectOptions,
+  outline = object,
+): ComingObject {
+  const Kind = classOf(object);
+  const declare = async (): ComingObject => {
+    const found = (await existing)[objectKey(outline)];
+    const wanted = withFieldManager(object, found);
+    const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
+    const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), opts.parent));
+    const ignoreChanges = [...ignored, ...(await changedByAdmission(urn!, wanted, ignored))];
+    return new Kind(name, wanted as never, { ...opts, ignoreChanges, ...(found && { import: found.id }) });
+  };
+  const coming = declare();
+  noteComingChild(opts.parent, coming);
+  return coming;
+}
+
+function withFieldManager(object: KubeObject, found: ExistingObject | undefined): KubeObject {
+  const manager = found?.fieldManager;
+  if (!manager) return object;
+  type Metadata = { annotations?: pulumi.Input<Record<string, string> | undefined> };
+  const add = (metadata: Metadata): Metadata => ({
+    ...metadata,
+    annotations: pulumi.output(metadata.annotations).apply((own) => ({ [PATCH_FIELD_MANAGER]: manager, ...own })),
+  });
+  const given: Metadata | pulumi.Output<Metadata> = object.metadata;
+  const metadata: unknown = pulumi.Output.isInstance<Metadata>(given) ? given.apply(add) : add(given);
+  return { ...object, metadata: metadata as KubeObject["metadata"] };
+}
+
+function typeOf({ apiVersion, kind }: KubeObject): string {
+  return `kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`;
+}
+
+/** The classes take the object's own fields. */
+type ResourceClass = new (name: string, args: never, opts: pulumi.CustomResourceOptions) => pulumi.CustomResource;
+
+function classOf({ apiVersion, kind }: KubeObject): ResourceClass {
+  switch (`${apiVersion}/${kind}`) {
     case "v1/Namespace":
-      return new k8s.core.v1.Namespace(name, args, opts);
+      return k8s.core.v1.Namespace;
     case "v1/Service":
-      return new k8s.core.v1.Service(name, args, opts);
+      return k8s.core.v1.Service;
     case "apps/v1/StatefulSet":
-      return new k8s.apps.v1.StatefulSet(name, args as k8s.apps.v1.StatefulSetArgs, opts);
+      return k8s.apps.v1.StatefulSet;
     case "policy/v1/PodDisruptionBudget":
-      return new k8s.policy.v1.PodDisruptionBudget(name, args, opts);
+      return k8s.policy.v1.PodDisruptionBudget;
     case "v1/PersistentVolumeClaim":
-      return new k8s.core.v1.PersistentVolumeClaim(name, args, opts);
+      return k8s.core.v1.PersistentVolumeClaim;
     case "batch/v1/CronJob":
-      return new k8s.batch.v1.CronJob(name, args as k8s.batch.v1.CronJobArgs, opts);
+      return k8s.batch.v1.CronJob;
     case "networking.k8s.io/v1/NetworkPolicy":
-      return new k8s.networking.v1.NetworkPolicy(name, args, opts);
+      return k8s.networking.v1.NetworkPolicy;
     default:
-      return new k8s.apiextensions.CustomResource(name, object, opts);
+      return k8s.apiextensions.CustomResource;
   }
 }

@@ -12,7 +12,7 @@ export type State = Record<string, { type: string; outputs: Fields }>;
 
 /**
  * The URN under which this stack's state has a dynamic resource with such outputs. It tells a renamed component from one whose
- * state was lost. Pulumi loads the whole state for it.
+ * state was lost.
  */
 export async function findInState(type: string, matches: (outputs: Fields) => boolean): Promise<string | undefined> {
   const found = Object.entries(await readState().catch(warnOfRenames)).find(
@@ -56,14 +56,31 @@ export async function readLastUpdate(
   return urn === undefined ? undefined : { urn, outputs: fromWire(state[urn]!.outputs), state };
 }
 
+/** Each run reads the state once, at its start. With the Automation API, several runs share one process. */
+const states = new WeakMap<object, Promise<State | undefined>>();
+
+function stateOfRun(): Promise<State | undefined> {
+  const run = pulumi.runtime.getStackResource();
+  const state = (run && states.get(run)) ?? loadState();
+  if (run) states.set(run, state);
+  return state;
+}
+
+export function stateIfReadable(): Promise<State | undefined> {
+  return stateOfRun().catch(() => undefined);
+}
+
 async function readState(): Promise<State> {
+  return (await stateOfRun()) ?? {};
+}
+
+/** Undefined with Pulumi's mocks. */
+async function loadState(): Promise<State | undefined> {
   let failure: unknown;
   // Backends of Pulumi's first layout know a stack only by its last name.
   for (const name of [stackName(), pulumi.getStack()]) {
     try {
-      return (
-        (await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName: name }))?.outputs ?? {}
-      );
+      return (await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName: name }))?.outputs;
     } catch (error) {
       failure ??= error;
     }

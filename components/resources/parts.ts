@@ -1,8 +1,9 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { Place } from "./dynamic";
+import { ObjectParent } from "./object-parent";
 
 /** A component under `EtcdCluster` that only groups resources. */
-export class Part extends pulumi.ComponentResource {
+export class Part extends ObjectParent {
   /** Options for its children. In earlier releases they were children of the cluster itself. */
   readonly within: Pick<pulumi.ResourceOptions, "aliases"> & { parent: pulumi.Resource };
 

@@ -94,3 +94,9 @@ export interface LastOperation {
    */
   __timeline?: Timeline | undefined;
 }
+
+/** The uids of the workload that the engine has deleted, and of the one that it has created. */
+export interface WorkloadChange {
+  deleted?: string | undefined;
+  created?: string | undefined;
+}

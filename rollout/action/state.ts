@@ -1,7 +1,7 @@
 import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
-import type { Claim } from "../checks";
-import { type Cluster, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
+import { type Claim, sharedManagers } from "../checks";
+import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
 import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../walk";
 import { revisionOf, type Trust } from "../x509";
@@ -69,10 +69,17 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
   const bundle = pem === undefined ? undefined : { pem };
   const rendering = renderingOf(request, { observation: observed, bundle });
-  const observation = await detectEdits(observed, rendering);
+  const observation = await detectEdits(observed, rendering, isWritten(observed, request.spec, previous));
   const present = observation.cluster.withSpec(withSize(running, observed));
   const lastTls = previous?.tls && { lastTls: previous.tls };
   return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
+}
+
+/** Whether the update writes the workload for another reason than its template or its metadata. */
+function isWritten({ workload }: Observation, spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
+  if (!workload) return false;
+  if (workload.replicas !== spec.replicas) return true;
+  return sharedManagers(workload.object) !== undefined && !(contains(previous, spec) && contains(spec, previous));
 }
 
 /**

@@ -1,19 +1,25 @@
 import { bootstrapName, bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
 import { CERT_MANAGER, FIELD_MANAGER, FOR_PULUMI, type KubeObject, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
-import { type FieldSet, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
-
-const at = (fields: FieldSet | undefined, ...path: string[]): FieldSet | undefined =>
-  path.reduce((inner, key) => inner?.[key], fields);
+import { expected, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
+import { at, handOver, managersOf } from "./field-sets";
 
 const MARK = "f:app.kubernetes.io/managed-by";
 const TEMPLATE = ["f:spec", "f:template"];
 
-function foreignEntries({ metadata }: KubeObject): ManagedFields[] {
-  return entriesIn(metadata).filter(({ manager }) => !manager.startsWith("pulumi"));
-}
+const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
 
-const entriesIn = (metadata: object): ManagedFields[] =>
-  (metadata as { managedFields?: ManagedFields[] }).managedFields ?? [];
+/** Pulumi creates objects under these names, and also updates them so if server-side apply is turned off. */
+const CREATOR = /^pulumi-(resource-)?kubernetes/;
+
+/** Pulumi takes the fields of these managers in every update of an object, and so removes what they have added. */
+const DISPOSSESSED = /^(kubectl|before-first-apply)/;
+
+/** A name for such fields that Pulumi leaves alone. */
+const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
+
+function foreignEntries(object: KubeObject): ManagedFields[] {
+  return managersOf(object).filter(({ manager }) => !manager.startsWith("pulumi"));
+}
 
 /** Whether this tool has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
 function hasCopied({ fieldsV1 }: ManagedFields): boolean {
@@ -53,32 +59,42 @@ export async function reclaimFields({ kube }: KubePorts, place: WorkloadPlace): 
 /** Other labels and annotations stay with the tool, so that the next apply does not remove them. */
 export function reclaimed(object: KubeObject): ManagedFields[] {
   const copies = foreignEntries(object).filter(hasCopied);
-  const entries = entriesIn(object.metadata);
-  const ours = entries.find(({ manager, operation }) => manager === FIELD_MANAGER && operation === "Apply");
-  const fieldsV1 = structuredClone(ours?.fieldsV1 ?? {});
   const annotations = [TLS_SETTINGS, ...Object.keys(FOR_PULUMI)].map((key) => [
     "f:metadata",
     "f:annotations",
     `f:${key}`,
   ]);
   const paths = [["f:spec"], ["f:data"], ["f:metadata", "f:labels", MARK], ...annotations];
-  const others = entries
-    .filter((entry) => entry !== ours)
-    .map((entry) => {
-      if (!copies.includes(entry)) return entry;
-      const left = structuredClone(entry.fieldsV1);
-      for (const path of paths) move(left, fieldsV1, path);
-      return { ...entry, fieldsV1: left };
-    });
-  const { apiVersion } = object;
-  return [{ manager: FIELD_MANAGER, operation: "Apply", apiVersion, fieldsType: "FieldsV1", fieldsV1 }, ...others];
+  return handOver(object, managersOf(object), (entry) => copies.includes(entry), OURS, paths);
 }
 
-function move(from: FieldSet, to: FieldSet, path: string[]): void {
-  const [key, ...rest] = path;
-  if (key === undefined || !at(from, ...path)) return;
-  to[key] ??= {};
-  const [source, target] = [from[key]!, to[key]];
-  for (const inner of rest.length > 0 ? [rest] : Object.keys(source).map((each) => [each])) move(source, target, inner);
-  if (Object.keys(source).length === 0) delete from[key];
+/**
+ * The workload's field managers, arranged so that the engine's apply gives the same template as Pulumi's; undefined if they are.
+ * The engine must own what Pulumi has created, or it could not remove a field. What kubectl has added to the template, such as the
+ * annotation of `rollout restart`, reaches the members, so Pulumi must not remove it afterwards.
+ */
+export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
+  const created = ({ manager, operation }: ManagedFields): boolean => operation === "Update" && CREATOR.test(manager);
+  const added = (entry: ManagedFields): boolean =>
+    DISPOSSESSED.test(entry.manager) && at(entry.fieldsV1, ...TEMPLATE) !== undefined && !hasCopied(entry);
+  const present = managersOf(workload);
+  let entries = present;
+  if (entries.some(added)) entries = handOver(workload, entries, added, KEPT, [TEMPLATE]);
+  if (entries.some(created)) entries = handOver(workload, entries, created, OURS, [["f:metadata"], ["f:spec"]]);
+  return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
+}
+
+/** Writes `sharedManagers`. It changes no field's value. */
+export async function shareFields({ kube }: KubePorts, place: WorkloadPlace): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const workload = (await kube.workload(place as EtcdSpec))?.object;
+    const managers = workload && sharedManagers(workload);
+    try {
+      return managers && (await kube.setManagers(workload, managers));
+    } catch (error) {
+      // The controller may have written the status in between.
+      if (attempt === 5) throw error;
+      expected(error, "conflict");
+    }
+  }
 }

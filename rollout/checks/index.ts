@@ -3,7 +3,14 @@ export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
 export { deletedObjects, surroundingsOf } from "./deleted-objects";
-export { otherOwners, reclaimFields } from "./field-owners";
+export {
+  type ExistingObject,
+  type ExistingObjects,
+  findExisting,
+  objectsOf,
+  type RecordedObjects,
+} from "./existing-objects";
+export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { horizonNote, WARN_MS } from "./horizon";
 export { withMissingPods } from "./missing-pods";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
@@ -11,6 +18,7 @@ export {
   type Claim,
   checkOwnership,
   claimCluster,
+  demandOwner,
   demandOwnNamespace,
   ForeignOwner,
   isHandedOver,

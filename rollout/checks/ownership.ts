@@ -56,6 +56,12 @@ export async function claimCluster(ports: KubePorts, place: WorkloadPlace, claim
   return `take ${live.kind} ${place.namespace}/${place.name} over from ${owner}`;
 }
 
+/** Throws `Refusal` if a workload that is not in the stack's state belongs to no stack. */
+export function demandOwner(place: WorkloadPlace, claim: Claim, live: LiveWorkload | undefined): void {
+  if (live && !isBeingDeleted(live) && live.annotations[OWNER] === undefined)
+    refuse([foreign(place, claim, live, undefined)]);
+}
+
 /**
  * Throws `Refusal` if the stack is to create a namespace that exists already: it would silently take the namespace
  * over, with everything in it. A namespace that an earlier stack of this cluster created may be used again: `pulumi

@@ -14,6 +14,8 @@ export interface Observation<P extends Ports = Ports> {
   /** Its spec has the present number of members, and the volumes that are in the workload. */
   cluster: Cluster<P>;
   workload?: LiveWorkload;
+  /** Present if its template is not what applying it would give, although it has the same hash. */
+  editedBy?: "somebody" | "admission" | undefined;
   /** The minor release of Kubernetes; absent on hosts. */
   release?: number | undefined;
   /** Absent if there is no workload. */

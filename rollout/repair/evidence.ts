@@ -4,7 +4,7 @@ import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import { type LivePod, type Right, tolerate, type Vitals } from "../ports";
-import { imageOf } from "../walk";
+import { hasImage, imageOf } from "../walk";
 
 /** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
 export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[] {
@@ -52,7 +52,7 @@ async function memberSigns(observation: Observation): Promise<string[]> {
   );
   const releases = found.flatMap(({ vitals }) => (vitals?.version === undefined ? [] : [minorOf(vitals.version)]));
   // The template gets another release only after the steps that prepare the cluster for it.
-  const prepared = releases.includes(minorOf(spec.version)) || imageOf(observation.workload) === spec.image;
+  const prepared = releases.includes(minorOf(spec.version)) || hasImage(observation, spec.image);
   const signs = found.map(({ pod, vitals }) => podSigns(observation, pod, vitals, prepared));
   return [...claims.flat(), ...new Set(signs.flat())];
 }
@@ -94,7 +94,7 @@ function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefi
 function foreignSigns(observation: Observation, pod: LivePod): string[] {
   const { workload, cluster } = observation;
   const image = imageOf(workload);
-  if (image === undefined || image === cluster.spec.image || pod.ready) return [];
+  if (image === undefined || hasImage(observation, cluster.spec.image) || pod.ready) return [];
   if (pod.revision !== workload?.updateRevision) return [];
   return [
     `${pod.name} does not run, with the image ${image} instead of ${cluster.spec.image}: restore the image in the template`,

@@ -1,7 +1,7 @@
 import { type EtcdSpec, restartingKeys } from "../../config";
 import { FOREIGN_TEMPLATE, type PlaneStage, type Stage, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import type { Observation, PlanStep } from "../cluster";
-import { imageOf, memberStates, type Pass, type Plan, type Rendering, sameStage } from "../walk";
+import { hasImage, imageOf, memberStates, type Pass, type Plan, type Rendering, sameStage } from "../walk";
 import { admitsAlready } from "./admission";
 
 interface Circumstances {
@@ -67,12 +67,14 @@ function configPurposes({ purpose }: Pass, { previous, rendering: { spec } }: Ci
 }
 
 /** What somebody else has done to the members. */
-function foreignPurposes({ observation: { workload, pods }, previous, rendering: { spec } }: Circumstances): string[] {
+function foreignPurposes({ observation, previous, rendering: { spec } }: Circumstances): string[] {
+  const { workload, pods, editedBy } = observation;
+  if (editedBy === "admission") return [`members get what an admission policy now changes in the ${workload!.kind}`];
   if (pods.some(({ annotations }) => annotations[TEMPLATE_HASH] === FOREIGN_TEMPLATE))
     return ["members move to the units of this stack"];
   const image = imageOf(workload);
   if (!image) return [];
-  if (image !== spec.image && image !== previous?.image)
+  if (!hasImage(observation, spec.image) && !hasImage(observation, previous?.image))
     return [`members run the image ${spec.image} instead of ${image}`];
   return workload!.templateAnnotations[TEMPLATE_HASH] ? [] : [`undo an edit of the ${workload!.kind}`];
 }

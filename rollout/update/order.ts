@@ -41,6 +41,7 @@ import {
   withUnknown,
 } from "../tls";
 import { beyond, mergeTrust, type Trust } from "../x509";
+import { shareWorkload } from "./field-managers";
 
 /** When each operation is asked whether it is due. */
 const ORDER = {
@@ -75,6 +76,7 @@ export async function widen(update: Update): Promise<Trust | undefined> {
   // Members without TLS are not restarted in this half, so their requests can wait for the next, which knows the last config.
   const restartsFirst = hasTlsMembers((await update.look()).observation);
   if (restartsFirst && (await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
+  if (restartsFirst) await update.do(shareWorkload);
   if (restartsFirst) await operate(update, ORDER.data);
   await operate(update, ORDER.joining);
   await update.do(sweepProbes);
@@ -112,6 +114,7 @@ export async function settle(update: Update, settled: Trust | undefined, renewed
   await update.do(sweepProbes);
   const isNew = (await update.do(syncLeaves, settled)) || renewed;
   if (!(await hasWorkload(update, settled)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return;
+  await update.do(shareWorkload);
   await update.do(restoreHeld);
   await operate(update, ORDER.data);
   // A new cluster whose restore was called off begins again.

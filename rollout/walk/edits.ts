@@ -4,19 +4,24 @@ import { type KubePorts, type Ports, tolerate } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
 
 /**
- * Returns the observation, and handles a template that somebody edited without changing its hash annotation: the hash
- * is removed from the template and from the pods that were created from it, so that they count as different. Fields
- * that others only add are no edit.
+ * Returns the observation, and handles a template that differs although its hash annotation does not: somebody has edited it, or
+ * an admission policy will change it as soon as the workload is written. The hash is removed from the template and from the pods
+ * that were created from it, so that they count as different. Fields that others only add are no edit.
+ *
+ * @param isWritten Whether the update writes the workload even if its template and metadata stay.
  */
 export async function detectEdits<P extends Ports>(
   observation: Observation<P>,
   rendering: Rendering,
+  isWritten = false,
 ): Promise<Observation<P>> {
   const { cluster, workload, pods } = observation;
-  if (!workload || !isOnKubernetes(cluster) || !(await isEdited(cluster.ports, workload.object, rendering)))
-    return observation;
+  if (!workload || !isOnKubernetes(cluster)) return observation;
+  const editedBy = await findEdit(cluster.ports, workload.object, rendering, isWritten);
+  if (!editedBy) return observation;
   return {
     ...observation,
+    editedBy,
     workload: { ...workload, templateAnnotations: withoutHash(workload.templateAnnotations) },
     pods: pods.map((pod) =>
       pod.revision === workload.updateRevision ? { ...pod, annotations: withoutHash(pod.annotations) } : pod,
@@ -28,15 +33,22 @@ export async function detectEdits<P extends Ports>(
  * If a field differs, the API server may only have written it in another unit or added a default. A dry run shows how
  * it would write our template.
  */
-async function isEdited({ kube }: KubePorts, live: KubeObject, rendering: Rendering): Promise<boolean> {
+async function findEdit(
+  { kube }: KubePorts,
+  live: KubeObject,
+  rendering: Rendering,
+  isWritten: boolean,
+): Promise<Observation["editedBy"]> {
   const stage = finalStage(rendering.spec);
   const hash = hashOf(rendering, stage);
-  if (hash === undefined || templateOf(live)?.metadata?.annotations?.[TEMPLATE_HASH] !== hash) return false;
+  if (hash === undefined || templateOf(live)?.metadata?.annotations?.[TEMPLATE_HASH] !== hash) return undefined;
   const wanted = renderStage(rendering, stage, false);
-  if (contains(templateOf(live), templateOf(wanted))) return false;
+  const isIntact = contains(templateOf(live), templateOf(wanted));
+  if (isIntact && !isWritten && contains(live.metadata, wanted.metadata)) return undefined;
   // A webhook may refuse every dry run. That shows no edit, and the real apply reports the problem.
   const applied = await kube.apply(wanted, { dryRun: true }).catch(tolerate("invalid", "forbidden"));
-  return applied !== undefined && !contains(templateOf(live), templateOf(applied));
+  if (applied === undefined || contains(templateOf(live), templateOf(applied))) return undefined;
+  return isIntact ? "admission" : "somebody";
 }
 
 interface Template {

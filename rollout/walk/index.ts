@@ -16,7 +16,7 @@ export {
 } from "./plan";
 export { offeredDefaults, readPodDefaults } from "./pod-defaults";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
-export { imageOf, runningRelease } from "./running-release";
+export { hasImage, imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";
 export { sameStage } from "./stages";
 export { awaitTemplate, refuseForeignTemplate } from "./template";

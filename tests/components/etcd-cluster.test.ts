@@ -236,18 +236,18 @@ test("a Certificate is declared exactly as rendered", async () => {
 
 test("the workload, the headless Service and the namespace are protected unless the config says otherwise", async () => {
   const ours = [
+    "etcd:index:Protection",
     "kubernetes:core/v1:Namespace",
     "kubernetes:core/v1:Service",
     "kubernetes:apps/v1:StatefulSet",
-    "etcd:index:Protection",
   ];
   expect(await protectedTypes("kept", {})).toEqual(ours);
   expect(await protectedTypes("let-go", { protect: "false" })).toEqual([]);
   const petSet = { createNamespace: false, workload: "PetSet" };
   expect(await protectedTypes("pet", petSet)).toEqual([
+    "etcd:index:Protection",
     "kubernetes:core/v1:Service",
     "kubernetes:apps.k8s.appscode.com/v1:PetSet",
-    "etcd:index:Protection",
   ]);
 });
 

@@ -42,7 +42,7 @@ const firstOf = (state: State): State =>
           urn,
           {
             type,
-            outputs: { __knownAs: _, ...outputs },
+            outputs: { __knownAs: _, __recorded: __, ...outputs },
           },
         ]) => [urn, { type, outputs }],
       ),

@@ -109,7 +109,8 @@ test("there are recorded states for every source of certificates", () => {
     expect.arrayContaining(["plain.json", "issuer.json", "own-ca.json", "given-secrets.json", "namespace.json"]),
   );
   expect(recorded).toEqual(expect.arrayContaining(["cb9b8f1/restored.json", "cb9b8f1/hosts.json"]));
-  expect(recorded.filter((path) => path.startsWith("608230b1/"))).toHaveLength(7);
+  for (const release of ["608230b1/", "691e4637/"])
+    expect(recorded.filter((path) => path.startsWith(release))).toHaveLength(7);
 });
 
 test("members on the hosts of cb9b8f1 keep their units, which no state contains", () => {

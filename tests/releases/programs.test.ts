@@ -9,6 +9,7 @@ test.each([
   ["af32621", "3.6.16"],
   ["cb9b8f1", "3.7.3"],
   ["608230b1", "3.7.3"],
+  ["691e4637", "3.7.3"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {

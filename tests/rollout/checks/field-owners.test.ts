@@ -1,4 +1,4 @@
-import { otherOwners, reclaimed } from "../../../rollout/checks/field-owners";
+import { otherOwners, reclaimed, sharedManagers } from "../../../rollout/checks/field-owners";
 
 const entry = (manager, fieldsV1, operation = "Update") => ({ manager, operation, fieldsV1 });
 const object = (...managedFields) => ({ apiVersion: "apps/v1", metadata: { managedFields } });
@@ -28,4 +28,34 @@ test("a restored object's spec joins our fields, and the record of a replacement
     ["velero", { "f:metadata": { "f:annotations": record } }],
   ]);
   expect(otherOwners(object(...after)).copiedBy).toEqual([]);
+});
+
+describe("before the engine writes the workload", () => {
+  const shared = (...entries) =>
+    sharedManagers(object(...entries))?.map(({ manager, operation, fieldsV1 }) => [manager, operation, fieldsV1]);
+  const restarted = annotated("kubectl.kubernetes.io/restartedAt");
+
+  test.each(["pulumi-kubernetes", "pulumi-kubernetes.exe", "pulumi-resource-kubernetes"])(
+    "it takes all that Pulumi has created as %s",
+    (manager) => {
+      const ours = entry("pulumi-etcd", { "f:spec": { "f:replicas": {} } }, "Apply");
+      expect(shared(entry(manager, whole), ours)).toEqual([
+        ["pulumi-etcd", "Apply", { ...whole, "f:spec": { "f:replicas": {}, "f:selector": {} } }],
+      ]);
+    },
+  );
+
+  test("what kubectl has added to the template gets a manager that Pulumi leaves alone, once", () => {
+    const label = { "f:metadata": { "f:labels": { "f:team": {} } } };
+    const before = object(entry("kubectl-rollout", restarted), entry("kubectl-label", label));
+    expect(shared(...before.metadata.managedFields)).toEqual([
+      ["pulumi-etcd-from-kubectl", "Update", restarted],
+      ["kubectl-label", "Update", label],
+    ]);
+    expect(shared(...sharedManagers(before))).toBeUndefined();
+  });
+
+  test("other managers stay as they are", () => {
+    expect(shared(entry("reloader", restarted), entry("pulumi-etcd", whole, "Apply"))).toBeUndefined();
+  });
 });

@@ -55,6 +55,24 @@ test.each([
   expect(plan).toEqual([]);
 });
 
+test.each([
+  ["writes the workload", tlsSpec(5), 3],
+  ["leaves the workload alone", tls, 0],
+])("a new admission policy restarts the members only if the update %s", async (_, spec, restarts) => {
+  const scenario = await Scenario.settled(tls);
+  const { steps } = await scenario.faults.run((ports) => {
+    const apply = async (object) => {
+      const admitted = JSON.parse(JSON.stringify(object));
+      if (admitted.spec.template) admitted.spec.template.spec.imagePullSecrets = [{ name: "mirror" }];
+      return admitted;
+    };
+    return previewRollout({ ...ports, kube: { ...ports.kube, apply } }, { ...request(scenario), spec }, tls);
+  });
+  expect(steps.filter(({ kind }) => kind === "restart").map(({ purposes }) => purposes)).toEqual(
+    Array(restarts).fill([expect.stringContaining("admission policy")]),
+  );
+});
+
 test("if the API server cannot be reached, the preview fails instead of missing an edit", async () => {
   const scenario = await Scenario.settled(tls);
   editAndRoll(scenario);

@@ -64,3 +64,13 @@ test("restarts on the running release keep its flags, wherever the next config s
   expect(chosenFlags(runningRelease(workload, next, previous))).toEqual(quota.extraArgs);
   expect(runningRelease(workload, next, { ...previous, version: "3.7.0" })).toBe(next);
 });
+
+test.each([
+  ["mirror.example.org/coreos/etcd:v3.6.17", "3.6.17"],
+  ["quay.io/coreos/etcd:v3.6.17@sha256:0123", "3.6.17"],
+  ["mirror.example.org/coreos/etcd:v3.7.3", "3.7.3"],
+])("a template whose image a policy has changed to %s runs %s", (image, version) => {
+  const [previous, next] = [plainSpec(3, { version: "3.6.17" }), plainSpec(3, { version: "3.7.3" })];
+  const workload = { object: renderWorkload({ ...previous, image }, { stage: PLAIN }) };
+  expect(runningRelease(workload, next, previous).version).toBe(version);
+});

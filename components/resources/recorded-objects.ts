@@ -1,0 +1,30 @@
+import { fullName } from "../../manifests";
+import type { RecordedObjects } from "../providers";
+import { fromWire } from "../state/wire";
+import { type State, stateIfReadable } from "./own-state";
+
+interface ObjectOutputs {
+  kind: string;
+  metadata: { name: string; namespace?: string; uid?: string };
+}
+
+/** The Kubernetes objects that this package's components have in the state; undefined if that cannot be read. */
+export async function recordedObjects(): Promise<RecordedObjects | undefined> {
+  const state = await stateIfReadable();
+  if (!state) return undefined;
+  const objects = Object.entries(state)
+    .filter(
+      ([urn, { type, outputs }]) => type.startsWith("kubernetes:") && /\betcd:index:/.test(urn) && outputs.metadata,
+    )
+    .map(([, { outputs }]) => outputs as unknown as ObjectOutputs);
+  return {
+    names: objects.map(fullName),
+    uids: objects.flatMap(({ metadata }) => metadata.uid ?? []),
+    isSpread: kubernetesClusters(state).size > 1,
+  };
+}
+
+function kubernetesClusters(state: State): Set<string | undefined> {
+  const first = Object.values(state).filter(({ type }) => /dynamic\/etcd:(Identity|IssuerSecret)$/.test(type));
+  return new Set(first.map(({ outputs }) => (fromWire(outputs).connection as { kubeSystem?: string })?.kubeSystem));
+}

@@ -1,0 +1,137 @@
+import type { CodedProblem, EtcdSpec } from "../../config";
+import {
+  fullName,
+  type KubeObject,
+  labels,
+  OWNER,
+  objectKey,
+  PATCH_FIELD_MANAGER,
+  pulumiId,
+  renderBackup,
+  renderBackupClaim,
+  renderCertificates,
+  renderMonitoring,
+  renderNamespace,
+  WORKLOAD_API_VERSION,
+} from "../../manifests";
+import { refuse } from "../cluster";
+import { type KubePorts, tolerate } from "../ports";
+import { surroundingsOf } from "./deleted-objects";
+import { managersOf } from "./field-sets";
+
+/**
+ * Finds objects of ours that Kubernetes has, but Pulumi's state lacks. Pulumi must import them, because it refuses to create an
+ * object that exists. See docs/adr/0025.
+ */
+
+export interface ExistingObject {
+  /** Pulumi's ID for it. */
+  id: string;
+  uid: string;
+  /** Immutable fields that Kubernetes has filled in. Pulumi would replace the object to remove them. */
+  filledIn: string[];
+  /** The field manager that Pulumi made up for it in another state. A new one would conflict with it. */
+  fieldManager?: string | undefined;
+}
+
+/** By `objectKey`. */
+export type ExistingObjects = Record<string, ExistingObject>;
+
+/** The objects that this package's components have in Pulumi's state. */
+export interface RecordedObjects {
+  /** By `fullName`. */
+  names: string[];
+  uids: string[];
+  /** Whether the stack has components in several Kubernetes clusters, so that a name does not identify an object. */
+  isSpread: boolean;
+}
+
+export interface Search {
+  /** Absent if the state could not be read. */
+  recorded?: RecordedObjects | undefined;
+  /** The last result. Its objects stay in it for as long as they exist. */
+  before?: ExistingObjects | undefined;
+  /** Whether the state lacks the component. */
+  isNew: boolean;
+}
+
+/** All that Pulumi creates for a cluster, apart from its own issuer. The workload has only its metadata. */
+export function objectsOf(spec: EtcdSpec): KubeObject[] {
+  const { name, namespace, workload } = spec;
+  const metadata = { name, namespace, labels: labels(spec, "member"), annotations: { [OWNER]: "" } };
+  return [
+    ...(spec.createNamespace ? [renderNamespace(spec)] : []),
+    ...surroundingsOf(spec),
+    ...renderBackupClaim(spec),
+    ...renderCertificates(spec),
+    { apiVersion: WORKLOAD_API_VERSION[workload.kind], kind: workload.kind, metadata },
+    ...renderMonitoring(spec),
+    ...renderBackup(spec),
+  ];
+}
+
+/** Undefined if there are none. Throws `Refusal` if somebody else's object has the name of a wanted one. */
+export async function findExisting(
+  { kube }: KubePorts,
+  wanted: KubeObject[],
+  { recorded, before = {}, isNew }: Search,
+): Promise<ExistingObjects | undefined> {
+  const isNamed = (object: KubeObject): boolean => recorded?.names.includes(fullName(object)) ?? !isNew;
+  const found: ExistingObjects = {};
+  const problems: CodedProblem[] = [];
+  const asked = wanted.filter((each) => isNew || recorded?.isSpread || !isNamed(each) || objectKey(each) in before);
+  // The check of permissions names the missing ones.
+  const read = ({ apiVersion, kind, metadata }: KubeObject): Promise<KubeObject | undefined> =>
+    kube.get(apiVersion, kind, metadata.namespace, metadata.name).catch(tolerate("forbidden"));
+  for (const [index, live] of (await Promise.all(asked.map(read))).entries()) {
+    if (!live || live.metadata.deletionTimestamp) continue;
+    const [object, uid] = [asked[index]!, live.metadata.uid!];
+    const known = before[objectKey(object)];
+    const isRecorded = recorded?.uids.includes(uid) === true;
+    if (known && (known.uid === uid || isRecorded)) found[objectKey(object)] = known;
+    else if (isRecorded) continue;
+    else if (isMadeAs(live, object)) found[objectKey(object)] = describe(live, object);
+    else if (!isNamed(object)) problems.push(foreign(object));
+  }
+  refuse(problems);
+  return Object.keys(found).length > 0 ? found : undefined;
+}
+
+/** Whether this package has made the object for a component of this name. Checks of the owner come before. */
+function isMadeAs(live: KubeObject, wanted: KubeObject): boolean {
+  const hasOwner = ({ metadata }: KubeObject): boolean => metadata.annotations?.[OWNER] !== undefined;
+  const marks = ["app.kubernetes.io/managed-by", "app.kubernetes.io/instance"];
+  return hasOwner(live) === hasOwner(wanted) && marks.every((key) => labelOf(live, key) === labelOf(wanted, key));
+}
+
+/** A member's Certificate has labels only for its Secret. */
+function labelOf({ metadata, spec }: KubeObject, key: string): string | undefined {
+  const { secretTemplate } = (spec ?? {}) as { secretTemplate?: { labels?: Record<string, string> } };
+  return secretTemplate?.labels?.[key] ?? metadata.labels?.[key];
+}
+
+const IMMUTABLE: Record<string, string[]> = {
+  Service: ["clusterIP"],
+  PersistentVolumeClaim: ["storageClassName", "volumeName"],
+};
+
+function describe(live: KubeObject, wanted: KubeObject): ExistingObject {
+  const isUnset = (field: string): boolean => (wanted.spec as Record<string, unknown>)[field] === undefined;
+  const madeUp = managersOf(live).find(({ manager }) => manager.startsWith("pulumi-kubernetes-"));
+  return {
+    id: pulumiId(wanted),
+    uid: live.metadata.uid!,
+    filledIn: (IMMUTABLE[wanted.kind] ?? []).filter(isUnset).map((field) => `spec.${field}`),
+    fieldManager: wanted.metadata.annotations?.[PATCH_FIELD_MANAGER] ? undefined : madeUp?.manager,
+  };
+}
+
+function foreign(object: KubeObject): CodedProblem {
+  return {
+    code: "ETCD_NAME_IN_USE",
+    path: "etcd:name",
+    value: labelOf(object, "app.kubernetes.io/instance"),
+    rule: `${fullName(object)} exists already, and this component did not create it`,
+    fix: "Choose another name or namespace, or delete that object if nothing needs it",
+  };
+}

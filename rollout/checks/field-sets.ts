@@ -1,0 +1,42 @@
+import type { KubeObject } from "../../manifests";
+import type { FieldSet, ManagedFields } from "../ports";
+
+/** Reads and changes the entries of `metadata.managedFields`. */
+
+export function managersOf({ metadata }: KubeObject): ManagedFields[] {
+  return (metadata as { managedFields?: ManagedFields[] }).managedFields ?? [];
+}
+
+export function at(fields: FieldSet | undefined, ...path: string[]): FieldSet | undefined {
+  return path.reduce((inner, key) => inner?.[key], fields);
+}
+
+/** The entries of an object after the fields below `paths` have gone from the `givers` to the `heir`, whose entry comes first. */
+export function handOver(
+  object: KubeObject,
+  entries: ManagedFields[],
+  givers: (entry: ManagedFields) => boolean,
+  heir: Pick<ManagedFields, "manager" | "operation">,
+  paths: string[][],
+): ManagedFields[] {
+  const present = entries.find(({ manager, operation }) => manager === heir.manager && operation === heir.operation);
+  const fieldsV1 = structuredClone(present?.fieldsV1 ?? {});
+  const others = entries
+    .filter((entry) => entry !== present)
+    .map((entry) => {
+      if (!givers(entry)) return entry;
+      const left = structuredClone(entry.fieldsV1);
+      for (const path of paths) move(left, fieldsV1, path);
+      return { ...entry, fieldsV1: left };
+    });
+  return [{ ...heir, apiVersion: object.apiVersion, fieldsType: "FieldsV1", fieldsV1 }, ...others];
+}
+
+function move(from: FieldSet, to: FieldSet, path: string[]): void {
+  const [key, ...rest] = path;
+  if (key === undefined || !at(from, ...path)) return;
+  to[key] ??= {};
+  const [source, target] = [from[key]!, to[key]];
+  for (const inner of rest.length > 0 ? [rest] : Object.keys(source).map((each) => [each])) move(source, target, inner);
+  if (Object.keys(source).length === 0) delete from[key];
+}

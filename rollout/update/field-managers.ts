@@ -1,0 +1,17 @@
+import type { KubeAction } from "../action";
+import { sharedManagers, shareFields } from "../checks";
+
+/** Comes before the engine or Pulumi writes the workload. It is no step, because it changes no field's value. */
+export const shareWorkload: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  plan: async () => ({}),
+
+  async run(running) {
+    const { cluster } = running;
+    const { workload } = (await running.look()).observation;
+    if (!workload || !sharedManagers(workload.object)) return;
+    await cluster.retry("the workload's field managers to be written", () => shareFields(cluster.ports, cluster.spec));
+    running.forget();
+  },
+};

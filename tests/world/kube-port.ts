@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import type { KubeObject } from "../../manifests";
+import { type KubeObject, labels } from "../../manifests";
 import { listed } from "../../rollout/adapters/kubernetes/listed";
 import { type ApplyOptions, Failure, type KubePort, type Right } from "../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
@@ -114,7 +114,7 @@ export class SimulatedKube implements KubePort {
       kind === "Certificate"
         ? /-ca-\d+$/.test(name) && certManager.issuers.has(`Issuer/${name}`)
         : kind === "Issuer" && name.endsWith("-root");
-    if (isOfOwnCa) return { apiVersion: _apiVersion, kind, metadata: { name }, spec: {} };
+    if (isOfOwnCa) return { apiVersion: _apiVersion, kind, metadata: issuerMetadata(name), spec: {} };
     if (kind === "Certificate") return certManager.certificates.get(name);
     if (kind === "Issuer" || kind === "ClusterIssuer") return issuerObject(this.world, kind, name);
     if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
@@ -277,7 +277,13 @@ function issuerObject(world: World, kind: string, name: string): KubeObject | un
   const issuer = world.certManager.issuers.get(`${kind}/${name}`);
   if (!issuer) return undefined;
   const spec = issuer.type === "ca" ? { ca: { secretName: caSecretOf(issuer.authority.name) } } : { [issuer.type]: {} };
-  return { apiVersion: "cert-manager.io/v1", kind, metadata: { name }, spec };
+  return { apiVersion: "cert-manager.io/v1", kind, metadata: issuerMetadata(name), spec };
+}
+
+/** The objects of `tls.issuer` have the labels with which Pulumi creates them. */
+function issuerMetadata(name: string) {
+  const [, own] = /^(.+)-(root|ca-\d+)$/.exec(name) ?? [];
+  return own ? { name, labels: labels({ name: own }, "issuer") } : { name };
 }
 
 /** Who would miss a Secret or ConfigMap: pods that mount it, and those that the workload would make next. */

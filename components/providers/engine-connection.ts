@@ -1,16 +1,17 @@
 import { createConnection } from "node:net";
 
-/** The first argument of the provider process is the address of the Pulumi engine. */
-const ADDRESS = /^(\d{1,3}(?:\.\d{1,3}){3}):(\d+)$/;
+const ADDRESS = /^(?:([\w.-]+)|\[([\da-f:]+)\]):(\d+)$/;
 
 const CHECK_INTERVAL_MS = 1000;
 /** One check may fail on a busy machine, so several in a row must fail. */
 const LOST_AFTER = 3;
 
-/** Address of the Pulumi engine that started this process; undefined in tests. */
+/**
+ * Address of the Pulumi engine that started this process; undefined in tests. It is an argument of the process, after the flags
+ * that the CLI passes on with `--logflow` or `--tracing`. The value of `--tracing` can be an address, too.
+ */
 export function engineAddress(): string | undefined {
-  const address = process.argv[2];
-  return address && ADDRESS.test(address) ? address : undefined;
+  return process.argv.slice(2).findLast((argument) => ADDRESS.test(argument));
 }
 
 let watching = false;
@@ -21,7 +22,8 @@ let watching = false;
  * After Ctrl-C the CLI itself waits for the running step.
  */
 export function endWithEngine(end: () => void = () => process.exit(1)): void {
-  const [, host, port] = ADDRESS.exec(process.argv[2] ?? "") ?? [];
+  const [, name, ipv6, port] = ADDRESS.exec(engineAddress() ?? "") ?? [];
+  const host = name ?? ipv6;
   if (watching || !host) return;
   watching = true;
   let failures = 0;

@@ -1,25 +1,11 @@
-import { credentials, Metadata } from "@grpc/grpc-js";
-import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
-import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { wrap, wrapWarning } from "../../config";
 import { plainText, type ReportPort, rollingLabel, type StepReport } from "../../rollout";
-import { engineAddress } from "./engine-connection";
-
-let client: EngineClient | undefined;
-
-function engine(): EngineClient | undefined {
-  const address = engineAddress();
-  if (!client && address) client = new EngineClient(address, credentials.createInsecure());
-  return client;
-}
-
-/** Sends one line at a time, because the engine prints lines in the order of their arrival. */
-let queue: Promise<unknown> = Promise.resolve();
+import { type LogLine, log } from "./engine-log";
 
 /** The labels of the rolling restarts that this update has begun, by cluster. */
 const begun = new Map<string, string[]>();
 
-/** Reports steps to the user, in the resource's row and in the log. Without a Pulumi engine it does nothing. */
+/** Reports steps to the user, in the resource's row and in the log. */
 export class EngineReport implements ReportPort {
   constructor(private readonly urn: string) {}
 
@@ -38,7 +24,7 @@ export class EngineReport implements ReportPort {
 
   /** For lines that need an action of the user. The CLI repeats warnings at the end. */
   warn(line: string): void {
-    this.log(wrapWarning(line), { severity: LogSeverity.WARNING });
+    this.log(wrapWarning(line), { severity: "warning" });
   }
 
   /** Shows a line only in the resource's row, until the next line. It is not wrapped: a row shows only one line. */
@@ -58,21 +44,7 @@ export class EngineReport implements ReportPort {
     return (label && labels.at(-1) === label ? `rolling restart ${labels.length}: ` : "") + plainText(text);
   }
 
-  private log(message: string, { ephemeral = false, severity = LogSeverity.INFO } = {}): void {
-    const request = new LogRequest();
-    request.setSeverity(severity);
-    request.setEphemeral(ephemeral);
-    request.setMessage(message);
-    request.setUrn(this.urn);
-    queue = queue.then(() => send(request));
+  private log(message: string, { ephemeral = false, severity = "info" }: Partial<LogLine> = {}): void {
+    log({ urn: this.urn, message, severity, ephemeral });
   }
-}
-
-/** Never fails: a lost line must not stop the update. */
-function send(request: LogRequest): Promise<void> {
-  return new Promise((resolve) => {
-    const client = engine();
-    if (!client) return resolve();
-    client.log(request, new Metadata(), { deadline: Date.now() + 5000 }, () => resolve());
-  });
 }

@@ -1,0 +1,83 @@
+import type * as Grpc from "@grpc/grpc-js";
+import type * as Protobuf from "protobufjs";
+import { engineAddress } from "./engine-connection";
+
+/** A message for the user, about one resource. */
+export interface LogLine {
+  urn: string;
+  message: string;
+  severity: keyof typeof SEVERITIES;
+  /** Shown only in the resource's row, until the next line. */
+  ephemeral: boolean;
+}
+
+/** The call and the numbers of Pulumi's plugin protocol (engine.proto). See docs/adr/0024-private-parts-of-libraries.md. */
+const LOG = "/pulumirpc.Engine/Log";
+const SEVERITIES = { info: 1, warning: 2 };
+const DEADLINE_MS = 5000;
+
+/** Lines that the engine has not confirmed yet. They go one at a time, because it prints them as they arrive. */
+const waiting: LogLine[] = [];
+let sending: Promise<void> | undefined;
+let client: Grpc.Client | undefined;
+let hasExplained = false;
+
+/** Shows a line to the user. Never fails: what the engine does not take goes to stderr, which the CLI prints as well. */
+export function log(line: LogLine): void {
+  waiting.push(line);
+  const address = engineAddress();
+  if (address) sending ??= sendWaiting(address);
+  else printWaiting("no argument of the provider process is its address");
+}
+
+/** Resolves when all lines so far are with the engine or on stderr. */
+export async function logged(): Promise<void> {
+  await sending;
+}
+
+async function sendWaiting(address: string): Promise<void> {
+  const atExit = (): void => printWaiting("the provider process ends");
+  process.once("exit", atExit);
+  try {
+    for (; waiting[0]; waiting.shift()) await send(address, waiting[0]);
+  } catch (error) {
+    // All of them: the CLI would not wait for one deadline after the other.
+    printWaiting((error as Error).message);
+  } finally {
+    process.off("exit", atExit);
+    sending = undefined;
+  }
+}
+
+/** With a client of this package's gRPC: the SDK's stubs accept only objects of the SDK's copy. */
+async function send(address: string, line: LogLine): Promise<void> {
+  const { Client, credentials } = require("@grpc/grpc-js") as typeof Grpc;
+  // The engine is on this machine, whatever proxy the environment names.
+  client ??= new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+  const engine = client;
+  await new Promise<void>((resolve, reject) => {
+    const options = { deadline: Date.now() + DEADLINE_MS };
+    engine.makeUnaryRequest(LOG, encode, Boolean, line, options, (error) => (error ? reject(error) : resolve()));
+  });
+}
+
+/** A LogRequest. Each value follows its tag, which is the field's number times 8, plus 2 for a string. */
+function encode({ severity, message, urn, ephemeral }: LogLine): Buffer {
+  const writer = (require("protobufjs/minimal") as typeof Protobuf).Writer.create();
+  writer.uint32(1 * 8).int32(SEVERITIES[severity]);
+  writer.uint32(2 * 8 + 2).string(message);
+  writer.uint32(3 * 8 + 2).string(urn);
+  writer.uint32(5 * 8).bool(ephemeral);
+  return Buffer.from(writer.finish());
+}
+
+/** The CLI shows stderr under the stack, so each line names its resource. Lines for a row alone would only pile up there. */
+function printWaiting(reason: string): void {
+  for (const { urn, message, severity } of waiting.splice(0).filter(({ ephemeral }) => !ephemeral)) {
+    if (!hasExplained)
+      console.error(`pulumi-etcd prints its messages here, because Pulumi's engine did not take them: ${reason}`);
+    hasExplained = true;
+    const text = severity === "warning" ? `warning: ${message}` : message;
+    console.error(text.replace(/^/gm, () => `${urn.split("::").at(-1)}: `));
+  }
+}

@@ -32,7 +32,8 @@ const PROJECTS = {
   // The rest needs only Node.
   simulation: ["simulation/"],
   slow: [
-    "components/outputs/every-key",
+    "components/(engine-log|outputs/every-key)",
+    "package/second-copies",
     "rollout/checks/replacement",
     "rollout/members/links",
     "rollout/operations/restore/restore-phases",

@@ -1,7 +1,6 @@
 import type { X509Certificate } from "node:crypto";
-import type * as Schema from "@peculiar/asn1-schema";
-import type * as Asn1 from "@peculiar/asn1-x509";
 import type { Extension, GeneralName, GeneralSubtrees } from "@peculiar/asn1-x509";
+import { asn1 } from "./asn1";
 
 /** Names of the four kinds for which Go checks name constraints. */
 export interface NameLists {
@@ -56,16 +55,8 @@ const KEY_ID = "2.5.29.14";
 /** Critical extensions that Go's crypto/x509 knows: those above, CRL distribution points and policies. */
 const HANDLED = [...Object.values(ID), ...[31, 32, 33, 35, 36, 54].map((last) => `2.5.29.${last}`)];
 
-/** Loaded on first use: Pulumi waits for the first check, which reads no certificate. */
-function library(): typeof Asn1 & Pick<typeof Schema, "AsnConvert"> {
-  loaded ??= { ...require("@peculiar/asn1-x509"), AsnConvert: require("@peculiar/asn1-schema").AsnConvert };
-  return loaded!;
-}
-
-let loaded: ReturnType<typeof library> | undefined;
-
 export function profileOf(certificate: X509Certificate): CertificateProfile {
-  const { AsnConvert, Certificate } = library();
+  const { AsnConvert, Certificate } = asn1();
   const { tbsCertificate, signatureAlgorithm } = AsnConvert.parse(certificate.raw, Certificate);
   const { subject, issuer, validity, version, extensions = [] } = tbsCertificate;
   return {
@@ -81,8 +72,7 @@ export function profileOf(certificate: X509Certificate): CertificateProfile {
 }
 
 function extensionsOf(extensions: Extension[]) {
-  const { AsnConvert, BasicConstraints, ExtendedKeyUsage, KeyUsage, NameConstraints, SubjectAlternativeName } =
-    library();
+  const { AsnConvert, BasicConstraints, ExtendedKeyUsage, KeyUsage, NameConstraints, SubjectAlternativeName } = asn1();
   const find = <T>(id: string, type: new () => T): T | undefined => {
     const found = extensions.find(({ extnID }) => extnID === id);
     return found && AsnConvert.parse(found.extnValue.buffer, type);
@@ -135,5 +125,5 @@ function listsOf(names: GeneralName[]): NameLists {
 }
 
 function derOf(name: object): string {
-  return Buffer.from(library().AsnConvert.serialize(name)).toString("hex");
+  return Buffer.from(asn1().AsnConvert.serialize(name)).toString("hex");
 }

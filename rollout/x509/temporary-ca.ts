@@ -1,6 +1,8 @@
-import { createHash, generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult, webcrypto } from "node:crypto";
-import type * as X509 from "@peculiar/x509";
+import { createHash, generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult } from "node:crypto";
+import type { Extension } from "@peculiar/asn1-x509";
 import type { CertificateSpec, KeySpec } from "../../config";
+import { asn1 } from "./asn1";
+import { extension, signCertificate } from "./sign";
 
 /** Tolerated difference between the clocks of this machine and the nodes. */
 const CLOCK_TOLERANCE_MS = 60 * 60 * 1000;
@@ -26,58 +28,40 @@ export class TemporaryCa {
 
   /** @param now Milliseconds since 1970; the certificates are valid for 30 days from then on. */
   static async create(name: string, now: number): Promise<TemporaryCa> {
-    const x509 = library();
+    const x509 = asn1();
     const keys = newKeys({ algorithm: "ECDSA", size: 256 });
     const signer = { name, now, keys };
-    const certificate = await certify(signer, name, keys.publicKey, [
-      new x509.BasicConstraintsExtension(true, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
-      new x509.SubjectKeyIdentifierExtension(keyIdentifier(keys.publicKey)),
+    const certificate = certify(signer, name, keys.publicKey, [
+      extension(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: true }), true),
+      extension(x509.id_ce_keyUsage, new x509.KeyUsage(x509.KeyUsageFlags.keyCertSign), true),
+      extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyIdentifier(keys.publicKey))),
     ]);
     return new TemporaryCa(signer, certificate);
   }
 
   /** Issues a certificate for servers and clients, PEM. */
   async issue(request: LeafRequest): Promise<{ certificate: string; key: string }> {
-    const x509 = library();
+    const x509 = asn1();
     const { publicKey, privateKey } = newKeys(request.privateKey);
     const names = [
-      ...request.dnsNames.map((value) => ({ type: "dns" as const, value })),
-      ...request.ipAddresses.map((value) => ({ type: "ip" as const, value })),
+      ...request.dnsNames.map((dNSName) => new x509.GeneralName({ dNSName })),
+      ...request.ipAddresses.map((iPAddress) => new x509.GeneralName({ iPAddress })),
     ];
-    const certificate = await certify(this.signer, request.commonName, publicKey, [
-      new x509.AuthorityKeyIdentifierExtension(keyIdentifier(this.signer.keys.publicKey)),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, true),
-      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-      ...(names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : []),
+    const authority = { keyIdentifier: new x509.KeyIdentifier(keyIdentifier(this.signer.keys.publicKey)) };
+    const usage = x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment;
+    const certificate = certify(this.signer, request.commonName, publicKey, [
+      extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier(authority)),
+      extension(x509.id_ce_keyUsage, new x509.KeyUsage(usage), true),
+      extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth])),
+      ...(names.length > 0 ? [extension(x509.id_ce_subjectAltName, new x509.SubjectAlternativeName(names))] : []),
     ]);
     return { certificate, key: privateKey.export({ type: "pkcs8", format: "pem" }).toString() };
   }
 }
 
-/** Loaded on first use, because few updates issue certificates. It does not start without the polyfill. */
-function library(): typeof X509 {
-  require("reflect-metadata");
-  return require("@peculiar/x509") as typeof X509;
-}
-
-async function certify(signer: Signer, subject: string, key: KeyObject, extensions: X509.Extension[]): Promise<string> {
-  const { Name, X509CertificateGenerator } = library();
-  // In a plain string, the library would interpret quotes, backslashes and a leading `#`.
-  const nameOf = (utf8String: string): X509.Name => new Name([{ CN: [{ utf8String }] }]);
-  const certificate = await X509CertificateGenerator.create(
-    {
-      issuer: nameOf(signer.name),
-      subject: nameOf(subject),
-      notBefore: new Date(signer.now - CLOCK_TOLERANCE_MS),
-      notAfter: new Date(signer.now + LIFETIME_MS),
-      publicKey: key.export({ type: "spki", format: "der" }),
-      signingKey: signer.keys.privateKey.toCryptoKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]),
-      extensions,
-    },
-    webcrypto,
-  );
-  return `${certificate.toString("pem")}\n`;
+function certify({ name, now, keys }: Signer, subject: string, publicKey: KeyObject, extensions: Extension[]): string {
+  const validity = { notBefore: new Date(now - CLOCK_TOLERANCE_MS), notAfter: new Date(now + LIFETIME_MS) };
+  return signCertificate({ issuer: name, subject, publicKey, extensions, ...validity }, keys.privateKey);
 }
 
 function newKeys({ algorithm, size }: KeySpec): KeyPairKeyObjectResult {
@@ -92,9 +76,9 @@ function newKeys({ algorithm, size }: KeySpec): KeyPairKeyObjectResult {
 }
 
 /** Tells CAs of the same name apart. Any method to derive it is valid (RFC 5280, 4.2.1.2). */
-function keyIdentifier(publicKey: KeyObject): string {
+function keyIdentifier(publicKey: KeyObject): Uint8Array {
   return createHash("sha256")
     .update(publicKey.export({ type: "spki", format: "der" }))
-    .digest("hex")
-    .slice(0, 40);
+    .digest()
+    .subarray(0, 20);
 }

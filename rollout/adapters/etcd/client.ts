@@ -6,6 +6,7 @@ import type { Transport } from "../transport";
 import { Tunnel } from "../tunnel";
 import { within } from "../within";
 import { EtcdError } from "./error";
+import { grpcOfEtcd3 } from "./grpc";
 import { clientContext } from "./secure-context";
 import { INVALID_TOKEN } from "./tokens";
 
@@ -131,7 +132,7 @@ function clientOptions({ path }: Tunnel, member: MemberAddress): IOptions {
 
 /** etcd3 takes no TLS settings but the three files, so its credentials are replaced where gRPC makes the channel. */
 function securedBy(credentials: ClientCredentials): Pick<ClientOptions, "channelFactoryOverride"> {
-  const grpc = require("@grpc/grpc-js") as typeof import("@grpc/grpc-js");
+  const grpc = grpcOfEtcd3();
   // Services share a connection only if they have the same context.
   const secure = grpc.credentials.createFromSecureContext(clientContext(credentials));
   return { channelFactoryOverride: (address, _, options) => new grpc.Channel(address, secure, options) };

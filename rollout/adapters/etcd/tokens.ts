@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { type CallOptions, InterceptingCall, type Interceptor } from "@grpc/grpc-js";
+import type { CallOptions, Interceptor } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import type { EtcdUser, MemberAddress } from "../../ports";
 import { WRONG_PASSWORD } from "./error";
+import { grpcOfEtcd3 } from "./grpc";
 
 export const INVALID_TOKEN = "invalid auth token";
 
@@ -81,6 +82,7 @@ async function authenticate(client: Etcd3, user: EtcdUser, deadline: number): Pr
 
 function withToken(token: string, deadline: number): CallOptions {
   if (token === "") return { deadline };
+  const { InterceptingCall } = grpcOfEtcd3();
   const bearer: Interceptor = (options, next) =>
     new InterceptingCall(next(options), {
       start: (metadata, listener, start) => {

@@ -1,4 +1,4 @@
-import { type SpawnOptionsWithoutStdio, spawn } from "node:child_process";
+import type { spawn as nodeSpawn, SpawnOptionsWithoutStdio } from "node:child_process";
 import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
 
 /** Time for a person to log in with a device code. */
@@ -9,6 +9,8 @@ const QUIET_MS = 1500;
 
 /** The client library's runner of credential plugins, which would hold back a prompt until the plugin has failed. */
 export async function promptingPlugin(show: (line: string) => void): Promise<Authenticator> {
+  // On Windows, Node itself cannot start a plugin that is a `.cmd` file.
+  const spawn = require("cross-spawn") as typeof nodeSpawn;
   const execFn = (command: string, args: string[] | undefined, options: SpawnOptionsWithoutStdio) => {
     const child = spawn(command, args ?? [], options);
     child.stdin.end();

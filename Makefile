@@ -45,6 +45,10 @@ test-unit: build ## Unit tests and simulation, without a cluster.
 test-fetch: build ## Fetch the sources of all tools with empty caches, without building them.
 	@node tools/test.ts fetch
 
+.PHONY: test-install
+test-install: build ## Install the package as the README says, with each release of npm and pnpm, and upgrade earlier projects.
+	@node tools/test.ts install
+
 test-quick: build ## Lint, type check and unit tests: everything that needs no cluster.
 	@node tools/test.ts lint typecheck unit simulation
 

@@ -16,6 +16,8 @@ const PROJECTS = {
   hosts: ["rollout/adapters/hosts/"],
   // Real etcd and sockets. Some measure time, so they run one by one.
   adapters: ["rollout/adapters/"],
+  // Installs the package with several package managers.
+  install: ["install/"],
   // Downloads the sources of all tools.
   fetch: ["tools/empty-machine"],
   // Linux, the end-to-end harness, or programs such as OpenSSL, etcd, rclone and systemd-analyze.

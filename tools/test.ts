@@ -265,6 +265,7 @@ const onDemand: typeof parts = {
   apiserver,
   monitoring,
   fetch: () => emptyMachine(),
+  install: () => jest("installations", ["--runInBand", "--verbose", ...projects("install")], process.env),
   faults: () => endToEnd([OTHER_FAULTS], [SHARED_FAULTS]),
   // A given cluster must enforce NetworkPolicies by itself.
   network: () => endToEnd(["tests/e2e/network/policies.test.ts"], [], { networkPolicies: true }),

@@ -9,7 +9,7 @@ import { small } from "./harness/program/small";
 const INSTALL_MS = 600_000;
 const UPDATE_MS = 300_000;
 
-describeOnCluster("README's program, in a project with the package installed by npm", () => {
+describeOnCluster("README's program, in a project with the package installed from a git URL", () => {
   const step = steps();
   let project: Project;
   let namespace: string;
@@ -25,7 +25,7 @@ describeOnCluster("README's program, in a project with the package installed by 
     "can be installed, and compiles",
     async () => {
       const program = readmeBlock("### In your own Pulumi program", "ts").replace("replicas: 3,", small());
-      project = await Project.create({ main: "index.ts", program, packageManager: "npm" });
+      project = await Project.create({ main: "index.ts", program, packageManager: "npm", fromGit: true });
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");
     },

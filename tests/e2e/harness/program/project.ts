@@ -1,12 +1,13 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
+import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
+import { installAsReadmeSays } from "./readme-install";
 import { withUnwrapped } from "./terminal-lines";
 
-const INSTALL_MS = 300_000;
 const UPDATE_MS = 300_000;
 
 /** A program, and how to run it. */
@@ -19,6 +20,8 @@ export interface ProjectOptions {
   packageManager: "npm" | "pnpm";
   /** Links to this repository and its packages instead of installing them, which saves a minute. Default: no. */
   linked?: boolean;
+  /** Installs from a git URL, with the README's commands and the newest npm. Default: from the archive. */
+  fromGit?: boolean;
   /** Versions of packages. Default: those of this repository. */
   versions?: Record<string, string>;
   env?: NodeJS.ProcessEnv;
@@ -37,7 +40,8 @@ export class Project {
     mkdirSync(join(folder, "state"));
     const state = { PULUMI_BACKEND_URL: `file://${folder}/state`, PULUMI_CONFIG_PASSPHRASE: "library" };
     const project = new Project(folder, { ...environment().variables, ...state, ...env });
-    const wanted = packageOf(options, options.linked ? repository : await project.#pack());
+    const source = options.linked ? repository : options.fromGit ? undefined : await pack(folder, project.variables);
+    const wanted = packageOf(options, source);
     writeFileSync(join(folder, "package.json"), JSON.stringify(wanted));
     writeFileSync(
       join(folder, "Pulumi.yaml"),
@@ -46,6 +50,7 @@ export class Project {
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(TYPESCRIPT));
     writeFileSync(join(folder, main), program);
     if (options.linked) project.#link(Object.keys(wanted.dependencies));
+    else if (options.fromGit) await installAsReadmeSays(folder, "npm@latest", ["git"]);
     else await project.#install(packageManager);
     return project;
   }
@@ -114,18 +119,6 @@ export class Project {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Packs the result of `make build`. */
-  async #pack(): Promise<string> {
-    const command = ["npm", "pack", "--ignore-scripts", "--pack-destination", this.folder];
-    const { code, stderr } = await runCommand(yielding(command), {
-      cwd: repository,
-      env: this.variables,
-      timeoutMs: INSTALL_MS,
-    });
-    if (code !== 0) throw new Error(`npm pack failed:\n${tail(stderr)}`);
-    return readdirSync(this.folder).find((file) => file.endsWith(".tgz"))!;
-  }
-
   #link(names: string[]): void {
     for (const name of names) {
       const link = join(this.folder, "node_modules", name);
@@ -148,14 +141,14 @@ export class Project {
 }
 
 /** package.json with the versions of this repository, unless the options have others. */
-function packageOf({ main, module, versions }: ProjectOptions, tarball: string) {
+function packageOf({ main, module, versions }: ProjectOptions, source: string | undefined) {
   const shared = ["@pulumi/pulumi", "@pulumi/kubernetes", "typescript", "@types/node"];
   const dependencies = Object.fromEntries(shared.map((name) => [name, lockedVersion(name)]));
   return {
     name: "shop",
     main,
     ...(module && { type: "module" }),
-    dependencies: { ...dependencies, ...versions, "pulumi-etcd": `file:${tarball}` },
+    dependencies: { ...dependencies, ...versions, ...(source && { "pulumi-etcd": `file:${source}` }) },
   };
 }
 

@@ -1,6 +1,9 @@
+import { join } from "node:path";
 import { DEFAULT_VERSION } from "../../config/input";
 import { CLUSTER, describeChange, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
 import { etcdctlAt } from "./harness/load/etcdctl";
+import { planLines } from "./harness/program/plan-lines";
+import { lowestVersions, versionInUse } from "./harness/program/unlocked";
 
 /** With a single member no write succeeds during a restart: retries must last longer than that. */
 const retry = { overallMs: 30_000, eitherScheme: true };
@@ -43,12 +46,23 @@ async function nodePortAddress({ kube, namespace }: Scenario): Promise<string> {
 }
 
 describeOnCluster("one member with a sidecar, open to clients outside", () => {
-  const { step, current } = onScenario({ name: "one", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
+  const options = { name: "one", replicas: 1, issuerKind: "Issuer", installed: "lowest" } as const;
+  const { step, current } = onScenario(options, async (scenario) => {
     await addToPod(scenario);
     await expose(scenario);
   });
 
   describeCreation("created without TLS", step, current, "http");
+
+  step("it runs with the lowest versions that the package allows, also of the Kubernetes plugin", async () => {
+    const { stack } = current();
+    const lowest = lowestVersions();
+    for (const [name, version] of Object.entries(lowest))
+      expect([name, versionInUse(stack.project, name)]).toEqual([name, version]);
+    const { resources } = JSON.parse(await stack.exportState()).deployment;
+    const provider = resources.find(({ type }: { type: string }) => type === "pulumi:providers:kubernetes");
+    expect(provider.inputs.version).toBe(lowest["@pulumi/kubernetes"]);
+  });
 
   step("a client writes through a node's port, and the NetworkPolicy allows it", async () => {
     const scenario = current();
@@ -59,6 +73,30 @@ describeOnCluster("one member with a sidecar, open to clients outside", () => {
       spec: { ingress: expect.arrayContaining([{ from: everywhere, ports: [{ port: 2379, protocol: "TCP" }] }]) },
     });
   });
+
+  step(
+    "the plan and its warnings are shown with Pulumi's flags for troubleshooting, and without the engine's log",
+    async () => {
+      const scenario = current();
+      const { stack, folder } = scenario;
+      const saved = stack.saveConfig();
+      await scenario.addTls();
+      const flags = ["--logflow", "-v=3", "--tracing", `file:${join(folder, "preview.trace")}`];
+      const { stdout } = await stack.preview({ flags, asOnTerminal: true });
+      expect(planLines(stdout)).toContain(`rolling restart 1: restart ${CLUSTER}-0`);
+      expect(stdout).toContain("lose access");
+      expect(stdout).not.toContain("did not take them");
+
+      const env = {
+        NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, "harness/program/no-engine-address.js"))}`,
+      };
+      const printed = (await stack.preview({ env, asOnTerminal: true })).stdout;
+      for (const text of ["did not take them", "etcd: Plan: ", "etcd: warning: ", "lose access"])
+        expect(printed).toContain(text);
+      stack.restoreConfig(saved);
+    },
+    360_000,
+  );
 
   describeChange("adding TLS", step, current, {
     name: "add",

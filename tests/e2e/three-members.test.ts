@@ -2,13 +2,24 @@ import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenar
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
 import { documentPreview } from "./harness/reports/previews";
 
+// The main job, as a user has it on the first day: the packed package, and whatever npm resolves today.
 describeOnCluster("three members", () => {
   let issuerB: string;
-  const { step, current } = onScenario({ name: "three", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
+  const options = { name: "three", replicas: 3, issuerKind: "Issuer", installed: "newest" } as const;
+  const { step, current } = onScenario(options, async (scenario) => {
     issuerB = await scenario.clusterIssuer("b");
+    await scenario.addTls();
   });
 
-  describeCreation("created without TLS", step, current, "http");
+  describeCreation("created with TLS", step, current, "https");
+
+  describeChange("removing TLS", step, current, {
+    name: "remove",
+    from: "https",
+    to: "http",
+    edit: (each) => each.removeTls(),
+    document: "previews/remove-tls.txt",
+  });
 
   describeChange("adding TLS", step, current, {
     name: "add",
@@ -62,12 +73,4 @@ describeOnCluster("three members", () => {
       expect(asPrinted).toContain("Plan: no member restarts");
       documentPreview(current(), "previews/change-certificate.txt", asPrinted);
     });
-
-  describeChange("removing TLS", step, current, {
-    name: "remove",
-    from: "https",
-    to: "http",
-    edit: (each) => each.removeTls(),
-    document: "previews/remove-tls.txt",
-  });
 });

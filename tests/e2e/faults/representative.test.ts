@@ -9,7 +9,7 @@ describeOnCluster("faults, one of each kind", () => {
     await makeIssuer(scenario.kube, scenario.namespace, "other-ca");
   });
 
-  // three-members.test.ts tests the creation of this very cluster.
+  // three-members.test.ts and one-member.test.ts test what must hold after a creation.
   step("is created without TLS", async () => {
     await current().stack.up({ skipPreview: true });
   });

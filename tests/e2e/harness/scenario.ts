@@ -1,5 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { EtcdUser } from "../writer/config";
 import { leafSecret, type Source } from "./certificates/certificates";
@@ -13,6 +15,7 @@ import { memberPod } from "./evidence/pod-watch";
 import { type SecretValue, secretsOfKubeconfig, secretsOfObject } from "./evidence/secret-scan";
 import { isUp, type PodState } from "./evidence/timeline";
 import { PulumiStack } from "./program/pulumi";
+import { installUnlocked, NO_DOWNLOADS, type Versions } from "./program/unlocked";
 
 export interface ScenarioOptions {
   /** Part of the names of the stack and the namespace, and the case's name in docs/reports/operations.md. */
@@ -26,6 +29,8 @@ export interface ScenarioOptions {
   petSet?: boolean;
   /** Whether the namespace enforces the Pod Security Standard `restricted`. */
   restricted?: boolean;
+  /** Runs in a new project with the packed package, and these versions of its dependencies. Default: in this repository. */
+  installed?: Versions;
 }
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
@@ -51,6 +56,7 @@ export class Scenario {
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
   readonly #secrets = new Map<string, SecretValue>();
   #stack: PulumiStack | undefined;
+  #project: string | undefined;
   /** Content of the kubeconfig that the product runs with. */
   #deployer = "";
 
@@ -95,16 +101,17 @@ export class Scenario {
     const labels = { ...(this.options.restricted && { "pod-security.kubernetes.io/enforce": "restricted" }) };
     await this.kube.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace, labels } });
     this.#cleanUps.push(() => revokeDeployer(this.kube, this.namespace));
-    const [KUBECONFIG] = await Promise.all([
+    const [KUBECONFIG, project] = await Promise.all([
       deployerKubeconfig(this.kube, this.namespace, this.folder),
+      this.options.installed && this.#install(this.options.installed),
       this.options.issuerKind === "Issuer"
         ? makeIssuer(this.kube, this.namespace, this.issuerName)
         : makeClusterIssuer(this.kube, this.issuerName),
     ]);
     this.#deployer = readFileSync(KUBECONFIG, "utf8");
     if (this.options.issuerKind === "ClusterIssuer") await this.#letReadCa(this.issuerName);
-    const variables = { ...this.environment.variables, KUBECONFIG };
-    this.#stack = await PulumiStack.create({ ...this.environment, variables }, this.namespace, this.folder);
+    const variables = { ...this.environment.variables, KUBECONFIG, ...(project && NO_DOWNLOADS) };
+    this.#stack = await PulumiStack.create({ ...this.environment, variables }, this.namespace, this.folder, project);
     const { image } = this.environment;
     await this.#stack.set({
       "etcd:name": CLUSTER,
@@ -120,6 +127,13 @@ export class Scenario {
       ...(image && { "etcd:image": image }),
       ...(this.onPetSet && { "etcd:workload": "PetSet" }),
     });
+  }
+
+  /** Outside of the repository, whose packages Node would find from there. */
+  async #install(versions: Versions): Promise<string> {
+    this.#project = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
+    await installUnlocked(this.#project, versions, this.environment.variables);
+    return this.#project;
   }
 
   /** Creates a further ClusterIssuer, by default with a new CA; returns its name. */
@@ -219,6 +233,8 @@ export class Scenario {
     }
     for (const cleanUp of this.#cleanUps) await attempt(cleanUp);
     if (this.#stack) await attempt(() => this.stack.remove());
+    const project = this.#project;
+    if (project) await attempt(() => rm(project, { recursive: true, force: true }));
     if (failures.length > 0) throw new Error(`not everything could be deleted:\n${failures.join("\n")}`);
   }
 }

@@ -18,6 +18,8 @@ export interface PreviewOptions {
   expectNoChanges?: boolean;
   /** Merges stderr, which has the messages of resources, into `stdout`, as a terminal does. */
   asOnTerminal?: boolean;
+  /** Further flags of the CLI. */
+  flags?: string[];
   /** Further environment variables. */
   env?: NodeJS.ProcessEnv;
 }
@@ -54,8 +56,8 @@ function diagnosis(printed: string): string {
 }
 
 /**
- * A stack of this repository's project, used through the `pulumi` command. Its config file is outside of the
- * repository.
+ * A stack of this repository's program, used through the `pulumi` command. Its config file is outside of the
+ * project.
  */
 export class PulumiStack {
   readonly #configFile: string;
@@ -66,16 +68,23 @@ export class PulumiStack {
     private readonly environment: Environment,
     readonly name: string,
     folder: string,
+    /** Folder of the project: this repository, or one that has installed the package. */
+    readonly project: string,
   ) {
     this.#configFile = join(folder, `Pulumi.${name}.yaml`);
   }
 
-  static async create(environment: Environment, name: string, folder: string): Promise<PulumiStack> {
+  static async create(
+    environment: Environment,
+    name: string,
+    folder: string,
+    project = repository,
+  ): Promise<PulumiStack> {
     mkdirSync(folder, { recursive: true });
-    const stack = new PulumiStack(environment, name, folder);
+    const stack = new PulumiStack(environment, name, folder, project);
     await stack.#run(["stack", "init", name, "--no-select"], SHORT_TIMEOUT_MS);
     // `stack init` has no --config-file, and writes the salt of the stack's secrets: move its file.
-    const written = join(repository, "stacks", `Pulumi.${name}.yaml`);
+    const written = join(project, "stacks", `Pulumi.${name}.yaml`);
     if (existsSync(written)) renameSync(written, stack.#configFile);
     else writeFileSync(stack.#configFile, "config: {}\n");
     return stack;
@@ -150,7 +159,7 @@ export class PulumiStack {
   startUp(logFile: string): Update {
     const command = ["pulumi", "up", "--yes", "--suppress-progress", "--skip-preview", ...this.#stackFlags()];
     command.push("--non-interactive", "--color", "never");
-    const running = new BackgroundCommand(yielding(command), this.environment.variables, logFile, repository);
+    const running = new BackgroundCommand(yielding(command), this.environment.variables, logFile, this.project);
     const update = new Update(running);
     this.#started.push(update);
     return update;
@@ -216,6 +225,7 @@ export class PulumiStack {
     const flags = [
       ...(options.diff ? ["--diff"] : []),
       ...(options.expectNoChanges ? ["--expect-no-changes"] : []),
+      ...(options.flags ?? []),
       "--suppress-progress",
     ];
     const pulumi = ["pulumi", "preview", ...flags, ...this.#stackFlags(), "--non-interactive", "--color", "never"];
@@ -236,7 +246,7 @@ export class PulumiStack {
 
   async #exec(command: string[], timeoutMs: number, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
     const variables = { ...this.environment.variables, ...env };
-    const result = await runCommand(yielding(command), { cwd: repository, env: variables, timeoutMs }).then(
+    const result = await runCommand(yielding(command), { cwd: this.project, env: variables, timeoutMs }).then(
       withUnwrapped,
     );
     if (command.some((word) => UPDATES.includes(word))) this.#printed += `${result.stdout}\n${result.stderr}\n`;

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { installStep } from "../e2e/harness/program/archive";
+import { installStep, pack } from "../e2e/harness/program/archive";
 import { installAsReadmeSays } from "../e2e/harness/program/readme-install";
 
 jest.setTimeout(600_000);
@@ -31,13 +31,23 @@ test.each(["npm@10", "npm@11", "npm@12"])("%s installs from a git URL, and again
   expect(["typescript", "ts-node"].filter((name) => existsSync(join(project, "node_modules", name)))).toEqual([]);
 });
 
-test.each(["npm@10", "npm@11", "npm@12"])("%s installs an archive", async (npm) => {
-  await installAsReadmeSays(project, npm, ["pack"], "npm install ./pulumi-etcd-*.tgz");
+const FROM_ARCHIVE = "npm install ./pulumi-etcd-*.tgz";
+
+test("npm@12 packs an archive in a clone, and installs it", async () => {
+  await installAsReadmeSays(project, "npm@12", ["pack"], FROM_ARCHIVE);
+  await expectToLoad();
+});
+
+// From here on with the archive of `make build`, which saves a build each.
+test.each(["npm@10", "npm@11"])("%s installs an archive", async (npm) => {
+  await pack(project, process.env);
+  await installAsReadmeSays(project, npm, [], FROM_ARCHIVE);
   await expectToLoad();
 });
 
 test.each(["pnpm@10", "pnpm@11", "pnpm@12"])("%s installs an archive, and again from its lock", async (pnpm) => {
-  await installAsReadmeSays(project, pnpm, ["pack", "pnpm"], "rm -r node_modules; pnpm install --frozen-lockfile");
+  await pack(project, process.env);
+  await installAsReadmeSays(project, pnpm, ["pnpm"], "rm -r node_modules; pnpm install --frozen-lockfile");
   await expectToLoad();
   const installed = readdirSync(join(project, "node_modules", ".pnpm"));
   expect(installed.filter((name) => /^(typescript|ts-node)@/.test(name))).toEqual([]);

@@ -13,9 +13,9 @@ import {
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { filledIn } from "../arguments/placeholder";
 import { runError } from "../arguments/run-error";
-import type { ExistingObjects } from "../providers";
 import type { Rollout } from "../resources/dynamic";
 import { ifPresent } from "../resources/known";
+import type { ExistingObjects } from "../resources/kubernetes-resource";
 import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { onlyIf } from "./only-if";

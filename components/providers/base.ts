@@ -14,6 +14,7 @@ import {
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
+import { logged } from "./engine-log";
 import { failureText } from "./failure-text";
 import { isGivenUp, isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
@@ -109,6 +110,8 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
       const result = await check(inputs, inputs.dryRun === false ? patiently : look);
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
+      // The CLI ends this process after the last check of a preview, also if lines are on their way.
+      await logged();
       return { ...result, inputs: write(result.inputs) };
     },
 

@@ -8,6 +8,8 @@ import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
 
+export type { ExistingObjects };
+
 /** Pulumi must know when a resource is declared whether to import it, so an object is declared only once that is known. */
 export type ComingObject = Promise<pulumi.CustomResource>;
 

@@ -143,3 +143,12 @@ test("after a failure, later lines go to the engine again", async () => {
   expect(await provider([address], script)).not.toContain("later");
   expect(received.at(-1)).toMatchObject({ message: "later" });
 });
+
+test("a check ends only when its lines are out, because the CLI then kills the process", async () => {
+  const { address } = await engine(() => {});
+  const script = `
+    const methods = { check: async () => { ${REPORT} return {}; } };
+    require("./dist/components/providers/base").provider(() => undefined, methods).check({}, { resourceUrn: "urn" })
+      .then(() => process.kill(process.pid, "SIGKILL"));`;
+  await expect(provider([address], script)).rejects.toMatchObject({ stderr: expect.stringContaining("lose access") });
+});

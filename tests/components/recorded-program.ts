@@ -82,7 +82,13 @@ export const OWNER_ID = "00000000-0000-4000-8000-000000000000";
 function answer(type: string, inputs: Record<string, unknown>, recorded: RecordedResource | undefined) {
   if (type.endsWith(":Identity")) return { ...inputs, ...toWire({ ownerId: OWNER_ID }), ...recorded?.outputs };
   if (!type.startsWith("pulumi-nodejs:dynamic/") || !recorded?.outputs) return recorded?.outputs ?? inputs;
-  return { ...toWire(fromWire(recorded.outputs)), ...inputs };
+  return { ...toWire(fromWire(recorded.outputs)), ...withPodDefaults(inputs, recorded.outputs) };
+}
+
+/** The check of Rollout adds the defaults that the running pods have to the spec. */
+export function withPodDefaults(inputs, outputs) {
+  const podDefaults = outputs.__spec?.podDefaults;
+  return podDefaults ? { ...inputs, __spec: { ...inputs.__spec, podDefaults } } : inputs;
 }
 
 /** Pulumi passes objects and lists to the program as JSON. */

@@ -1,7 +1,7 @@
 import * as providers from "../../components/providers";
 import { fromWire, toWire } from "../../components/state/wire";
 import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../manifests";
-import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets } from "./recorded-program";
+import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets, withPodDefaults } from "./recorded-program";
 import { type RecordedResource, type RecordedState, recordedStates, stackOf } from "./recorded-state";
 
 type Properties = Record<string, unknown>;
@@ -66,7 +66,8 @@ const named = (resources: RecordedResource[]) =>
 async function diffs({ type, id, urn, outputs }: RecordedResource, inputs: Properties) {
   const kind = DYNAMIC.exec(type)![1]!;
   const olds = withoutSecrets(outputs!);
-  const news = toWire({ ...fromWire(withoutSecrets(inputs)), resourceUrn: urn, ...FOUND[kind]!(fromWire(olds)) });
+  const checked = withPodDefaults(withoutSecrets(inputs), olds);
+  const news = toWire({ ...fromWire(checked), resourceUrn: urn, ...FOUND[kind]!(fromWire(olds)) });
   const provider = PROVIDERS[kind]!;
   const first = await provider.diff(id!, olds, news);
   const { outs } = first.changes ? await provider.update(id!, olds, news) : { outs: olds };

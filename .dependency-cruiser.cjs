@@ -33,7 +33,8 @@ const MAY_USE = {
   "rollout/certificates": [...BASE, ...engine("x509", "applications")],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
   "rollout/members": [...BASE, "rollout/data"],
-  "rollout/walk": [...BASE, ...engine("data", "members")],
+  "rollout/scheduling": [...BASE, "rollout/data"],
+  "rollout/walk": [...BASE, ...engine("data", "members", "scheduling")],
   "rollout/checks": [
     "config",
     "manifests",
@@ -43,6 +44,7 @@ const MAY_USE = {
     "rollout/certificates",
     "rollout/sources",
     "rollout/applications",
+    "rollout/scheduling",
   ],
   "rollout/repair": [
     "config",
@@ -54,6 +56,7 @@ const MAY_USE = {
     "rollout/members",
     "rollout/walk",
     "rollout/checks",
+    "rollout/scheduling",
   ],
   "rollout/action": [...BASE, ...engine("x509", "data", "requests", "walk", "checks")],
   ...Object.fromEntries(
@@ -69,7 +72,7 @@ const MAY_USE = {
   "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
   "rollout/update": [
     ...FOR_ACTIONS,
-    ...engine("applications", "certificates", "sources", "tls", "hosts", "operations"),
+    ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling"),
   ],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],

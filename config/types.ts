@@ -318,6 +318,8 @@ export interface RolloutSpec {
   issueTimeoutSeconds?: number;
   /** Longest wait for another update of the same cluster to end, in seconds. Absent: `stepTimeoutSeconds`. */
   lockTimeoutSeconds?: number;
+  /** Checks of a member's next pod that are left out. */
+  skipChecks?: ("admission" | "nodes")[] | undefined;
   /** A token of the user's choice: each new value restarts the members one at a time. */
   restart?: string;
   /** The member to replace: its name, or its name, `/` and a token. Each new value replaces it once. */

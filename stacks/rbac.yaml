@@ -57,11 +57,12 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch]
-  # Optional: previews ask in a dry run whether the namespace admits the pods. No pod is created this way.
+  # Optional: a dry run shows whether the namespace admits a member's next pod, before the member is stopped. No pod is
+  # created this way.
   - apiGroups: [""]
     resources: [pods]
     verbs: [create]
-  # Optional: previews check that all members together fit the namespace's quotas.
+  # Optional: a member is then stopped only if its next pod fits the namespace's quotas.
   - apiGroups: [""]
     resources: [resourcequotas]
     verbs: [list]
@@ -157,7 +158,8 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
-  # Optional: the preview then says if most members share a node or a zone.
+  # Optional: a member is then stopped only if a node takes its next pod, and the preview says if most members share a
+  # node or a zone.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list]
@@ -165,7 +167,8 @@ rules:
   - apiGroups: [apps.k8s.appscode.com]
     resources: [placementpolicies]
     verbs: [get]
-  # Optional, for static volumes: a member is then removed only if a spare one is available.
+  # Optional: shows on which nodes a member's volume can be mounted. With static volumes, a member is then removed only if
+  # a spare one is available.
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [list]

@@ -69,6 +69,8 @@ export interface RolloutArgs {
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
+  /** Checks that an update leaves out before it stops a member. `admission`: whether quotas and policies admit the member's next pod; skip it if a policy refuses only pods that no controller sends. `nodes`: whether a node takes that pod; skip it if an autoscaler adds nodes. A member whose pod does not start stays down. */
+  skipChecks?: pulumi.Input<pulumi.Input<"admission" | "nodes">[]> | undefined;
   /** Replaces one member whose data is lost or damaged: its name, such as `etcd-1`. It is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
   /** Starts a cluster again that has lost more than half of its volumes: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, also that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */

@@ -290,6 +290,11 @@ export const clusterConfig = z.strictObject({
     ),
   rollout: section({
     ...rolloutFields,
+    skipChecks: list(z.enum(["admission", "nodes"]))
+      .optional()
+      .describe(
+        "Checks that an update leaves out before it stops a member. `admission`: whether quotas and policies admit the member's next pod; skip it if a policy refuses only pods that no controller sends. `nodes`: whether a node takes that pod; skip it if an autoscaler adds nodes. A member whose pod does not start stays down.",
+      ),
     replace: text(REPLACED)
       .optional()
       .describe(

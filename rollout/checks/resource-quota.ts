@@ -1,37 +1,16 @@
-import { backupClaimName, type CodedProblem, codedProblem, memberName, quantityValue } from "../../config";
-import type { KubeObject } from "../../manifests";
-import { bytes, type KubeCluster } from "../cluster";
-import { claimNames, may } from "../data";
-
-type Amounts = Record<string, string>;
-
-interface Container {
-  restartPolicy?: string;
-  resources?: { requests?: Amounts; limits?: Amounts };
-}
-
-export interface PodResources {
-  containers?: Container[];
-  initContainers?: Container[];
-}
-
-interface Quota {
-  spec?: { scopes?: string[]; scopeSelector?: object };
-  status?: { hard?: Amounts; used?: Amounts };
-}
-
-/** Sums of fractions are not exact. */
-const ROUNDING = 1e-6;
+import { backupClaimName, type CodedProblem, codedProblem, memberName } from "../../config";
+import type { KubeCluster } from "../cluster";
+import { claimNames } from "../data";
+import { amount, type PodResources, ROUNDING, readQuotas, shownAmount, sum, usage } from "../scheduling";
 
 /**
  * The problems that all members and their volumes together exceed a ResourceQuota, which a dry run of one pod does not show.
  * `pod`: that of a member from now on; absent if none gets a new one. Quotas with scopes are left out.
  */
 export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources | undefined): Promise<CodedProblem[]> {
-  const { ports, spec } = cluster;
+  const { spec } = cluster;
   const { namespace } = spec;
-  if (!(await may(cluster, { group: "", resource: "resourcequotas", verb: "list", namespace }))) return [];
-  const all: (KubeObject & Quota)[] = await ports.kube.list("v1", "ResourceQuota", namespace);
+  const all = (await readQuotas(cluster)) ?? [];
   const quotas = all.filter((quota) => !quota.spec?.scopes?.length && !quota.spec?.scopeSelector);
   if (quotas.length === 0) return [];
   const [present, sizes] = await Promise.all([presentPods(cluster), missingClaims(cluster)]);
@@ -44,7 +23,7 @@ export async function quotaSumProblems(cluster: KubeCluster, pod: PodResources |
     Object.entries(hard).flatMap(([key, limit]) => {
       const [needed, left] = [more(key), amount(limit) - amount(used[key])];
       if (needed <= ROUNDING || needed <= left + ROUNDING) return [];
-      const rule = `${members} members and the volumes need ${shown(key, needed)} more of ${key}, and ResourceQuota ${metadata.name} has ${shown(key, Math.max(left, 0))} left`;
+      const rule = `${members} members and the volumes need ${shownAmount(key, needed)} more of ${key}, and ResourceQuota ${metadata.name} has ${shownAmount(key, Math.max(left, 0))} left`;
       return [
         codedProblem(
           "ETCD_POD_REJECTED",
@@ -83,18 +62,3 @@ function claimUsage(size: string, key: string): number {
   if (key === "requests.storage") return amount(size);
   return /^(count\/)?persistentvolumeclaims$/.test(key) ? 1 : 0;
 }
-
-/** Init containers run one after the other, before the rest. Those with a restart policy are sidecars. */
-function usage({ containers = [], initContainers = [] }: PodResources, key: string): number {
-  if (/^(count\/)?pods$/.test(key)) return 1;
-  const [, kind, name = key] = /^(requests|limits)\.(.+)$/.exec(key) ?? [];
-  const of = ({ resources: { requests = {}, limits = {} } = {} }: Container): number =>
-    amount(kind === "limits" ? limits[name] : (requests[name] ?? limits[name]));
-  const lasting = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === "Always")];
-  return Math.max(sum(lasting.map(of)), ...initContainers.map(of));
-}
-
-const amount = (quantity = "0"): number => quantityValue(String(quantity)) ?? 0;
-const sum = (numbers: number[]): number => numbers.reduce((total, each) => total + each, 0);
-const shown = (key: string, value: number): string =>
-  /memory|storage$/.test(key) ? bytes(value) : String(Number(value.toFixed(3)));

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import type { LivePod } from "../ports";
-import { mayReadNodes, takesMembers } from "./nodes";
+import { mayReadNodes, takesMembers } from "../scheduling";
 
 const ZONE = "topology.kubernetes.io/zone";
 

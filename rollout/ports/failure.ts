@@ -30,7 +30,9 @@ export interface Objection {
     | "pod-security"
     | "openshift-scc"
     /** The pod's ServiceAccount or PriorityClass does not exist. */
-    | "missing-object";
+    | "missing-object"
+    /** A webhook refuses every dry run, which says nothing about the object. */
+    | "no-dry-run";
 }
 
 /** For calls to etcd and to Kubernetes. Other failures name their code. */

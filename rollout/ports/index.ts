@@ -86,7 +86,13 @@ export interface KubePort {
   /** Server-side apply, forced, under the field manager `pulumi-etcd`. */
   apply(object: KubeObject, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
-  list(apiVersion: string, kind: string, namespace: string | undefined, labelSelector?: string): Promise<Listed[]>;
+  list(
+    apiVersion: string,
+    kind: string,
+    namespace: string | undefined,
+    labelSelector?: string,
+    fieldSelector?: string,
+  ): Promise<Listed[]>;
   /** Fails with `Conflict` if an object of that name exists. */
   create(object: KubeObject): Promise<KubeObject>;
   /** Fails with `Conflict` if the object has changed since its `metadata.resourceVersion`. */
@@ -94,8 +100,10 @@ export interface KubePort {
   /** Replaces the status through the status subresource; fails with `Conflict` if the object has changed since. */
   replaceStatus(object: KubeObject): Promise<void>;
   delete(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<void>;
-  /** Eviction API, with the pod's uid as precondition. `blocked`: a PodDisruptionBudget does not allow it now (429). */
+  /** Eviction API, with the pod's uid as precondition. `blocked`: disruption budgets do not allow it now. */
   evict(namespace: string, pod: string, uid: string): Promise<"evicted" | "blocked" | "gone">;
+  /** A dry run of `evict`. Fails if anything but a disruption budget would refuse. */
+  tryEviction(namespace: string, pod: string): Promise<void>;
   /** Deletes a pod even if a PodDisruptionBudget forbids it, with the pod's uid as precondition. */
   deletePod(namespace: string, pod: string, uid: string): Promise<"deleted" | "gone">;
   /** Does nothing if the pod is gone: the next pod starts with the present content of its mounts. */
@@ -209,7 +217,7 @@ export type Ports = KubePorts | HostsPorts;
  * waits poll them, and these calls renew the Lease.
  */
 export const PLAIN_READS = {
-  kube: ["ping", "release", "missingRights", "serves", "configMapData", "secretMaterial", "issuer"],
+  kube: ["ping", "release", "missingRights", "serves", "configMapData", "secretMaterial", "issuer", "tryEviction"],
   etcd: [
     "status",
     "memberList",

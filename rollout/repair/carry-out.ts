@@ -3,6 +3,7 @@ import { type Cluster, FatalError, type Journal, type Observation, readRevisions
 import { keepClosed, lostMember, withAdvice } from "../data";
 import { evaluateGate } from "../members";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
+import { whyNotStop } from "../scheduling";
 import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage } from "../walk";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
@@ -115,7 +116,7 @@ class RepairWalker {
     if (wasLeader) this.journal.leads(pod.name);
     this.journal.progress(`repair: restarting ${pod.name} (${members.length - left + 1} of ${members.length})`);
     const started = clock.monotonic();
-    await this.remove(pod, workload.updateRevision);
+    await this.remove(pod, workload);
     await this.awaitBack(pod, workload.updateRevision, before?.id);
     const durationMs = Math.round(clock.monotonic() - started);
     const detail = `running again after ${(durationMs / 1000).toFixed(1)} s`;
@@ -133,10 +134,13 @@ class RepairWalker {
    * There is no quorum left that it could protect, and the pod is deleted. If members trust each other, the
    * PodDisruptionBudget counts.
    */
-  private async remove({ name, uid }: LivePod, revision: string): Promise<void> {
+  private async remove(pod: LivePod, workload: LiveWorkload): Promise<void> {
+    const { name, uid } = pod;
     const { platform, spec } = this.cluster;
     await this.cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
-      const unseen = refuseForeignTemplate(await this.cluster.workload(), revision);
+      const hindrance = await whyNotStop(this.cluster, pod, workload, !this.repair.pauses);
+      if (hindrance) return hindrance;
+      const unseen = refuseForeignTemplate(await this.cluster.workload(), workload.updateRevision);
       if (unseen) return unseen;
       const answer = await platform.members.restart(spec, { name, uid });
       if (answer !== "blocked") return { done: undefined };

@@ -218,7 +218,7 @@ export class PassWalker {
     const restarted = look.pods.filter(({ revision }) => revision === updateRevision).length;
     this.journal.progress(`${this.pass.label}: restarting ${name} (${restarted + 1} of ${this.cluster.spec.replicas})`);
     const started = clock.monotonic();
-    const verdict = await new MemberRestart(this.health, name, updateRevision, this.pass.to).run(look.pods);
+    const verdict = await new MemberRestart(this.health, name, this.workload!, this.pass.to).run(look.pods);
     if (!verdict) return undefined;
     this.journal.leads(verdict.leader);
     const durationMs = Math.round(clock.monotonic() - started);

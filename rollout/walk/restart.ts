@@ -1,8 +1,18 @@
 import type { Stage } from "../../manifests";
-import { type Cluster, DeadlineError, early, FatalError, followingMembers, restoreFromCopy } from "../cluster";
+import {
+  type Cluster,
+  codeOf,
+  DeadlineError,
+  early,
+  FatalError,
+  followingMembers,
+  isOnKubernetes,
+  restoreFromCopy,
+} from "../cluster";
 import { guardBootstrap, isUnknownMember, lostDataCode, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import { evaluateGateFor, type HealthCheck, type Verdict } from "../members";
-import type { LivePod } from "../ports";
+import type { LivePod, LiveWorkload } from "../ports";
+import { whyNotStop } from "../scheduling";
 import { refuseForeignTemplate } from "./template";
 import { SILENT_MS } from "./version-steps";
 import { startProblem } from "./versions";
@@ -13,17 +23,19 @@ const ONE_MOMENT_MS = 500;
 /** A member that takes longer than this to return is not dialled before it is ready: it would save next to nothing. */
 const EXPECTED_MS = 30_000;
 
-/** The restart of one member onto the workload's template, which has this revision and stage. */
+/** The restart of one member onto the workload's template, which has this stage. */
 export class MemberRestart {
   private readonly cluster: Cluster;
+  private readonly revision: string;
 
   constructor(
     private readonly health: HealthCheck,
     private readonly name: string,
-    private readonly revision: string,
+    private readonly workload: LiveWorkload,
     private readonly stage: Stage,
   ) {
     this.cluster = health.cluster;
+    this.revision = workload.updateRevision;
   }
 
   /** Returns the open gate after the restart; undefined if the member has become the leader, and still runs. */
@@ -55,6 +67,8 @@ export class MemberRestart {
     const seen = [pods];
     const patientUntil = clock.monotonic() + SILENT_MS;
     return cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
+      const hindrance = await whyNotStop(cluster, pod, this.workload);
+      if (hindrance) return hindrance;
       const begun = { at: clock.monotonic(), workload: early(cluster.workload()) };
       const newer = await startProblem(cluster, patientUntil, seen.pop());
       if (newer) return newer;
@@ -75,9 +89,10 @@ export class MemberRestart {
     const { name, revision } = this;
     const { clock } = this.cluster.ports;
     const expectedUntil = clock.monotonic() + EXPECTED_MS;
+    let pod: LivePod | undefined;
     const look = async (): Promise<{ done: LivePod[] } | string> => {
       const pods = await this.cluster.pods();
-      const pod = pods.find((candidate) => candidate.name === name);
+      pod = pods.find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
       if (pod.uid === oldUid) return "its old pod is still there";
       if (pod.revision !== revision)
@@ -97,11 +112,23 @@ export class MemberRestart {
     return this.cluster
       .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, followingMembers(this.cluster))
       .catch(async (error: Error) => {
-        if (!(error instanceof DeadlineError) || !(await isUnknownMember(this.cluster, name))) throw error;
+        if (!(error instanceof DeadlineError)) throw error;
+        if (!(await isUnknownMember(this.cluster, name))) {
+          // Other exits have advice of their own.
+          throw (pod?.exit ?? "other") === "other" ? withWayBack(error, this.cluster, name) : error;
+        }
         throw new DeadlineError(
           lostDataCode(this.cluster.spec),
           `${error.message}; it has started a new cluster: ${replaceAdvice(this.cluster.spec)}`,
         );
       });
   }
+}
+
+/** A member that is down restarts first, and without the checks that protect a running one. */
+function withWayBack(error: DeadlineError, cluster: Cluster, name: string): DeadlineError {
+  if (codeOf(error) !== "ETCD_MEMBER_NOT_READY") return error;
+  const former = isOnKubernetes(cluster) ? "pod template" : "unit";
+  error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${former}`;
+  return error;
 }

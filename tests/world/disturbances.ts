@@ -26,6 +26,7 @@ export type FaultKind =
   | "leader-at-eviction" // leadership comes to the member that is just being evicted
   | "late-readiness"
   | "evictions-blocked" // the PodDisruptionBudget is used up by others
+  | "no-room" // for up to two minutes: a quota or a policy refuses pods, the node takes none, or a second budget selects them
   | "secret-renewed" // somebody writes one of the given Secrets, or all, anew: of the same CA, or of another
   | "ca-renewed" // the CA behind an issuer, with another key or the same one
   | "leaves-renewed" // by cert-manager itself: one, or all; connections that are open stay, or break
@@ -99,6 +100,9 @@ export class Disturbances {
         break;
       case "evictions-blocked":
         world.evictionsBlockedUntil = world.now() + 1000 * (choice % 40);
+        break;
+      case "no-room":
+        world.room.close((["quota", "policy", "cordon", "taint", "budget"] as const)[choice % 5], 2000 * choice);
         break;
       case "secret-renewed":
         this.renewSecrets(choice);

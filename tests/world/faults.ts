@@ -127,6 +127,7 @@ export class Faults {
     this.ended = true;
     this.unreachableUntil = 0;
     this.world.clockOffset = 0;
+    this.world.room.open();
     this.world.certManager.awayUntil = 0;
     for (const issuer of this.world.certManager.issuers.values()) issuer.ready = true;
   }
@@ -208,7 +209,7 @@ export class Faults {
     this.calls += 1;
     this.onCall?.();
     this.world.timeline.advance(CALL_MS);
-    const deed = CHANGES.has(name) ? deedOf(name, args) : undefined;
+    const deed = CHANGES.has(name) && !args[1]?.dryRun ? deedOf(name, args) : undefined;
     const fault = this.due(name, deed);
     const kind = fault?.kind;
     if (fault) {

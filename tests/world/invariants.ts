@@ -14,6 +14,9 @@ const UNKNOWABLE_MS = 5000;
 /** The engine reads the template right before an eviction. An edit between these two calls cannot be seen. */
 const UNSEEN_MS = 100;
 
+/** The engine asks for room, then asks the members, and evicts. What closes between these calls cannot be seen. */
+const UNASKED_MS = 300;
+
 /** With a majority running, elections and restarts keep writes waiting no longer than this. */
 const LONGEST_STALL_MS = 20_000;
 
@@ -93,6 +96,9 @@ export class Invariants {
     const target = raft.members.find((member) => member.name === name);
     const pod = this.world.pods.find((candidate) => candidate.name === name);
     if (!target || target.isLearner) return;
+    const closure = this.world.room.refusal(UNASKED_MS);
+    if (closure && pod?.ready && !this.isToLeave(target))
+      this.fail(`${name} is stopped although its next pod meets a ${closure}`);
     if (this.isRefused(target)) return;
     if (
       pod?.revision === this.world.workload?.observed.revision &&

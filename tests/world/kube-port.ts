@@ -32,9 +32,7 @@ export class SimulatedKube implements KubePort {
   }
 
   async missingRights(rights: Right[]) {
-    // A dry run would be a change to the schedules of faults, so only tests of admission allow it.
-    const isForbidden = (right: string) => right === "create pods" || this.world.forbidden.has(right);
-    return rights.filter(({ resource, verb }) => isForbidden(`${verb} ${resource}`));
+    return rights.filter(({ resource, verb }) => this.world.forbidden.has(`${verb} ${resource}`));
   }
 
   async serves(apiVersion: string, kind: string) {
@@ -50,7 +48,7 @@ export class SimulatedKube implements KubePort {
   }
 
   async apply(object: KubeObject, options: ApplyOptions = {}) {
-    if (options.dryRun) return frozen(object);
+    if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
     const application = this.world.clients.find(kind, object.metadata.name);
     if (application) application.change({ ...application.template, ...(object.spec as { template: object }).template });
@@ -120,6 +118,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Secret") return this.world.secrets.get(name) ?? withData(certManager.secrets.get(name));
     if (kind === "ConfigMap") return configMaps.get(name);
     if (kind === "Pod") return this.all(kind, _namespace).find(({ metadata }) => metadata.name === name);
+    if (kind === "Node") return this.world.room.node();
     if (kind === "Lease") return this.world.lease;
     if (kind === "Job") return this.world.jobs.get(name);
     if (kind === "CronJob" || kind === "StorageClass") return this.world.surroundings.get(`${kind}/${name}`);
@@ -170,8 +169,10 @@ export class SimulatedKube implements KubePort {
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
-    if (kind === "ResourceQuota" || kind === "Event") return [];
-    if (kind === "Node") return [{ apiVersion: "v1", kind, metadata: { name: "node" } }];
+    if (kind === "PersistentVolume" || kind === "Event") return [];
+    if (kind === "ResourceQuota") return this.world.room.quotas();
+    if (kind === "PodDisruptionBudget") return this.world.room.budgets();
+    if (kind === "Node") return [this.world.room.node()];
     if (kind === "Issuer")
       return this.world.issuersElsewhere.map((metadata) => ({ apiVersion: "cert-manager.io/v1", kind, metadata }));
     throw new Error(`the simulated world knows no ${kind}`);
@@ -223,6 +224,8 @@ export class SimulatedKube implements KubePort {
     return "evicted" as const;
   }
 
+  async tryEviction() {}
+
   async deletePod(_namespace: string, name: string, uid: string) {
     const pod = this.world.pods.find((candidate) => candidate.name === name && candidate.uid === uid);
     if (!pod) return "gone" as const;
@@ -235,7 +238,7 @@ export class SimulatedKube implements KubePort {
   /** `maxUnavailable: 1` with `AlwaysAllow` for pods that are not healthy. */
   private blocked(ready: boolean): boolean {
     const { world } = this;
-    if (world.now() < world.evictionsBlockedUntil) return true;
+    if (world.now() < world.evictionsBlockedUntil || (ready && world.room.has("budget"))) return true;
     const healthy = world.pods.filter((pod) => pod.ready && pod.phase !== "terminating").length;
     return world.budget && ready && healthy < world.replicas;
   }

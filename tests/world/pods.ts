@@ -4,6 +4,7 @@ import { exitCause } from "../../rollout/adapters/exit-reason";
 import { missingIn } from "../../rollout/adapters/kubernetes/pod";
 import { Failure, type LivePod, type LiveWorkload } from "../../rollout/ports";
 import { frozen } from "./frozen";
+import { NODE } from "./room";
 
 export interface PodTemplate {
   metadata: { annotations: Record<string, string>; labels?: Record<string, string> };
@@ -195,7 +196,7 @@ export function podObject(pod: Pod, namespace: string): KubeObject {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name: pod.name, namespace, labels: pod.template.metadata.labels, ...deleted } as KubeObject["metadata"],
-    spec: pod.template.spec,
+    spec: { ...pod.template.spec, nodeName: NODE },
   };
 }
 

@@ -69,6 +69,7 @@ const KINDS: Record<Exclude<FaultKind, `application-${string}`>, number> = {
   "leader-at-eviction": 1,
   "late-readiness": 2,
   "evictions-blocked": 2,
+  "no-room": 4,
   "secret-renewed": 1,
   "ca-renewed": 1,
   "leaves-renewed": 1,

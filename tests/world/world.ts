@@ -18,6 +18,7 @@ import { OldSet } from "./old-set";
 import { People } from "./people";
 import { type Pod, secretsOf, Workload } from "./pods";
 import { Raft, type RaftMember } from "./raft";
+import { Room } from "./room";
 import { BEGINNING, Durations, Timeline } from "./timeline";
 import { Volumes } from "./volumes";
 
@@ -55,6 +56,7 @@ export class World {
   readonly data = new LiveData(this);
   readonly snapshots = new Snapshots(this);
   readonly clients = new Clients(this);
+  readonly room = new Room(this);
   readonly people = new People(this);
   readonly configMaps = new Map<string, KubeObject>();
   /** Names the update that may change the cluster. */
@@ -240,7 +242,8 @@ export class World {
 
   private create(ordinal: number): void {
     if (!this.workload || ordinal >= this.replicas) return;
-    if (!this.volumes.claim(ordinal)) return;
+    // A pod that stays Pending is as good as none.
+    if (this.room.refusal() || !this.volumes.claim(ordinal)) return;
     const { template, revision } = this.workload.observed;
     const name = memberName(this.spec, ordinal);
     const uid = `uid-${this.uid++}`;

@@ -124,7 +124,7 @@ export class ApiClient {
 
   #statusOutcome(request: ApiRequest, answer: Answer): Outcome {
     const { status, headers, text } = answer;
-    const message = serverMessage(text);
+    const { message, reason } = serverStatus(text);
     const malformed = status === 500 && malformedPatch.test(message);
     const seconds = Number(headers["retry-after"]);
     const wait =
@@ -135,15 +135,22 @@ export class ApiClient {
         malformed ? "Invalid" : reasonOfStatus(status),
         redact(message, request.body),
         status,
+        reason,
       ),
       retry: !malformed && (request.retryOn ?? [429, 500, 502, 503, 504]).includes(status),
       ...wait,
     };
   }
 
-  #error(request: ApiRequest, reason: KubeError["reason"], detail: string, status?: number): KubeError {
+  #error(
+    request: ApiRequest,
+    reason: KubeError["reason"],
+    detail: string,
+    status?: number,
+    statusReason?: string,
+  ): KubeError {
     const { verb, object, method } = request;
-    return new KubeError({ reason, server: this.server, verb, object, method, status, detail });
+    return new KubeError({ reason, server: this.server, verb, object, method, status, statusReason, detail });
   }
 
   async #send(request: ApiRequest, timeoutMs: number): Promise<Answer> {
@@ -164,15 +171,15 @@ function isRead({ method, path, query }: ApiRequest): boolean {
   return method === "GET" || query?.dryRun !== undefined || path.startsWith("/apis/authorization.k8s.io/");
 }
 
-/** The `message` of the API server's Status object, or the start of an answer that is no Status object. */
-function serverMessage(text: string): string {
+/** The API server's Status object, or the start of an answer that is none as its message. */
+function serverStatus(text: string): { message: string; reason?: string | undefined } {
   try {
-    const { message } = JSON.parse(text) as { message?: string };
-    if (message) return message;
+    const { message, reason } = JSON.parse(text) as { message?: string; reason?: string };
+    if (message) return { message, reason };
   } catch {
     // A proxy or load balancer answers in HTML or plain text.
   }
-  return text.trim().slice(0, 300) || "no message";
+  return { message: text.trim().slice(0, 300) || "no message" };
 }
 
 /** 0.2 s, 0.4 s and so on up to 3 s, each randomly shortened so that clients do not retry at the same moment. */

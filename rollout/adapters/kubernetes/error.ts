@@ -25,6 +25,8 @@ export interface KubeErrorDetails {
   object: string;
   /** HTTP status, if there was an answer. */
   status?: number;
+  /** The field `reason` of the API server's answer. */
+  statusReason?: string | undefined;
   /** HTTP method of the request. */
   method?: string;
   /** The message of the API server or of the network. Must not contain secrets. */
@@ -60,6 +62,7 @@ export class KubeError extends Failure {
   override readonly name = "KubeError";
   readonly reason: KubeErrorReason;
   readonly status?: number;
+  readonly statusReason: string | undefined;
   readonly server: string;
   /** The message of the API server or of the network. */
   readonly detail: string;
@@ -72,6 +75,7 @@ export class KubeError extends Failure {
     super(kindOf(details), `${where}${sentence(detail)} ${next}`, { ...options, code: CODES[reason] });
     this.reason = reason;
     this.status = status;
+    this.statusReason = details.statusReason;
     this.server = server;
     this.detail = detail;
     if (reason === "Forbidden" || reason === "Invalid") this.objection = objectionIn(detail);

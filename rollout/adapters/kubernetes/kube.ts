@@ -167,10 +167,11 @@ export class KubeAdapter implements KubePort {
     kind: string,
     namespace: string | undefined,
     labelSelector?: string,
+    fieldSelector?: string,
   ): Promise<Listed[]> {
     const request = await this.#request("list", { apiVersion, kind, namespace });
     if (!request) return [];
-    const query = { ...(labelSelector && { labelSelector }) };
+    const query = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
     const { items = [] } = await this.#api.request<{ items?: KubeObject[] }>({ ...request, query });
     return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
@@ -183,19 +184,20 @@ export class KubeAdapter implements KubePort {
   }
 
   async evict(namespace: string, pod: string, uid: string): Promise<"evicted" | "blocked" | "gone"> {
-    const body = {
-      apiVersion: "policy/v1",
-      kind: "Eviction",
-      metadata: { name: pod, namespace },
-      deleteOptions: { preconditions: { uid } },
-    };
-    // Status 429 means that a PodDisruptionBudget refuses; 500 that two budgets select the pod.
-    const request = { method: "POST", verb: "evict", body, retryOn: [502, 503, 504] } as const;
     try {
-      return (await this.#endPod(namespace, pod, uid, "/eviction", request)) ? "evicted" : "gone";
+      return (await this.#endPod(namespace, pod, uid, "/eviction", eviction(namespace, pod, uid))) ? "evicted" : "gone";
     } catch (error) {
-      if (error instanceof KubeError && error.status === 429) return "blocked";
+      if (isOfBudget(error)) return "blocked";
       throw error;
+    }
+  }
+
+  async tryEviction(namespace: string, pod: string): Promise<void> {
+    const target = { path: `${podPath(namespace, pod)}/eviction`, object: label("Pod", namespace, pod) };
+    try {
+      await this.#api.request({ ...eviction(namespace, pod), ...target, query: { dryRun: "All" } });
+    } catch (error) {
+      if (!isOfBudget(error)) throw error;
     }
   }
 
@@ -301,6 +303,17 @@ export class KubeAdapter implements KubePort {
   #error(reason: KubeError["reason"], verb: string, { kind, namespace, name }: Target, detail: string): KubeError {
     return new KubeError({ reason, server: this.#api.server, verb, object: label(kind, namespace, name), detail });
   }
+}
+
+function eviction(namespace: string, name: string, uid?: string): Omit<ApiRequest, "path" | "object"> {
+  const options = uid && { deleteOptions: { preconditions: { uid } } };
+  const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace }, ...options };
+  return { method: "POST", verb: "evict", body, retryOn: [502, 503, 504] };
+}
+
+/** Status 429 means that a budget is used up. Two budgets give 500 without the reason that other internal errors have. */
+function isOfBudget(error: unknown): boolean {
+  return error instanceof KubeError && (error.status === 429 || (error.status === 500 && !error.statusReason));
 }
 
 function podPath(namespace: string, pod: string): string {

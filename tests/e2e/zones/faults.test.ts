@@ -19,6 +19,35 @@ const NODES = ["node-1", "node-2", "node-3"];
 
 describeOnCluster("faults: three nodes in three zones", describeZones, withoutZones);
 
+describeOnCluster("a cordoned node", describeCordon, withoutZones);
+
+function describeCordon() {
+  const { step, current } = onScenario({ name: "cordon", replicas: 3, issuerKind: "Issuer" });
+  afterAll(() => kubectl(current(), "uncordon", ...NODES));
+
+  step(
+    "keeps TLS from being added, and stops no member; after the uncordon one update finishes",
+    async () => {
+      const scenario = current();
+      const { stack, kube, namespace } = scenario;
+      await stack.up({ skipPreview: true });
+      const before = await kube.identities(namespace);
+      const node = (await placesOf(scenario))["etcd-1"];
+      await kubectl(scenario, "cordon", node);
+      await scenario.addTls();
+      const refusal = new RegExp(`ETCD_POD_UNSCHEDULABLE.*etcd-1 would stay Pending.*kubectl uncordon ${node}`);
+      expect(await stack.previewRefused()).toMatch(refusal);
+      expect(await stack.upRefused()).toMatch(refusal);
+      expect(await kube.identities(namespace)).toEqual(before);
+      await kubectl(scenario, "uncordon", node);
+      await stack.up({ skipPreview: true });
+      await stack.preview({ expectNoChanges: true });
+      expect(await etcdctl(scenario, "https", "put", "order", "paid")).toBe("OK\n");
+    },
+    600_000,
+  );
+}
+
 function describeZones() {
   const { step, current } = onScenario({ name: "zones", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await makeIssuer(scenario.kube, scenario.namespace, "other-ca");

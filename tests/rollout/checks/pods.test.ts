@@ -78,10 +78,17 @@ test.each([
   expect(warnings(plainSpec(), plainSpec(3, restart), always(text))).rejects.toThrow(text),
 );
 
-test("other policies warn, and a ServiceAccount that is yet to come does not", async () => {
-  const found = (text: string) => warnings(plainSpec(), plainSpec(3, restart), always(text));
-  expect(await found("no pods without a controller")).toEqual([expect.stringMatching(/dry run: no pods without/)]);
-  expect(await found("error looking up service account data/db")).toEqual([]);
+test("another policy refuses a restart, and only warns if no member is stopped", async () => {
+  const frozen = always("the namespace is frozen");
+  await expect(warnings(plainSpec(), plainSpec(3, restart), frozen)).rejects.toThrow("the namespace is frozen");
+  expect(await warnings(plainSpec(), plainSpec(5), frozen)).toEqual([expect.stringMatching(/dry run: the namespace/)]);
+});
+
+test("neither a policy against pods without a controller, nor a ServiceAccount that is yet to come, stops a restart", async () => {
+  const owned = (pod) => (pod.metadata.ownerReferences?.[0].controller ? pod : always("no naked pods")());
+  expect(await warnings(plainSpec(), plainSpec(3, restart), owned)).toEqual([]);
+  const withAccount = plainSpec(3, { pod: { serviceAccountName: "db" } });
+  expect(await warnings(plainSpec(), withAccount, always("error looking up service account data/db"))).toEqual([]);
 });
 
 describe("a mesh", () => {

@@ -1,0 +1,120 @@
+import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
+import { DATA_VOLUME, type KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { claimName, may } from "../data";
+import { expected, type LiveWorkload, type Objection } from "../ports";
+import { type Hindrances, type PodFields, type PodTemplate, skipAdvice } from "./pod";
+import { exceededQuotas, type Quota } from "./quotas";
+
+/** The API server's answer to a dry run: the pod as it would be, or why not. */
+export interface Answer {
+  pod?: KubeObject;
+  refusal?: Objection;
+  /** The server's message if it could not decide, as when a webhook is down. */
+  failure?: string;
+  /** Whether the user may not ask. */
+  isForbidden?: true;
+}
+
+/** A member's pod as the workload's controller would send it: policies often treat pods without an owner differently. */
+export function memberPod(
+  spec: EtcdSpec,
+  { metadata, spec: fields }: PodTemplate,
+  workload?: LiveWorkload,
+): PodTemplate {
+  const data = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claimName(spec, 0) } };
+  const owner = workload && {
+    apiVersion: workload.object.apiVersion,
+    kind: workload.kind,
+    name: spec.name,
+    uid: workload.uid,
+  };
+  return {
+    metadata: { ...metadata, ...(owner && { ownerReferences: [{ ...owner, controller: true }] }) },
+    spec: { ...fields, volumes: [data, ...(fields.volumes ?? [])] },
+  };
+}
+
+export async function dryRunPod(cluster: KubeCluster, template: PodTemplate): Promise<Answer> {
+  const { name, namespace } = cluster.spec;
+  if (!(await may(cluster, { group: "", resource: "pods", verb: "create", namespace }))) return { isForbidden: true };
+  const metadata = { ...template.metadata, name: `${name}-dry-run`, namespace };
+  try {
+    const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: template.spec };
+    return { pod: await cluster.ports.kube.apply(pod, { dryRun: true }) };
+  } catch (error) {
+    const { objection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "other");
+    if (objection?.rule === "no-dry-run" || kind === "not-found") return {};
+    return objection ? { refusal: objection } : { failure: message };
+  }
+}
+
+export function isOverQuota(refusal: Objection | undefined): boolean {
+  return refusal?.rule === "compute-quota" || refusal?.rule === "other-quota";
+}
+
+/** What a member's restart depends on. `quotas`: absent if the user may not list them. */
+interface Asked {
+  answer: Answer;
+  quotas: Quota[] | undefined;
+  present: PodFields;
+  next: PodFields;
+  /** Whether the program may still create what the pod names. */
+  isPreview: boolean;
+}
+
+/** Every refusal counts, whatever its words. Those that say nothing about the controller's pod are the exceptions. */
+export function admissionHindrances(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): Hindrances {
+  const { refusal, failure, isForbidden } = answer;
+  const exceeded = exceededQuotas(quotas ?? [], present, next);
+  if (exceeded.length > 0) return { problems: exceeded };
+  if (failure) {
+    const rule = `Kubernetes cannot admit a member's pod now: ${failure}`;
+    return {
+      problems: [
+        codedProblem(
+          "ETCD_POD_REJECTED",
+          "namespace",
+          spec.namespace,
+          rule,
+          `If only dry runs fail, ${skipAdvice("admission")}`,
+        ),
+      ],
+    };
+  }
+  // The dry run counts its pod beside the one that it replaces.
+  if (isOverQuota(refusal)) return quotas ? {} : doubt("list resourcequotas");
+  if (!refusal) return isForbidden ? doubt("create pods in a dry run") : {};
+  const isNew = (field: "serviceAccountName" | "priorityClassName"): boolean =>
+    next[field] !== undefined && next[field] !== present[field];
+  if (refusal.rule === "missing-object" && isPreview && (isNew("serviceAccountName") || isNew("priorityClassName")))
+    return {};
+  // The members' ServiceAccount may have constraints that the user lacks; the check of OpenShift knows.
+  return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
+}
+
+function doubt(right: string): Hindrances {
+  return {
+    warnings: [
+      `the deployer may not ${right}, so the update cannot see whether Kubernetes admits a member's next pod before it stops the member. Grant that as stacks/rbac.yaml does, or ${skipAdvice("admission")}`,
+    ],
+  };
+}
+
+const FIXES: Partial<Record<NonNullable<Objection["rule"]>, string>> = {
+  "pod-security": "Correct etcd:pod: the defaults fit the standard `restricted`",
+  "missing-object": "Create it again, or correct etcd:pod",
+};
+
+export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: Objection): CodedProblem {
+  const fix = rule
+    ? (FIXES[rule] ?? "Set etcd:resources to fit, or have the rule of the namespace changed")
+    : `Make etcd:pod comply, or have the policy changed. If it admits the same pod from a controller, ${skipAdvice("admission")}`;
+  return codedProblem(
+    "ETCD_POD_REJECTED",
+    "namespace",
+    namespace,
+    `Kubernetes would refuse the members' pods: ${text}`,
+    fix,
+  );
+}

@@ -1,0 +1,83 @@
+import type { CodedProblem } from "../../config";
+import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
+import type { LivePod, LiveWorkload } from "../ports";
+import { admissionHindrances, dryRunPod, memberPod } from "./admission";
+import { budgetProblems, refusedEviction } from "./eviction";
+import { placementHindrances, type Replacement } from "./placement";
+import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
+import { readQuotas } from "./quotas";
+import { withAdditionsOf } from "./requests";
+
+/**
+ * Asks Kubernetes whether it would let these members stop, and start again with `next`. A member that is down already has
+ * nothing to lose, and its restart may be the cure.
+ */
+export async function findHindrances(
+  cluster: KubeCluster,
+  all: Stop[],
+  next: PodTemplate,
+  isPreview: boolean,
+): Promise<Required<Hindrances>> {
+  const { spec } = cluster;
+  const stops = all.filter(({ pod }) => (pod.running || pod.ready) && !pod.terminating);
+  const asks = (check: "admission" | "nodes"): boolean => !spec.rollout.skipChecks?.includes(check);
+  if (stops.length === 0) return { problems: [], warnings: [] };
+  const [answer, quotas, objects] = await Promise.all([
+    asks("admission") ? dryRunPod(cluster, next) : undefined,
+    asks("admission") ? readQuotas(cluster) : undefined,
+    Promise.all(stops.map(({ pod }) => cluster.get("v1", "Pod", pod.name))),
+  ]);
+  const replacements = stops.flatMap((stop, index): Replacement[] => {
+    const present = objects[index] as PodObject | undefined;
+    if (!present) return [];
+    const fields = (answer?.pod?.spec as PodFields | undefined) ?? guessed(present.spec, next.spec);
+    return [
+      { ...stop, present, next: { ...present, metadata: { ...present.metadata, ...next.metadata }, spec: fields } },
+    ];
+  });
+  const [first] = replacements;
+  if (!first) return { problems: [], warnings: [] };
+  const evicted = replacements.find(({ isEvicted }) => isEvicted)?.present;
+  const found: Hindrances[] = await Promise.all([
+    answer
+      ? admissionHindrances(spec, { answer, quotas, present: first.present.spec, next: first.next.spec, isPreview })
+      : {},
+    asks("nodes") ? placementHindrances(cluster, replacements) : {},
+    evicted ? evictionProblems(cluster, evicted, isPreview).then((problems) => ({ problems })) : {},
+  ]);
+  return {
+    problems: found.flatMap(({ problems = [] }) => problems),
+    warnings: found.flatMap(({ warnings = [] }) => warnings),
+  };
+}
+
+/** The pod as admission would probably leave it. */
+function guessed(present: PodFields, template: PodFields): PodFields {
+  const { priority, overhead, tolerations = [] } = present;
+  const inherited = present.priorityClassName === template.priorityClassName && { priority };
+  const added = { ...inherited, overhead, tolerations: [...tolerations, ...(template.tolerations ?? [])] };
+  return { ...withAdditionsOf(present, template), ...added } as PodFields;
+}
+
+/** An update needs no dry run: the eviction itself answers. */
+async function evictionProblems(cluster: KubeCluster, pod: PodObject, isPreview: boolean): Promise<CodedProblem[]> {
+  const [budgets, refused] = await Promise.all([
+    budgetProblems(cluster, pod),
+    isPreview ? refusedEviction(cluster, pod) : [],
+  ]);
+  return budgets.length > 0 ? budgets : refused;
+}
+
+/** Right before an eviction: why the member must keep running for now. `isEvicted`: whether budgets count. */
+export async function whyNotStop(
+  cluster: Cluster,
+  pod: LivePod,
+  workload: LiveWorkload,
+  isEvicted = true,
+): Promise<string | undefined> {
+  if (!isOnKubernetes(cluster)) return undefined;
+  const { template } = workload.object.spec as { template: PodTemplate };
+  const stop = { pod, keepsVolume: true, isEvicted };
+  const { problems } = await findHindrances(cluster, [stop], memberPod(cluster.spec, template, workload), false);
+  return problems[0] && `${problems[0].rule}. ${problems[0].fix}`;
+}

@@ -1,0 +1,6 @@
+export { type Answer, dryRunPod, isOverQuota, memberPod, refusedPodProblem } from "./admission";
+export { findHindrances, whyNotStop } from "./hindrances";
+export { mayReadNodes, takesMembers } from "./nodes";
+export type { PodTemplate, Stop } from "./pod";
+export { readQuotas } from "./quotas";
+export { amount, type PodResources, ROUNDING, shownAmount, sum, usage } from "./requests";

@@ -1,0 +1,185 @@
+import { type CodedProblem, codedProblem } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { LIST_VOLUMES, may, readClaim } from "../data";
+import { mindsNeighbours, whyApart, whyFull } from "./neighbours";
+import { closedBy, isAutoscaled, isSelected, mayReadNodes } from "./nodes";
+import { type Hindrances, type PodObject, type Stop, skipAdvice } from "./pod";
+import { ROUNDING, requestedResources, usage } from "./requests";
+import { allowsNode, type NodeSelector } from "./selectors";
+
+/** A member's present pod, and the one that is to take its place. */
+export interface Replacement extends Stop {
+  present: PodObject;
+  next: PodObject;
+}
+
+/** Why a node does not take a pod. */
+interface Verdict {
+  node: string;
+  why: string;
+  fix?: string;
+}
+
+const NAMED_NODES = 3;
+
+/** Whether the scheduler finds a node for each next pod, one after the other. */
+export async function placementHindrances(cluster: KubeCluster, replacements: Replacement[]): Promise<Hindrances> {
+  // Another scheduler has other rules.
+  if (replacements.some(({ next }) => (next.spec.schedulerName ?? "default-scheduler") !== "default-scheduler"))
+    return {};
+  if (!(await mayReadNodes(cluster))) return { warnings: [doubt("get and list nodes")] };
+  const scheduler = new Scheduler(cluster);
+  const stay = await Promise.all(replacements.map((each) => scheduler.canStay(each)));
+  const problems: CodedProblem[] = [];
+  for (const replacement of replacements.filter((_, index) => !stay[index]))
+    problems.push(...(await scheduler.place(replacement)));
+  return { problems, warnings: [...scheduler.doubts] };
+}
+
+function doubt(right: string): string {
+  return `the deployer may not ${right}, so the update cannot see whether a node takes a member's next pod before it stops the member. Grant that, or ${skipAdvice("nodes")}`;
+}
+
+class Scheduler {
+  readonly doubts = new Set<string>();
+  /** The next pods that have found a node. They take the place of their namesakes. */
+  private readonly placed: PodObject[] = [];
+
+  constructor(private readonly cluster: KubeCluster) {}
+
+  /** The usual case, which needs no list of nodes or pods: the next pod fits where the present one is. */
+  async canStay(replacement: Replacement): Promise<boolean> {
+    const { present, next } = replacement;
+    const { nodeName } = present.spec;
+    if (!nodeName || mindsNeighbours(next.spec) || grows(replacement)) return false;
+    const node = await this.cluster.ports.kube.get("v1", "Node", undefined, nodeName);
+    return node !== undefined && whyClosed(next, node) === undefined;
+  }
+
+  async place(replacement: Replacement): Promise<CodedProblem[]> {
+    const { present, next } = replacement;
+    const { ports, spec } = this.cluster;
+    const [nodes, reach, neighbours] = await Promise.all([
+      ports.kube.list("v1", "Node", undefined),
+      this.reachOfVolume(replacement),
+      ports.kube.list("v1", "Pod", spec.namespace).then((pods) => this.othersAmong(pods, next)),
+    ]);
+    const isOwn = ({ metadata }: KubeObject): boolean => metadata.name === present.spec.nodeName;
+    const allowed = nodes.filter((node) => allowsNode(reach === "unknown" ? undefined : reach, node.metadata));
+    const verdicts: Verdict[] = [];
+    for (const node of [...allowed.filter(isOwn), ...allowed.filter((each) => !isOwn(each))]) {
+      const verdict = whyClosed(next, node) ?? (await this.whyCrowded(replacement, node, nodes, neighbours));
+      if (verdict) {
+        verdicts.push(verdict);
+        continue;
+      }
+      if (reach === "unknown" && !isOwn(node)) this.doubts.add(doubt("list persistentvolumes"));
+      this.placed.push({ ...next, spec: { ...next.spec, nodeName: node.metadata.name } });
+      return [];
+    }
+    const isPinned = typeof reach === "object" && namesNodes(reach);
+    const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, isPinned);
+    if (isPinned || !nodes.some(isAutoscaled)) return [problem];
+    this.doubts.add(
+      `${problem.rule}. An autoscaler manages nodes here, so the update counts on it to add one. To silence this warning, ${skipAdvice("nodes")}`,
+    );
+    return [];
+  }
+
+  private async whyCrowded(
+    replacement: Replacement,
+    node: KubeObject,
+    nodes: KubeObject[],
+    neighbours: PodObject[],
+  ): Promise<Verdict | undefined> {
+    const { present, next } = replacement;
+    const { name } = node.metadata;
+    const apart = whyApart(next, node, nodes, neighbours);
+    if (apart)
+      return {
+        node: name,
+        why: apart,
+        fix: "Relax that rule, or replace the member: see docs/zones.md (Move a member)",
+      };
+    if (name === present.spec.nodeName && !grows(replacement)) return undefined;
+    const seesAll = await may(this.cluster, { group: "", resource: "pods", verb: "list" });
+    const pods = seesAll
+      ? this.othersAmong(
+          await this.cluster.ports.kube.list("v1", "Pod", undefined, undefined, `spec.nodeName=${name}`),
+          next,
+        )
+      : neighbours;
+    const full = whyFull(
+      next,
+      node,
+      pods.filter(({ spec }) => spec.nodeName === name),
+    );
+    if (!full && !seesAll) this.doubts.add(doubt("list the pods of all namespaces"));
+    return full ? { node: name, why: full, fix: "Make room there, or lower etcd:resources.requests" } : undefined;
+  }
+
+  /** Those that hold a place on a node when `pod` is scheduled. */
+  private othersAmong(listed: KubeObject[], pod: PodObject): PodObject[] {
+    const isReplaced = ({ metadata: { name, namespace } }: KubeObject): boolean =>
+      [pod, ...this.placed].some(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
+    const running = (listed as PodObject[]).filter(
+      ({ spec, status }) => spec.nodeName && !["Succeeded", "Failed"].includes(status?.phase ?? ""),
+    );
+    return [...running.filter((each) => !isReplaced(each)), ...this.placed];
+  }
+
+  /** The nodes on which the member's volume can be mounted; undefined for all. */
+  private async reachOfVolume({ pod, keepsVolume }: Replacement): Promise<NodeSelector | "unknown" | undefined> {
+    const name = keepsVolume ? (await readClaim(this.cluster, pod.ordinal))?.spec?.volumeName : undefined;
+    if (!name) return undefined;
+    if (!(await may(this.cluster, LIST_VOLUMES))) return "unknown";
+    const { kube } = this.cluster.ports;
+    const [volume] = await kube.list("v1", "PersistentVolume", undefined, undefined, `metadata.name=${name}`);
+    return (volume?.spec as { nodeAffinity?: { required?: NodeSelector } } | undefined)?.nodeAffinity?.required;
+  }
+}
+
+function grows({ present, next }: Replacement): boolean {
+  return requestedResources(next.spec).some((key) => usage(next.spec, key) > usage(present.spec, key) + ROUNDING);
+}
+
+function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
+  const { name } = node.metadata;
+  if (!isSelected(node, spec))
+    return {
+      node: name,
+      why: "does not match the pod's nodeSelector or node affinity",
+      fix: "Correct etcd:pod, or the node's labels",
+    };
+  const taint = closedBy(node, spec);
+  if (taint === "cordon") return { node: name, why: "is cordoned", fix: `Run kubectl uncordon ${name}` };
+  const fix = "Remove the taint, or add it to etcd:pod.tolerations";
+  return taint && { node: name, why: `has the taint ${taint.key}:${taint.effect}`, fix };
+}
+
+/** A local volume is on one node. Other volumes can follow to a new node of their zone. */
+function namesNodes({ nodeSelectorTerms = [] }: NodeSelector): boolean {
+  return nodeSelectorTerms.every(
+    ({ matchExpressions = [], matchFields = [] }) =>
+      matchFields.length > 0 || matchExpressions.some(({ key }) => /\/(hostname|node|nodename)$/.test(key)),
+  );
+}
+
+function noNodeProblem({ spec }: KubeCluster, member: string, verdicts: Verdict[], isPinned: boolean): CodedProblem {
+  const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);
+  const more = verdicts.length - named.length;
+  const reasons =
+    [...named, ...(more > 0 ? [`${more} more do not take it either`] : [])].join("; ") || "its volume allows none";
+  const rule = `${member} would stay Pending after a restart: ${reasons}${isPinned && verdicts.length > 0 ? ", and its volume is there" : ""}`;
+  const other = isPinned
+    ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own`
+    : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
+  return codedProblem(
+    "ETCD_POD_UNSCHEDULABLE",
+    "name",
+    spec.name,
+    rule,
+    `${verdicts[0]?.fix ?? "Add a node"}. ${other}`,
+  );
+}

@@ -1,0 +1,68 @@
+import type { CodedProblem } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { LivePod } from "../ports";
+import type { PodResources } from "./requests";
+import type { LabelSelector } from "./selectors";
+
+interface SpreadConstraint {
+  topologyKey: string;
+  maxSkew: number;
+  whenUnsatisfiable: string;
+  labelSelector?: LabelSelector;
+  matchLabelKeys?: string[];
+  minDomains?: number;
+  nodeAffinityPolicy?: "Honor" | "Ignore";
+  nodeTaintsPolicy?: "Honor" | "Ignore";
+}
+
+interface PodTerm {
+  topologyKey: string;
+  labelSelector?: LabelSelector;
+  matchLabelKeys?: string[];
+  namespaces?: string[];
+}
+
+/** The fields of a pod that decide whether and where it runs. */
+export interface PodFields extends PodResources {
+  nodeName?: string;
+  nodeSelector?: Record<string, string>;
+  tolerations?: object[];
+  affinity?: {
+    nodeAffinity?: object;
+    podAntiAffinity?: { requiredDuringSchedulingIgnoredDuringExecution?: PodTerm[] };
+  };
+  topologySpreadConstraints?: SpreadConstraint[];
+  schedulerName?: string;
+  serviceAccountName?: string;
+  priorityClassName?: string;
+  priority?: number;
+  preemptionPolicy?: string;
+  volumes?: object[];
+}
+
+export interface PodTemplate {
+  metadata?: { labels?: Record<string, string> };
+  spec: PodFields;
+}
+
+export type PodObject = KubeObject & { spec: PodFields; status?: { phase?: string } };
+
+/** A member that an update is going to stop. */
+export interface Stop {
+  pod: LivePod;
+  /** Whether its next pod has the same volume. */
+  keepsVolume: boolean;
+  /** Whether it is stopped by an eviction, and not by scaling the workload. */
+  isEvicted: boolean;
+}
+
+/** What one check has found. Problems are definite, and warnings are doubts. */
+export interface Hindrances {
+  problems?: CodedProblem[];
+  warnings?: string[];
+}
+
+/** The advice that ends a message of a check that the config can turn off. */
+export function skipAdvice(check: "admission" | "nodes"): string {
+  return `add \`${check}\` to etcd:rollout.skipChecks`;
+}

@@ -1,0 +1,60 @@
+import { type CodedProblem, codedProblem } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeCluster } from "../cluster";
+import { may } from "../data";
+import type { PodFields } from "./pod";
+import { type Amounts, amount, ROUNDING, shownAmount, usage } from "./requests";
+import { meets } from "./selectors";
+
+interface Scope {
+  scopeName: string;
+  operator: string;
+  values?: string[];
+}
+
+export interface Quota extends KubeObject {
+  spec?: { scopes?: string[]; scopeSelector?: { matchExpressions?: Scope[] } };
+  status?: { hard?: Amounts; used?: Amounts };
+}
+
+/** Undefined if the user may not list them. */
+export async function readQuotas(cluster: KubeCluster): Promise<Quota[] | undefined> {
+  const { namespace } = cluster.spec;
+  if (!(await may(cluster, { group: "", resource: "resourcequotas", verb: "list", namespace }))) return undefined;
+  return cluster.ports.kube.list("v1", "ResourceQuota", namespace);
+}
+
+/** The quotas that refuse the `next` pod even when the `present` one has gone. Running pods may exceed a quota; new ones may not. */
+export function exceededQuotas(quotas: Quota[], present: PodFields, next: PodFields): CodedProblem[] {
+  return quotas
+    .filter((quota) => covers(quota, next))
+    .flatMap((quota) => {
+      const { hard = {}, used = {} } = quota.status ?? {};
+      return Object.entries(hard).flatMap(([key, limit]) => {
+        const needed = usage(next, key);
+        const others = amount(used[key]) - (covers(quota, present) ? usage(present, key) : 0);
+        if (needed === 0 || others + needed <= amount(limit) + ROUNDING) return [];
+        const [need, use] = [needed, others].map((value) => shownAmount(key, value));
+        const { name, namespace } = quota.metadata;
+        const rule = `a restarted member would get no pod: it needs ${need} of ${key}, other pods use ${use}, and ResourceQuota ${name} allows ${limit}`;
+        const fix = `Have the quota raised, or stop other pods${key.endsWith("pods") ? "" : ", or lower etcd:resources"}`;
+        return codedProblem("ETCD_POD_REJECTED", "namespace", namespace, rule, fix);
+      });
+    });
+}
+
+function covers({ spec: { scopes = [], scopeSelector } = {} }: Quota, pod: PodFields): boolean {
+  const isBestEffort = ["cpu", "memory"].every((key) => usage(pod, key) === 0);
+  const facts: Record<string, boolean> = {
+    NotTerminating: true,
+    BestEffort: isBestEffort,
+    NotBestEffort: !isBestEffort,
+  };
+  const all = [
+    ...scopes.map((scopeName) => ({ scopeName, operator: "Exists" })),
+    ...(scopeSelector?.matchExpressions ?? []),
+  ];
+  return all.every((scope) =>
+    scope.scopeName === "PriorityClass" ? meets(pod.priorityClassName || undefined, scope) : facts[scope.scopeName],
+  );
+}

@@ -1,0 +1,310 @@
+import { describeProblem, parseSpec } from "../../../config";
+import { Cluster } from "../../../rollout";
+import { KubeError } from "../../../rollout/adapters/kubernetes/error";
+import { findHindrances } from "../../../rollout/scheduling";
+
+const HOST = "kubernetes.io/hostname";
+const ZONE = "topology.kubernetes.io/zone";
+const labels = { app: "db" };
+const needing = (memory, more = {}) => ({
+  containers: [{ name: "etcd", resources: { requests: { memory } } }],
+  ...more,
+});
+const pod = (name, nodeName, spec = needing("1Gi"), namespace = "data") => ({
+  metadata: { name, namespace, labels: name.startsWith("db-") ? labels : {} },
+  spec: { ...spec, nodeName },
+});
+const node = (name, spec = {}, more = {}) => ({
+  metadata: { name, labels: { [HOST]: name, [ZONE]: `zone-${name[0]}`, ...more } },
+  spec,
+  status: { allocatable: { memory: "4Gi", pods: "110" } },
+});
+const cordoned = { unschedulable: true };
+const at = (key, value) => ({ nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }] });
+const refusing = (reason, detail, status?) => () => {
+  throw new KubeError({ reason, detail, status, method: "PATCH" });
+};
+
+/** Three members on the nodes a, b and c. Returns what is said against stopping those in `stopped`. */
+async function ask({
+  nodes = [node("a"), node("b"), node("c")],
+  pods = ["a", "b", "c"].map((name, index) => pod(`db-${index}`, name)),
+  others = [],
+  next = needing("1Gi"),
+  volume = undefined,
+  admit = (given) => given,
+  evict = () => {},
+  forbidden = [],
+  config = {},
+  stopped = [0],
+  stop = {},
+  isPreview = true,
+  ...listed
+} = {}) {
+  const lists = { Node: nodes, ResourceQuota: [], PodDisruptionBudget: [], ...listed };
+  const asked = [];
+  const kube = {
+    missingRights: async (rights) => rights.filter(({ verb, resource }) => forbidden.includes(`${verb} ${resource}`)),
+    get: async (_, kind, __, name) =>
+      kind === "PersistentVolumeClaim"
+        ? { metadata: { name }, spec: { volumeName: "volume" } }
+        : [...nodes, ...pods].find(({ metadata }) => metadata.name === name),
+    async list(_, kind, namespace) {
+      asked.push(kind);
+      if (kind === "PersistentVolume") return [{ spec: { nodeAffinity: volume && { required: volume } } }];
+      if (kind === "Pod")
+        return [...pods, ...others].filter(({ metadata }) => !namespace || metadata.namespace === namespace);
+      return lists[kind];
+    },
+    apply: async (given) => admit(given),
+    tryEviction: async () => evict(),
+  };
+  const cluster = new Cluster({ kube }, parseSpec({ name: "db", namespace: "data", ...config }).spec);
+  const stops = stopped.map((ordinal) => ({
+    pod: { name: `db-${ordinal}`, ordinal, ready: true },
+    keepsVolume: true,
+    isEvicted: true,
+    ...stop,
+  }));
+  const { problems, warnings } = await findHindrances(cluster, stops, { metadata: { labels }, spec: next }, isPreview);
+  return { refusal: problems.map(describeProblem).join("\n"), warnings, asked };
+}
+
+const fine = { refusal: "", warnings: [] };
+
+test("a member that fits where it is needs no list of nodes or pods", async () => {
+  const found = await ask();
+  expect(found).toMatchObject(fine);
+  expect(found.asked.sort()).toEqual(["PodDisruptionBudget", "ResourceQuota"]);
+});
+
+test("a member that is down may restart whatever speaks against it", async () => {
+  const stop = { pod: { name: "db-0", ordinal: 0, ready: false } };
+  expect(await ask({ stop, nodes: [node("a", cordoned)], admit: refusing("Forbidden", "no") })).toMatchObject(fine);
+});
+
+describe("nodes", () => {
+  const closed = [node("a", cordoned), node("b"), node("c")];
+  const apart = {
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: HOST, labelSelector: { matchLabels: labels } }],
+    },
+  };
+  const spread = (more = {}) => ({
+    topologySpreadConstraints: [
+      {
+        topologyKey: ZONE,
+        maxSkew: 1,
+        whenUnsatisfiable: "DoNotSchedule",
+        labelSelector: { matchLabels: labels },
+        ...more,
+      },
+    ],
+  });
+  const tainted = [node("a", { taints: [{ key: "gpu", effect: "NoSchedule" }] })];
+  const neighbour = [pod("batch", "a", needing("2Gi"), "other")];
+  const together = [0, 1, 2].map((index) => pod(`db-${index}`, "a"));
+
+  test.each([
+    [
+      "a cordon and a local volume",
+      { nodes: closed, volume: at(HOST, "a") },
+      /node a is cordoned.*kubectl uncordon a.*rollout.replace to db-0/,
+    ],
+    [
+      "a cordon and a volume of its zone",
+      { nodes: closed, volume: at(ZONE, "zone-a") },
+      /node a is cordoned.*add `nodes` to etcd:rollout.skipChecks/,
+    ],
+    [
+      "a cordon and anti-affinity",
+      { nodes: closed, next: needing("1Gi", { affinity: apart }) },
+      /node b is too close to db-1/,
+    ],
+    [
+      "a cordon and a spread over zones",
+      { nodes: closed, next: needing("1Gi", spread()) },
+      /node b would put too many members into zone-b/,
+    ],
+    [
+      "a new spread and a local volume",
+      { pods: together, volume: at(HOST, "a"), next: needing("1Gi", spread()) },
+      /too many members into zone-a/,
+    ],
+    ["a taint", { nodes: tainted }, /node a has the taint gpu:NoSchedule/],
+    [
+      "a selector that no node has",
+      { next: needing("1Gi", { nodeSelector: { pool: "etcd" } }) },
+      /node a does not match/,
+    ],
+    [
+      "a request that no node has room for",
+      { next: needing("5Gi") },
+      /node a has room for 4.0 GiB of memory, and the pod requests 5.0 GiB/,
+    ],
+    [
+      "a pod of another namespace in the way",
+      { others: neighbour, volume: at(HOST, "a"), next: needing("3Gi") },
+      /room for 2.0 GiB/,
+    ],
+    [
+      "room for one larger member, but not for all",
+      { nodes: [node("a")], pods: together, stopped: [0, 1, 2], next: needing("2Gi") },
+      /^[^\n]*db-1 would stay Pending/,
+    ],
+    [
+      "an autoscaler, but a local volume",
+      { nodes: [node("a", cordoned, { "karpenter.sh/nodepool": "x" })], volume: at(HOST, "a") },
+      /is cordoned/,
+    ],
+  ])("refuse with %s", async (_, given, text) => {
+    expect((await ask(given)).refusal).toMatch(text);
+  });
+
+  test.each([
+    ["a volume that can follow", { nodes: closed }],
+    ["a new volume", { nodes: closed, volume: at(HOST, "a"), stop: { keepsVolume: false } }],
+    ["a spread that honours taints", { nodes: closed, next: needing("1Gi", spread({ nodeTaintsPolicy: "Honor" })) }],
+    ["anti-affinity on its own node", { next: needing("1Gi", { affinity: apart }) }],
+    ["a toleration", { nodes: tainted, next: needing("1Gi", { tolerations: [{ key: "gpu", operator: "Exists" }] }) }],
+    ["the room of the old pod", { others: neighbour, volume: at(HOST, "a"), next: needing("2Gi") }],
+    ["a higher priority", { others: neighbour, volume: at(HOST, "a"), next: needing("3Gi", { priority: 10 }) }],
+    ["another scheduler", { nodes: tainted, next: needing("1Gi", { schedulerName: "volcano" }) }],
+    ["the key", { nodes: tainted, config: { rollout: { skipChecks: ["nodes"] } } }],
+  ])("do not with %s", async (_, given) => {
+    expect(await ask(given)).toMatchObject(fine);
+  });
+
+  test.each([
+    ["an autoscaler", { nodes: [node("a", cordoned, { "karpenter.sh/nodepool": "x" })] }, /is cordoned. An autoscaler/],
+    ["no right to read nodes", { nodes: tainted, forbidden: ["list nodes"] }, /may not get and list nodes/],
+    [
+      "no right to read volumes",
+      { nodes: closed, forbidden: ["list persistentvolumes"] },
+      /may not list persistentvolumes/,
+    ],
+    ["no right to read other pods", { next: needing("2Gi"), forbidden: ["list pods"] }, /pods of all namespaces/],
+  ])("warn with %s, and name the key", async (_, given, text) => {
+    const { refusal, warnings } = await ask(given);
+    expect({ refusal, warnings }).toEqual({ refusal: "", warnings: [expect.stringMatching(text)] });
+    expect(warnings[0]).toContain("add `nodes` to etcd:rollout.skipChecks");
+  });
+});
+
+describe("admission", () => {
+  const over = refusing("Forbidden", "exceeded quota: team, requested: requests.memory=1Gi");
+  const quota = (hard, spec = {}) => [
+    {
+      metadata: { name: "team", namespace: "data" },
+      spec,
+      status: { hard: { "requests.memory": hard }, used: { "requests.memory": "4Gi" } },
+    },
+  ];
+  const ofClass = (name) => ({
+    scopeSelector: { matchExpressions: [{ scopeName: "PriorityClass", operator: "In", values: [name] }] },
+  });
+  const meshed = {
+    containers: [...needing("1Gi").containers, { name: "proxy", resources: { requests: { memory: "1Gi" } } }],
+  };
+  const missing = refusing("Forbidden", "error looking up service account data/db");
+  const withAccount = needing("1Gi", { serviceAccountName: "db" });
+
+  test.each([
+    [
+      "a quota below the present use",
+      { admit: over, ResourceQuota: quota("3584Mi") },
+      /ResourceQuota team allows 3584Mi/,
+    ],
+    [
+      "the same without a dry run",
+      { forbidden: ["create pods"], ResourceQuota: quota("3584Mi") },
+      /ResourceQuota team/,
+    ],
+    [
+      "a scoped quota",
+      { admit: over, ResourceQuota: quota("3Gi", { scopes: ["NotTerminating"] }) },
+      /ResourceQuota team/,
+    ],
+    [
+      "a quota that only the injected sidecar exceeds",
+      { admit: over, pods: [pod("db-0", "a", meshed)], ResourceQuota: quota("3584Mi") },
+      /it needs 2.0 GiB/,
+    ],
+    [
+      "a policy in any words",
+      { admit: refusing("Invalid", "the freeze lasts until Monday") },
+      /until Monday.*add `admission`/,
+    ],
+    ["a webhook that is down", { admit: refusing("Other", "failed calling webhook", 500) }, /failed calling webhook/],
+    [
+      "a deleted ServiceAccount",
+      { admit: missing, pods: [pod("db-0", "a", withAccount)], next: withAccount },
+      /Create it again/,
+    ],
+    [
+      "a new ServiceAccount that has not come by the stop",
+      { admit: missing, next: withAccount, isPreview: false },
+      /service account/,
+    ],
+  ])("refuses with %s", async (_, given, text) => {
+    expect((await ask(given)).refusal).toMatch(text);
+  });
+
+  test.each([
+    ["a quota that is exactly full", { admit: over, ResourceQuota: quota("4Gi") }],
+    [
+      "an exceeded quota that smaller members fit",
+      { admit: over, ResourceQuota: quota("3584Mi"), next: needing("512Mi") },
+    ],
+    ["an exceeded quota of other pods", { ResourceQuota: quota("1Gi", ofClass("batch")) }],
+    ["a ServiceAccount that the program may create", { admit: missing, next: withAccount }],
+    ["a webhook without dry runs", { admit: refusing("Invalid", 'admission webhook "x" does not support dry run') }],
+    [
+      "the key",
+      { admit: refusing("Forbidden", "only controllers"), config: { rollout: { skipChecks: ["admission"] } } },
+    ],
+  ])("does not with %s", async (_, given) => {
+    expect(await ask(given)).toMatchObject(fine);
+  });
+
+  test.each([
+    [{ forbidden: ["create pods"] }, "create pods"],
+    [{ admit: over, forbidden: ["list resourcequotas"] }, "list resourcequotas"],
+  ])("warns if it cannot tell: %j", async (given, right) => {
+    expect(await ask(given)).toMatchObject({ refusal: "", warnings: [expect.stringContaining(`may not ${right}`)] });
+  });
+});
+
+describe("the eviction", () => {
+  const budget = (name, selector = { matchLabels: labels }, status = {}) => ({
+    metadata: { name },
+    spec: { selector },
+    status,
+  });
+
+  test.each([
+    [
+      "a second budget",
+      { PodDisruptionBudget: [budget("db"), budget("platform", {})] },
+      /db and platform select.*Delete platform/,
+    ],
+    [
+      "a budget that needs all",
+      { PodDisruptionBudget: [budget("db", {}, { desiredHealthy: 3, expectedPods: 3 })] },
+      /needs all 3.*--refresh/,
+    ],
+    ["a policy", { evict: refusing("Forbidden", "no evictions on Fridays") }, /evict db-0: no evictions on Fridays/],
+  ])("is refused by %s", async (_, given, text) => {
+    expect((await ask(given)).refusal).toMatch(text);
+  });
+
+  test.each([
+    [
+      "a budget of other pods",
+      { PodDisruptionBudget: [budget("db"), budget("web", { matchLabels: { app: "web" } }), budget("none", null)] },
+    ],
+    ["budgets, in a restore", { PodDisruptionBudget: [budget("db"), budget("platform")], stop: { isEvicted: false } }],
+  ])("is not by %s", async (_, given) => {
+    expect(await ask(given)).toMatchObject(fine);
+  });
+});

@@ -1,8 +1,9 @@
 import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { claimName, may } from "../data";
+import { claimName } from "../data";
 import { expected, type LiveWorkload, type Objection } from "../ports";
+import { ifAllowed } from "./if-allowed";
 import { type Hindrances, type PodFields, type PodTemplate, skipAdvice } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
@@ -37,11 +38,12 @@ export function memberPod(
 
 export async function dryRunPod(cluster: KubeCluster, template: PodTemplate): Promise<Answer> {
   const { name, namespace } = cluster.spec;
-  if (!(await may(cluster, { group: "", resource: "pods", verb: "create", namespace }))) return { isForbidden: true };
   const metadata = { ...template.metadata, name: `${name}-dry-run`, namespace };
   try {
     const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: template.spec };
-    return { pod: await cluster.ports.kube.apply(pod, { dryRun: true }) };
+    const right = { group: "", resource: "pods", verb: "create", namespace };
+    const admitted = await ifAllowed(cluster, [right], () => cluster.ports.kube.apply(pod, { dryRun: true }));
+    return admitted ? { pod: admitted } : { isForbidden: true };
   } catch (error) {
     const { objection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "other");
     if (objection?.rule === "no-dry-run" || kind === "not-found") return {};

@@ -10,13 +10,15 @@ interface Budget extends KubeObject {
   status?: { desiredHealthy?: number; expectedPods?: number };
 }
 
+/** Empty if the user may not list them. */
+export async function readBudgets({ ports, spec }: KubeCluster): Promise<Budget[]> {
+  return (await ports.kube.list("policy/v1", "PodDisruptionBudget", spec.namespace).catch(tolerate("forbidden"))) ?? [];
+}
+
 /** The disruption budgets that would refuse to evict this pod however healthy the members are. */
-export async function budgetProblems({ ports, spec }: KubeCluster, pod: PodObject): Promise<CodedProblem[]> {
+export function budgetProblems({ spec }: KubeCluster, all: Budget[], pod: PodObject): CodedProblem[] {
   const { namespace } = spec;
-  const all: Budget[] | undefined = await ports.kube
-    .list("policy/v1", "PodDisruptionBudget", namespace)
-    .catch(tolerate("forbidden"));
-  const budgets = (all ?? []).filter((budget) => selects(budget.spec?.selector, pod.metadata.labels));
+  const budgets = all.filter((budget) => selects(budget.spec?.selector, pod.metadata.labels));
   const names = budgets.map(({ metadata }) => metadata.name);
   const found = (rule: string, fix: string): CodedProblem[] => [
     codedProblem("ETCD_RESTART_BLOCKED", "namespace", namespace, rule, fix),
@@ -37,14 +39,14 @@ export async function budgetProblems({ ports, spec }: KubeCluster, pod: PodObjec
 }
 
 /** A policy may refuse evictions, too. A budget that is only used up for the moment does not count. */
-export async function refusedEviction({ ports, spec }: KubeCluster, pod: PodObject): Promise<CodedProblem[]> {
+export async function refusedEviction({ ports, spec }: KubeCluster, pod: string): Promise<CodedProblem[]> {
   try {
-    await ports.kube.tryEviction(spec.namespace, pod.metadata.name);
+    await ports.kube.tryEviction(spec.namespace, pod);
     return [];
   } catch (error) {
     const { objection } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
     if (!objection || objection.rule === "no-dry-run") return [];
-    const rule = `Kubernetes would refuse to evict ${pod.metadata.name}: ${objection.text}`;
+    const rule = `Kubernetes would refuse to evict ${pod}: ${objection.text}`;
     return [codedProblem("ETCD_RESTART_BLOCKED", "namespace", spec.namespace, rule, "Have that rule changed")];
   }
 }

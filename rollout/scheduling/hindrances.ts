@@ -1,9 +1,8 @@
-import type { CodedProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import type { LivePod, LiveWorkload } from "../ports";
 import { admissionHindrances, dryRunPod, memberPod } from "./admission";
-import { budgetProblems, refusedEviction } from "./eviction";
-import { placementHindrances, type Replacement } from "./placement";
+import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
+import { placementHindrances, type Replacement, readOwnNodes } from "./placement";
 import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
 import { readQuotas } from "./quotas";
 import { withAdditionsOf } from "./requests";
@@ -22,9 +21,14 @@ export async function findHindrances(
   const stops = all.filter(({ pod }) => (pod.running || pod.ready) && !pod.terminating);
   const asks = (check: "admission" | "nodes"): boolean => !spec.rollout.skipChecks?.includes(check);
   if (stops.length === 0) return { problems: [], warnings: [] };
-  const [answer, quotas, objects] = await Promise.all([
+  const evicted = stops.find(({ isEvicted }) => isEvicted)?.pod.name;
+  const [answer, quotas, ownNodes, budgets, refused, objects] = await Promise.all([
     asks("admission") ? dryRunPod(cluster, next) : undefined,
     asks("admission") ? readQuotas(cluster) : undefined,
+    asks("nodes") ? readOwnNodes(cluster, stops) : undefined,
+    evicted ? readBudgets(cluster) : [],
+    // An update needs no dry run: the eviction itself answers.
+    evicted && isPreview ? refusedEviction(cluster, evicted) : [],
     Promise.all(stops.map(({ pod }) => cluster.get("v1", "Pod", pod.name))),
   ]);
   const replacements = stops.flatMap((stop, index): Replacement[] => {
@@ -37,14 +41,13 @@ export async function findHindrances(
   });
   const [first] = replacements;
   if (!first) return { problems: [], warnings: [] };
-  const evicted = replacements.find(({ isEvicted }) => isEvicted)?.present;
-  const found: Hindrances[] = await Promise.all([
+  const found: Hindrances[] = [
     answer
       ? admissionHindrances(spec, { answer, quotas, present: first.present.spec, next: first.next.spec, isPreview })
       : {},
-    asks("nodes") ? placementHindrances(cluster, replacements) : {},
-    evicted ? evictionProblems(cluster, evicted, isPreview).then((problems) => ({ problems })) : {},
-  ]);
+    asks("nodes") ? await placementHindrances(cluster, replacements, ownNodes) : {},
+    { problems: [...budgetProblems(cluster, budgets, first.present), ...refused] },
+  ];
   return {
     problems: found.flatMap(({ problems = [] }) => problems),
     warnings: found.flatMap(({ warnings = [] }) => warnings),
@@ -57,15 +60,6 @@ function guessed(present: PodFields, template: PodFields): PodFields {
   const inherited = present.priorityClassName === template.priorityClassName && { priority };
   const added = { ...inherited, overhead, tolerations: [...tolerations, ...(template.tolerations ?? [])] };
   return { ...withAdditionsOf(present, template), ...added } as PodFields;
-}
-
-/** An update needs no dry run: the eviction itself answers. */
-async function evictionProblems(cluster: KubeCluster, pod: PodObject, isPreview: boolean): Promise<CodedProblem[]> {
-  const [budgets, refused] = await Promise.all([
-    budgetProblems(cluster, pod),
-    isPreview ? refusedEviction(cluster, pod) : [],
-  ]);
-  return budgets.length > 0 ? budgets : refused;
 }
 
 /** Right before an eviction: why the member must keep running for now. `isEvicted`: whether budgets count. */

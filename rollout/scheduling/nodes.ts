@@ -1,6 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { may } from "../data";
+import type { Right } from "../ports";
 import { allowsNode, type NodeSelector } from "./selectors";
 
 interface Taint {
@@ -18,8 +19,10 @@ interface Wishes {
 
 const CORDON: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
+export const READ_NODES: Right[] = ["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb }));
+
 export function mayReadNodes(cluster: KubeCluster): Promise<boolean> {
-  return may(cluster, ...["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb })));
+  return may(cluster, ...READ_NODES);
 }
 
 /** Whether the scheduler may put a member on this node, whatever runs there. */

@@ -2,8 +2,9 @@ import { type CodedProblem, codedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { LIST_VOLUMES, may, readClaim } from "../data";
+import { ifAllowed } from "./if-allowed";
 import { mindsNeighbours, whyApart, whyFull } from "./neighbours";
-import { closedBy, isAutoscaled, isSelected, mayReadNodes } from "./nodes";
+import { closedBy, isAutoscaled, isSelected, READ_NODES } from "./nodes";
 import { type Hindrances, type PodObject, type Stop, skipAdvice } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
@@ -23,16 +24,28 @@ interface Verdict {
 
 const NAMED_NODES = 3;
 
+/** The nodes on which these members run; undefined if the user may not read nodes. */
+export async function readOwnNodes(cluster: KubeCluster, stops: Stop[]): Promise<KubeObject[] | undefined> {
+  const names = [...new Set(stops.flatMap(({ pod }) => pod.node ?? []))];
+  const nodes = await ifAllowed(cluster, READ_NODES, () =>
+    Promise.all(names.map((name) => cluster.ports.kube.get("v1", "Node", undefined, name))),
+  );
+  return nodes?.filter((node) => node !== undefined);
+}
+
 /** Whether the scheduler finds a node for each next pod, one after the other. */
-export async function placementHindrances(cluster: KubeCluster, replacements: Replacement[]): Promise<Hindrances> {
+export async function placementHindrances(
+  cluster: KubeCluster,
+  replacements: Replacement[],
+  ownNodes: KubeObject[] | undefined,
+): Promise<Hindrances> {
   // Another scheduler has other rules.
   if (replacements.some(({ next }) => (next.spec.schedulerName ?? "default-scheduler") !== "default-scheduler"))
     return {};
-  if (!(await mayReadNodes(cluster))) return { warnings: [doubt("get and list nodes")] };
+  if (!ownNodes) return { warnings: [doubt("get and list nodes")] };
   const scheduler = new Scheduler(cluster);
-  const stay = await Promise.all(replacements.map((each) => scheduler.canStay(each)));
   const problems: CodedProblem[] = [];
-  for (const replacement of replacements.filter((_, index) => !stay[index]))
+  for (const replacement of replacements.filter((each) => !canStay(each, ownNodes)))
     problems.push(...(await scheduler.place(replacement)));
   return { problems, warnings: [...scheduler.doubts] };
 }
@@ -47,15 +60,6 @@ class Scheduler {
   private readonly placed: PodObject[] = [];
 
   constructor(private readonly cluster: KubeCluster) {}
-
-  /** The usual case, which needs no list of nodes or pods: the next pod fits where the present one is. */
-  async canStay(replacement: Replacement): Promise<boolean> {
-    const { present, next } = replacement;
-    const { nodeName } = present.spec;
-    if (!nodeName || mindsNeighbours(next.spec) || grows(replacement)) return false;
-    const node = await this.cluster.ports.kube.get("v1", "Node", undefined, nodeName);
-    return node !== undefined && whyClosed(next, node) === undefined;
-  }
 
   async place(replacement: Replacement): Promise<CodedProblem[]> {
     const { present, next } = replacement;
@@ -138,6 +142,13 @@ class Scheduler {
     const [volume] = await kube.list("v1", "PersistentVolume", undefined, undefined, `metadata.name=${name}`);
     return (volume?.spec as { nodeAffinity?: { required?: NodeSelector } } | undefined)?.nodeAffinity?.required;
   }
+}
+
+/** The usual case, which needs no list of nodes or pods: the next pod fits where the present one is. */
+function canStay(replacement: Replacement, ownNodes: KubeObject[]): boolean {
+  const { present, next } = replacement;
+  const node = ownNodes.find(({ metadata }) => metadata.name === present.spec.nodeName);
+  return node !== undefined && !mindsNeighbours(next.spec) && !grows(replacement) && !whyClosed(next, node);
 }
 
 function grows({ present, next }: Replacement): boolean {

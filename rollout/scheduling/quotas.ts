@@ -1,7 +1,7 @@
 import { type CodedProblem, codedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { may } from "../data";
+import { ifAllowed } from "./if-allowed";
 import type { PodFields } from "./pod";
 import { type Amounts, amount, ROUNDING, shownAmount, usage } from "./requests";
 import { meets } from "./selectors";
@@ -18,10 +18,10 @@ export interface Quota extends KubeObject {
 }
 
 /** Undefined if the user may not list them. */
-export async function readQuotas(cluster: KubeCluster): Promise<Quota[] | undefined> {
+export function readQuotas(cluster: KubeCluster): Promise<Quota[] | undefined> {
   const { namespace } = cluster.spec;
-  if (!(await may(cluster, { group: "", resource: "resourcequotas", verb: "list", namespace }))) return undefined;
-  return cluster.ports.kube.list("v1", "ResourceQuota", namespace);
+  const right = { group: "", resource: "resourcequotas", verb: "list", namespace };
+  return ifAllowed(cluster, [right], () => cluster.ports.kube.list("v1", "ResourceQuota", namespace));
 }
 
 /** The quotas that refuse the `next` pod even when the `present` one has gone. Running pods may exceed a quota; new ones may not. */

@@ -67,8 +67,7 @@ export class MemberRestart {
     const seen = [pods];
     const patientUntil = clock.monotonic() + SILENT_MS;
     return cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
-      const hindrance = await whyNotStop(cluster, pod, this.workload);
-      if (hindrance) return hindrance;
+      const hindered = early(whyNotStop(cluster, pod, this.workload));
       const begun = { at: clock.monotonic(), workload: early(cluster.workload()) };
       const newer = await startProblem(cluster, patientUntil, seen.pop());
       if (newer) return newer;
@@ -76,6 +75,8 @@ export class MemberRestart {
       if (typeof verdict === "string") return verdict;
       const isSamePod = verdict.seen?.pods.some(({ uid }) => uid === pod.uid);
       if (isSamePod && verdict.leader === name && cluster.spec.replicas > 1) return { done: false };
+      const hindrance = await hindered;
+      if (hindrance) return hindrance;
       const isFresh = clock.monotonic() - begun.at <= ONE_MOMENT_MS;
       const unseen = refuseForeignTemplate(await (isFresh ? begun.workload : cluster.workload()), this.revision);
       if (unseen) return unseen;

@@ -180,6 +180,7 @@ export function livePod(pod: Pod): LivePod {
     ordinal: pod.ordinal,
     revision: pod.revision,
     ready: pod.ready,
+    node: NODE,
     terminating: pod.phase === "terminating",
     annotations: pod.template.metadata.annotations,
     ...(pod.trouble && { trouble: pod.trouble }),

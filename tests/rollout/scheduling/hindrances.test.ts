@@ -61,7 +61,7 @@ async function ask({
   };
   const cluster = new Cluster({ kube }, parseSpec({ name: "db", namespace: "data", ...config }).spec);
   const stops = stopped.map((ordinal) => ({
-    pod: { name: `db-${ordinal}`, ordinal, ready: true },
+    pod: { name: `db-${ordinal}`, ordinal, ready: true, node: pods[ordinal].spec.nodeName },
     keepsVolume: true,
     isEvicted: true,
     ...stop,

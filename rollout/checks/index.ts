@@ -27,7 +27,7 @@ export {
 } from "./ownership";
 export { placementWarnings } from "./placement";
 export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
-export { nextMemberPod, tryPods } from "./pods";
+export { admittedMemberPod, tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
 export {

@@ -7,9 +7,9 @@ import {
   renderWriteJob,
   SLEEPS_SINCE,
 } from "../../manifests";
-import { type KubeCluster, refuse } from "../cluster";
+import { type KubeCluster, refuse, withTemplateStorage } from "../cluster";
 import { claimName } from "../data";
-import type { LiveWorkload, Objection } from "../ports";
+import { type LiveWorkload, type Objection, tolerate } from "../ports";
 import {
   type Answer,
   dryRunPod,
@@ -19,6 +19,7 @@ import {
   type PodTemplate,
   refusedPodProblem,
 } from "../scheduling";
+import { sharedManagers } from "./field-owners";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
 import { OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
 import { quotaSumProblems } from "./resource-quota";
@@ -93,10 +94,29 @@ function jobAdvice(refusal: Objection): string {
 }
 
 /** The pod of a member when the update has ended. */
-export function nextMemberPod({ spec }: KubeCluster, release = SLEEPS_SINCE, workload?: LiveWorkload): PodTemplate {
+function nextMemberPod({ spec }: KubeCluster, release = SLEEPS_SINCE, workload?: LiveWorkload): PodTemplate {
   const defaults = podDefaultsFor(release);
   const { template } = renderWorkload(spec, { stage: finalStage(spec), defaults }).spec as { template: Template };
   return memberPod(spec, template, workload);
+}
+
+/** The same with what others have added to the workload's template, and what admission makes of that. */
+export async function admittedMemberPod(
+  cluster: KubeCluster,
+  workload: LiveWorkload,
+  release = SLEEPS_SINCE,
+): Promise<PodTemplate> {
+  const { spec } = cluster;
+  const wanted = renderWorkload(withTemplateStorage(spec, workload), {
+    stage: finalStage(spec),
+    defaults: podDefaultsFor(release),
+  });
+  // Until the engine has taken Pulumi's fields, a dry run on the workload itself would keep those that the config removes.
+  const name = sharedManagers(workload.object) ? `${spec.name}-dry-run` : spec.name;
+  const admitted = await cluster.ports.kube
+    .apply({ ...wanted, metadata: { ...wanted.metadata, name } }, { dryRun: true })
+    .catch(tolerate("forbidden", "invalid", "other"));
+  return memberPod(spec, ((admitted ?? wanted).spec as { template: Template }).template, workload);
 }
 
 function jobTemplate({ spec }: KubeCluster, restores: boolean): Template | undefined {

@@ -1,6 +1,7 @@
+import { describeProblem } from "../../config";
 import type { KubeAction } from "../action";
-import { checkFormerPolicy, checkPolicy, nextMemberPod, placementWarnings, tryPods } from "../checks";
-import { early, type PlanStep, refuse } from "../cluster";
+import { admittedMemberPod, checkFormerPolicy, checkPolicy, placementWarnings, tryPods } from "../checks";
+import { early, type KubeCluster, type Observation, type PlanStep, refuse } from "../cluster";
 import type { LivePod } from "../ports";
 import { findHindrances, type Stop } from "../scheduling";
 import { costOf } from "./cost";
@@ -13,7 +14,8 @@ export const checkPods: KubeAction = {
 
   async plan(planning) {
     const { cluster, previous } = planning;
-    const { workload, pods, release } = (await planning.live()).observation;
+    const { observation } = await planning.live();
+    const { workload, pods, release } = observation;
     const steps = planning.shown.flatMap((part) => part.steps ?? []);
     const grows = cluster.spec.replicas > (workload?.replicas ?? 0);
     const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
@@ -21,17 +23,12 @@ export const checkPods: KubeAction = {
     const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
     if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
     const makesPods = members !== "none" || restores || steps.some(({ kind }) => kind === "start");
-    const stops = pods.flatMap((pod) => stopOf(pod, steps, cluster.spec.replicas));
-    const hindered =
-      stops.length > 0 && early(findHindrances(cluster, stops, nextMemberPod(cluster, release, workload), true));
+    const hindered = early(hindranceWarnings(observation, cluster, steps));
     const warnings = [
       ...(await checkPolicy(cluster, { makesPods, restores })),
       ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
+      ...(await hindered),
     ];
-    if (hindered) {
-      refuse((await hindered).problems);
-      warnings.push(...(await hindered).warnings);
-    }
     if (members === "none") return { warnings };
     // Members on new volumes go wherever the scheduler puts them.
     const staying = restores
@@ -40,6 +37,30 @@ export const checkPods: KubeAction = {
     return { warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
   },
 };
+
+/** Throws `Refusal` if a member that the steps stop could not start again. `cluster`: with the spec of the update. */
+async function hindranceWarnings(
+  { workload, pods, release }: Observation,
+  cluster: KubeCluster,
+  steps: PlanStep[],
+): Promise<string[]> {
+  const stops = pods.flatMap((pod) => stopOf(pod, steps, cluster.spec.replicas));
+  if (!workload || stops.length === 0) return [];
+  const next = await admittedMemberPod(cluster, workload, release);
+  const { problems, warnings } = await findHindrances(cluster, stops, next, true);
+  // A member that is down comes first, and nothing may keep the update from bringing it back.
+  const down = steps.find(
+    ({ kind, member }) =>
+      kind === "restart" && !pods.some(({ name, ready, running }) => name === member && (ready || running)),
+  );
+  if (!down) refuse(problems);
+  return [
+    ...problems.map(
+      (problem) => `after ${down!.member} is back, the update will wait and fail: ${describeProblem(problem)}`,
+    ),
+    ...warnings,
+  ];
+}
 
 /** How the steps stop a member that is to start again; empty if they do not. */
 function stopOf(pod: LivePod, steps: PlanStep[], replicas: number): Stop[] {

@@ -65,3 +65,15 @@ test("a revert brings back a member whose new pod does not start, and restarts n
   scenario.checkReached(plain);
   scenario.verify();
 });
+
+test("a second budget does not keep a revert from bringing a member back", async () => {
+  const scenario = await Scenario.settled(plain);
+  const { world, invariants } = scenario;
+  const broken = plainSpec(3, { rollout, pod: { volumes: [{ name: "settings", configMap: { name: "gone" } }] } });
+  world.configMaps.set("gone", { metadata: { name: "gone" }, data: {} });
+  scenario.faults.onCall = () => invariants.evictions.length > 1 && world.configMaps.delete("gone");
+  await expect(scenario.once(broken)).rejects.toThrow("its former pod template");
+  world.room.close("budget", HOUR_MS);
+  await expect(scenario.once(plain)).rejects.toThrow(/the eviction of db-\d: the PodDisruptionBudgets/);
+  expect(world.pods.filter(({ ready }) => ready)).toHaveLength(3);
+});

@@ -215,10 +215,19 @@ describe("evict", () => {
     expect((await errorOf(kube.evict("db", "etcd-0", "u1"))).reason).toBe("Conflict");
   });
 
-  test("fails immediately if two budgets select the pod", async () => {
-    api.on("POST", evictionPath, failure(500, "This pod has more than one PodDisruptionBudget"));
-    expect((await errorOf(kube.evict("db", "etcd-0", "u1"))).message).toContain("more than one PodDisruptionBudget");
-    expect(api.asked("POST", evictionPath)).toHaveLength(1);
+  test("tells two budgets from another internal error by the answer's reason", async () => {
+    api.on("POST", evictionPath, failure(500, "in any words"));
+    expect(await kube.evict("db", "etcd-0", "u1")).toBe("blocked");
+    api.on("POST", evictionPath, { status: 500, body: { message: "failed calling webhook", reason: "InternalError" } });
+    expect((await errorOf(kube.evict("db", "etcd-0", "u1"))).message).toContain("failed calling webhook");
+    expect(api.asked("POST", evictionPath)).toHaveLength(2);
+  });
+
+  test("has a dry run, which fails for a policy and not for a budget", async () => {
+    api.on("POST", evictionPath, failure(429, "used up"), failure(403, "no evictions on Fridays"));
+    await kube.tryEviction("db", "etcd-0");
+    expect((await errorOf(kube.tryEviction("db", "etcd-0"))).objection.text).toBe("no evictions on Fridays");
+    expect(api.asked("POST", evictionPath).map(({ query }) => query)).toEqual([{ dryRun: "All" }, { dryRun: "All" }]);
   });
 });
 

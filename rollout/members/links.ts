@@ -76,12 +76,14 @@ export async function awaitWayBack(cluster: Cluster, { voters = [] }: Verdict, n
 
 /**
  * Waits until each member is reached under its name. Its peers stand in for the clients, whose DNS caches cannot be asked.
- * A member that is down is left to the health check.
+ * A member that is still starting is awaited. One that cannot start is left to the health check.
  */
 export async function awaitNames(cluster: Cluster): Promise<void> {
   await awaitResolved(cluster, "clients to be able to reach every member", async () => {
     const pods = await cluster.pods();
-    if (pods.length < 2 || !pods.every(({ ready }) => ready)) return undefined;
+    const { replicas } = cluster.spec;
+    if (replicas < 2 || pods.some(({ exit, missing }) => exit || missing?.length)) return undefined;
+    if (pods.filter(({ ready }) => ready).length < replicas) return "not every member is ready";
     const [members, ...peers] = await Promise.all([cluster.members(pods), ...pods.map((pod) => cluster.peers(pod))]);
     const hidden = members.find(({ id, name }) => pods.some((pod) => pod.name === name) && !peers.flat().includes(id));
     return hidden && `DNS may still have the old address of ${hidden.name}`;

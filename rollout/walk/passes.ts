@@ -48,13 +48,15 @@ export async function walk(
   final: boolean,
 ): Promise<void> {
   await refuseVersion(observation, plan);
+  // An earlier update may have ended a moment ago, with every member on both schemes.
+  let servesBoth = memberStates(rendering.spec, observation).every(({ stage }) => stage.client === "bridge");
   for (const pass of plan.passes) {
     const manifest = renderStage(rendering, pass.to, pass.intermediate || !final);
     await guardBootstrap(observation.cluster, pass.to.peer);
-    await new PassWalker(observation.cluster, pass, manifest, journal).run();
     // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
-    const endsScheme = pass.to.client === "bridge" && plan.passes.at(-1)?.to.client !== "bridge";
-    if (endsScheme) await awaitNames(observation.cluster);
+    if (servesBoth && pass.to.client !== "bridge") await awaitNames(observation.cluster);
+    await new PassWalker(observation.cluster, pass, manifest, journal).run();
+    servesBoth = pass.to.client === "bridge";
   }
 }
 

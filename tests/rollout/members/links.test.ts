@@ -1,4 +1,5 @@
 import { plainSpec, Scenario, tlsSpec } from "../../world";
+import { EngineKilled } from "../../world/faults";
 
 const HOUR_MS = 3_600_000;
 
@@ -87,6 +88,39 @@ test.each([
       onStep();
       const isUp = world.pods.filter(({ ready, terminating }) => ready && !terminating).length === 3;
       if (invariants.evictions.length === 3 && isUp && !world.network.isStale) reachableAt.push(world.now());
+    };
+    await scenario.once(to);
+    expect(reachableAt.at(-1) - reachableAt[0]).toBeGreaterThanOrEqual(2000);
+    expect(invariants).toMatchObject({ broken: [], evictions: { length: 6 } });
+  },
+  60_000,
+);
+
+test.each([
+  ["adding", "has stopped", plainSpec(), tlsSpec()],
+  ["adding", "is ready", plainSpec(), tlsSpec()],
+  ["removing", "is ready", tlsSpec(), plainSpec()],
+])(
+  "%s TLS also waits for them if it resumes when the last member of its first rolling restart %s",
+  async (_, moment, from, to) => {
+    const scenario = await Scenario.settled(from);
+    const { world, invariants, faults } = scenario;
+    world.network.dnsCacheMs = 55_000;
+    const isUp = () => world.pods.filter(({ ready, terminating }) => ready && !terminating).length === 3;
+    let last = new Set();
+    faults.onCall = () => {
+      if (invariants.evictions.length < 3) last = new Set(world.pods);
+      const isReplaced = world.pods.filter((pod) => !last.has(pod)).length > 0;
+      if (!isReplaced || invariants.evictions.length < 3 || (moment === "is ready" && !isUp())) return;
+      faults.onCall = undefined;
+      faults.restart([{ kind: "kill-before", change: 0, call: 0 }]);
+    };
+    await expect(scenario.once(to)).rejects.toThrow(EngineKilled);
+    const { onStep } = world;
+    const reachableAt = [];
+    world.onStep = () => {
+      onStep();
+      if (invariants.evictions.length === 3 && isUp() && !world.network.isStale) reachableAt.push(world.now());
     };
     await scenario.once(to);
     expect(reachableAt.at(-1) - reachableAt[0]).toBeGreaterThanOrEqual(2000);

@@ -13,7 +13,14 @@ import {
 } from "../x509";
 
 /** The certificates of the engine's connections, as far as they are known, each with the key that it comes from. */
-export type ComingLeaves = { [Side in "server" | "client"]?: { path: string; material: SecretMaterial } };
+export type ComingLeaves = { [Side in "server" | "client"]?: ComingLeaf };
+
+interface ComingLeaf {
+  path: string;
+  material: SecretMaterial;
+  /** Present if the config decides about it. */
+  commonName?: string;
+}
 
 export interface TrustChange {
   /** The key that adds CAs. */
@@ -61,6 +68,7 @@ async function handshakeProblems(
   if (!server && !client) return [];
   const fault = await tls.tryHandshake(server?.material, { ...client?.material, caBundle });
   if (!fault) return [];
+  if (fault.of === "server" && server && isNamedAfterIssuer(server.material)) return [namedAfterIssuer(server)];
   const { path, material } = (leaves[fault.of] ?? server ?? client)!;
   const [namesake] = fault.of === "server" ? namesakesIn(caBundle, material.certificate) : [];
   const rule = `the update could not connect to the members, because OpenSSL refuses the ${fault.of} certificate${which}: ${fault.why}`;
@@ -69,6 +77,23 @@ async function handshakeProblems(
     : "Reissue it or its CA, so that `openssl verify -partial_chain -auth_level 2 -purpose " +
       `ssl${fault.of}\` accepts the chain with the trusted CAs`;
   return [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, rule, fix }];
+}
+
+/** Go then leaves the authority key identifier out, without which OpenSSL looks for no other signer. */
+function isNamedAfterIssuer({ certificate }: SecretMaterial): boolean {
+  const [leaf] = certificatesOf(certificate);
+  return leaf?.subject !== undefined && leaf.subject === leaf.issuer && !leaf.verify(leaf.publicKey);
+}
+
+function namedAfterIssuer({ path, material, commonName }: ComingLeaf): CodedProblem {
+  const subject = inOneLine(certificatesOf(material.certificate)[0]!.subject);
+  const rule = `the server certificate has the same subject as its CA, ${subject}, so OpenSSL takes it for self-signed, and neither the update nor clients that use OpenSSL could connect`;
+  const code = "ETCD_CERTIFICATE_UNUSABLE";
+  if (commonName === undefined)
+    return { code, path, rule, fix: "Reissue it with another common name than that of the CA" };
+  const other = commonName ? `server-${commonName}`.slice(0, 64) : "server";
+  const fix = `Give it another common name: \`etcd:tls.certificates: [{alias: server, commonName: ${other}}]\`, or set commonName in the entry for server if there is one`;
+  return { code, path: "etcd:tls.certificates[server].commonName", value: commonName, rule, fix };
 }
 
 function tooManyCas(path: string, bundle: string, bytes: number): CodedProblem {

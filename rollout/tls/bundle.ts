@@ -29,8 +29,9 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
     const further = (await readTrustedCas(cluster)).join("\n");
     const probes: ComingLeaves = {};
     const trust = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
-      const ca = await learnCa(issuing, ref, further, ({ alias }, material) => {
-        if (alias === "server" || alias === "client") probes[alias] = { path: issuerPath(spec, ref), material };
+      const ca = await learnCa(issuing, ref, further, ({ alias, commonName }, material) => {
+        if (alias === "server" || alias === "client")
+          probes[alias] = { path: issuerPath(spec, ref), material, commonName };
       });
       running.journal.note(askStep(ref), "", "CertificateSynced");
       return ca;

@@ -48,6 +48,23 @@ test("an issuer's probe is tried before the trust bundle is written", async () =
   expect([...world.configMaps.keys()].filter((name) => name.includes("trust"))).toEqual([]);
 });
 
+test("a CA with the subject of the server certificate is named as the cause, and another common name helps", async () => {
+  const scenario = new Scenario(tlsSpec());
+  scenario.world.certManager.addIssuer("Issuer", "db");
+  const widen = (certificates: object[]): Promise<unknown> => {
+    const asked = tlsSpec(3, { tls: { issuerRef: { name: "db", kind: "Issuer" }, certificates } });
+    return scenario.faults.run((ports) => widenTrust({ ...ports, tls: nodeTls }, { spec: asked, owner: OWNER }));
+  };
+  await expect(widen([])).rejects.toThrow(/same subject as its CA, CN=db.*\{alias: server, commonName: server-db\}/s);
+  await widen([{ alias: "server", commonName: "server-db" }]);
+});
+
+test("so it is for a Secret", async () => {
+  const scenario = new Scenario(spec);
+  give(scenario, Authority.root("db"), { keyUsage: "digitalSignature" });
+  await expect(preview(scenario)).rejects.toThrow(/tls.secrets.server.*same subject as its CA.*another common name/s);
+});
+
 test("a missing root is a warning until the change is done, or the root is added", async () => {
   const scenario = new Scenario(spec);
   give(scenario, middle);

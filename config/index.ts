@@ -19,7 +19,16 @@ export {
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
 export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
-export { DEFAULT_VERSION, hostsSchema, isDeciding, isDecidingForIssuer, jsonSchema, KUBERNETES_TYPE } from "./input";
+export {
+  CIPHER_SUITES,
+  DEFAULT_VERSION,
+  hostsSchema,
+  isDeciding,
+  isDecidingForIssuer,
+  jsonSchema,
+  KUBERNETES_TYPE,
+  MAX_REPLICAS,
+} from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export * from "./names";
 export {

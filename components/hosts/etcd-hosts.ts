@@ -86,11 +86,22 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const former = hosts.shape.spec.tls?.pauseCAChange ? this.declareFormerCas(name, hosts, owner) : undefined;
     const { ca, leaves } = this.declareTls(name, args, hosts, former);
     const formerLeaves = former && pulumi.secret(former);
+    const ownServer = hosts.shape.own?.ca && mapInput(hosts.real, serverOfOwnCa);
     // `protect: false` would override the option of a protected component.
     const protection = hosts.shape.access.protect && { protect: true };
     const rollout = new HostRollout(
       name,
-      { spec, access, owner, awaits: hosts.awaits, leaves, formerLeaves, ca, defaultVersion: offeredVersion(keys) },
+      {
+        spec,
+        access,
+        owner,
+        awaits: hosts.awaits,
+        leaves,
+        formerLeaves,
+        ownServer,
+        ca,
+        defaultVersion: offeredVersion(keys),
+      },
       { parent: this, additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])], ...protection },
     );
     this.endpoints = onceThere(

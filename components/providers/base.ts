@@ -163,6 +163,9 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
 
 type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
 
+/** Inputs that do not reach the state. */
+const ONLY_FOR_CHECK = ["dryRun", "coming", "recorded", "ownServer"];
+
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
 
@@ -184,10 +187,11 @@ function isRollout({ resourceUrn }: CommonInputs): boolean {
  *
  * If an input comes from a resource that this update creates, a preview cannot check anything, and says so.
  */
-async function check(
-  { dryRun, coming: _, recorded: __, ...inputs }: CommonInputs,
-  find: () => Promise<object>,
-): Promise<CheckResult> {
+async function check(given: CommonInputs, find: () => Promise<object>): Promise<CheckResult> {
+  const { dryRun } = given;
+  const inputs = Object.fromEntries(
+    Object.entries(given).filter(([key]) => !ONLY_FOR_CHECK.includes(key)),
+  ) as CommonInputs;
   const unknown = ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));
   if (unknown.length > 0) {
     if (dryRun && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([notKnownYet(unknown)]);

@@ -1,4 +1,4 @@
-import { codedProblem, droppedHosts } from "../../config";
+import { codedProblem, droppedHosts, type LeafSpec } from "../../config";
 import {
   Cluster,
   type Cost,
@@ -20,7 +20,7 @@ import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, isUnknown, notYet, provider } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOf, withAccess } from "./page";
@@ -35,6 +35,8 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   leaves?: Record<string, HandedLeaf>;
   /** See `HostsRequest`. A Pulumi secret. */
   formerLeaves?: HandedLeaf[];
+  /** See `HostsRequest`. `check` removes it from the inputs. */
+  ownServer?: LeafSpec;
   /** Found by `check`, as are the fields below. */
   operation?: LastOperation["operation"];
   plan?: string[];
@@ -146,7 +148,7 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
 
 function requestOf(
   olds: Partial<HostsInputs>,
-  { spec, access, owner, ca, leaves = {}, formerLeaves }: HostsInputs,
+  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer }: HostsInputs,
 ): HostsRequest {
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
@@ -154,6 +156,7 @@ function requestOf(
     ...claimOf(olds, { owner, adopt }),
     leaves,
     formerLeaves,
+    ownServer: ifKnown(ownServer),
     ca,
     discardData: access.discardData,
     discarded: olds.discarded,

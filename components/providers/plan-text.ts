@@ -1,17 +1,9 @@
-import {
-  accessAfter,
-  applicationOf,
-  certificateLines,
-  changeLines,
-  diffSpecs,
-  type EtcdSpec,
-  lostServerNames,
-} from "../../config";
+import { accessAfter, applicationOf, certificateLines, changeLines, diffSpecs, type EtcdSpec } from "../../config";
 import { costLine, type PlanStep, plainText, rollingLabel } from "../../rollout";
 import type { Page } from "./page";
 
 /** Keys that can cut off clients in ways that a preview does not look for. */
-const UNJUDGED = /^(auth|networkPolicy|service|migrate|extraArgs|tls\.(minVersion|cipherSuites|.*\.commonName))\b/;
+const UNJUDGED = /^(auth|networkPolicy|service|migrate|extraArgs|tls\..*\.commonName)\b/;
 
 /** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
@@ -77,7 +69,6 @@ function undeclaredClients({ tls }: EtcdSpec): string[] {
 }
 
 function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
-  const names = lostServerNames(previous, spec);
   const changes = diffSpecs(previous, spec).filter(
     // A certificate that comes or goes renames no user.
     ({ path, old, new: next }) =>
@@ -85,10 +76,7 @@ function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
       (previous.tls && spec.tls && (!path.endsWith("commonName") || (path.includes("[client") && old && next))),
   );
   const keys = new Set(changes.flatMap(({ path }) => UNJUDGED.exec(path)?.[0].replace(/.*\]\./, "") ?? []));
-  return [
-    ...(names.length > 0 ? [`clients can no longer connect to ${names.join(", ")}`] : []),
-    ...(keys.size > 0 ? [`check that your clients work with the change of ${[...keys].join(", ")}`] : []),
-  ];
+  return keys.size > 0 ? [`check that your clients work with the change of ${[...keys].join(", ")}`] : [];
 }
 
 /** The steps of one rolling restart together, and every other step alone. */

@@ -53,12 +53,12 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const present = (await bundle) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
-    rememberTrust(
-      news,
-      isDue ? { ...part, previous: olds.spec } : { steps: [], notes: [], warnings: part.warnings, isIdle: true },
-    );
+    // An update copies renewed Secrets before it checks Rollout, which then finds no difference any more.
+    const lockouts = part.lockouts?.filter(({ kind }) => isDue || kind.startsWith("certificate/"));
+    const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
+    rememberTrust(news, isDue ? { ...part, previous: olds.spec } : idle);
     // An update does these steps before it checks Rollout, whose warning would come too late.
-    if (isDue && !news.dryRun) warnOf(ports.report, { steps: part.steps, lockouts: part.lockouts });
+    if (!news.dryRun) warnOf(ports.report, { steps: isDue ? part.steps : [], lockouts });
     return { plan: isDue ? plan : [], ...found };
   },
 

@@ -1,5 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, type HostsAccess, type IssuerSpec, type Liveness, type PemLeaf, withCode } from "../../config";
+import {
+  type EtcdSpec,
+  type HostsAccess,
+  type IssuerSpec,
+  type LeafSpec,
+  type Liveness,
+  type PemLeaf,
+  withCode,
+} from "../../config";
 import { ownerText } from "../../manifests";
 import type { ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, WorkloadChange } from "../state/outputs";
@@ -244,6 +252,7 @@ export class CertificateSecret extends EtcdDynamicResource {
   }
 }
 
+
 export interface IssuerSecretArgs extends CertificateSecretArgs {
   issuer: pulumi.Input<IssuerSpec>;
   via?: Promise<ProviderRef | undefined>;
@@ -308,6 +317,7 @@ export interface HostRolloutArgs {
   leaves: pulumi.Input<Record<string, { certificate: string; key: string }>>;
   /** A Pulumi secret. */
   formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
+  ownServer?: pulumi.Input<LeafSpec> | undefined;
 }
 
 /** Installs, restarts and verifies the members on hosts. */

@@ -1,7 +1,7 @@
 import type * as all from "./schemas";
 
 export type { CertificateInput, IssuerRefInput } from "./certificate";
-export { HTTP2_SUITES } from "./cipher-suites";
+export { CIPHER_SUITES, HTTP2_SUITES } from "./cipher-suites";
 export type { ClusterConfig } from "./cluster";
 export * from "./constants";
 export { isDeciding, isDecidingForIssuer } from "./deciding-keys";

@@ -1,14 +1,8 @@
-import {
-  clientServiceName,
-  type EtcdSpec,
-  headlessServiceName,
-  heldSecretName,
-  type LeafSpec,
-  ownCertificates,
-  trustBundleName,
-} from "../../config";
+import { type EtcdSpec, heldSecretName, type LeafSpec, ownCertificates, trustBundleName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
+import { endpointReader } from "./addresses";
+import type { Endpoint } from "./endpoints";
 import { readFiles } from "./loaded";
 import { type PodSpec, referencesOf, workloadOf } from "./references";
 import { createdAt, declaredWorkloads, readPods } from "./workloads";
@@ -23,18 +17,20 @@ export interface VisibleClient {
   /** Those of them whose Secrets the present spec lacks. */
   orphans: LeafSpec[];
   readsBundle: boolean;
-  /** Whether an argument or variable has an http:// URL of the cluster. */
-  usesPlaintext: boolean;
-  /** Whether one has an address of the cluster without the cluster's domain. */
-  usesShortName: boolean;
+  /** The addresses of the cluster in its settings. The first call reads its ConfigMaps. */
+  endpoints(): Promise<Endpoint[]>;
+  labels: Record<string, string>;
+  /** The names of all Secrets that it reads. */
+  secrets: string[];
   /** Whether it gets new files in time: the update restarts it, or it reloads them. */
   keepsUp: boolean;
 }
 
-/** Without the cluster's own pods. */
+/** Without the cluster's own pods. `servedNames`: those of the present server certificate. */
 export async function readVisibleClients(
   cluster: KubeCluster,
   previous: EtcdSpec | undefined,
+  servedNames: string[] = [],
 ): Promise<VisibleClient[]> {
   const { spec } = cluster;
   const present = ownCertificates(spec.tls);
@@ -42,6 +38,7 @@ export async function readVisibleClients(
     (old) => !present.some((each) => each.secretName === old.secretName),
   );
   const restarted = declaredWorkloads(spec).map(({ ref }) => ref);
+  const readEndpoints = endpointReader(cluster, [...present, ...gone], servedNames);
   return (await readPods(cluster))
     .filter((pod) => !isOwn(spec, pod))
     .map((pod) => {
@@ -58,8 +55,9 @@ export async function readVisibleClients(
         leaves,
         orphans,
         readsBundle,
-        usesPlaintext: hasPlainUrl(spec, podSpec),
-        usesShortName: hasShortName(spec, podSpec),
+        endpoints: () => readEndpoints(podSpec),
+        labels: pod.metadata.labels ?? {},
+        secrets,
         keepsUp,
       };
     });
@@ -95,22 +93,4 @@ function reloads(spec: EtcdSpec, pod: PodSpec, leaves: LeafSpec[]): boolean {
     !fixed.secrets.includes(secretName) &&
     (spec.tls?.applications ?? []).some((each) => each.alias === alias && each.reloads);
   return leaves.length > 0 && leaves.every(isReloaded) && !fixed.configMaps.includes(trustBundleName(spec));
-}
-
-function hasPlainUrl(spec: EtcdSpec, pod: PodSpec): boolean {
-  return mentions(pod, new RegExp(`http://${servicePattern(spec)}(\\.${spec.namespace}(\\.svc[\\w.-]*)?)?:2379\\b`));
-}
-
-function hasShortName(spec: EtcdSpec, pod: PodSpec): boolean {
-  return mentions(pod, new RegExp(`(?<![\\w.-])${servicePattern(spec)}(\\.${spec.namespace}(\\.svc)?)?:2379\\b`));
-}
-
-function servicePattern(spec: EtcdSpec): string {
-  return `(${clientServiceName(spec)}|(${spec.name}-\\d+\\.)?${headlessServiceName(spec)})`;
-}
-
-function mentions({ containers = [] }: PodSpec, url: RegExp): boolean {
-  return containers.some(({ command = [], args = [], env = [] }) =>
-    [...command, ...args, ...env.map(({ value }) => value ?? "")].some((text) => url.test(text)),
-  );
 }

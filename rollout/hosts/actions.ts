@@ -1,4 +1,4 @@
-import type { EtcdSpec, OperationKind } from "../../config";
+import type { EtcdSpec, LeafSpec, OperationKind } from "../../config";
 import type { Action, UpdateRequest } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { Cluster, observe, type PlanStep, refuse } from "../cluster";
@@ -27,6 +27,8 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
   holder?: string;
   /** With `tls.pauseCAChange`: a server certificate of each former generation of `tls.ca`. */
   formerLeaves?: HandedLeaf[] | undefined;
+  /** What `tls.ca` is asked for, which a preview knows before the certificate exists. */
+  ownServer?: LeafSpec | undefined;
 }
 
 /** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */

@@ -120,7 +120,8 @@ export async function previewHosts(
     return kind;
   };
   const preview = await previewOf(rehearsal, play);
-  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request)));
+  const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
+  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request), handed));
   return { ...preview, ...lockouts, drift, discards: standing.discards };
 }
 

@@ -4,7 +4,6 @@ import {
   certificateSource,
   classify,
   type EtcdSpec,
-  endpointsOf,
   leafPath,
   ownCertificates,
   qualifiedClientName,
@@ -15,23 +14,11 @@ import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
 import { isHeld, replacesServerCa } from "../tls";
 import { beyond, certificatesBeyond, certificatesOf, inOneLine, type Trust } from "../x509";
-
-/** A change that some clients do not survive. The texts are clauses of its warning. */
-export interface Cause {
-  kind: "scheme" | "ca" | "auth" | "names" | "short-names" | `secret/${string}`;
-  change: string;
-  victims: string;
-  fix: string;
-  /** If pods of the namespace have a better way. */
-  fixForPods?: string | undefined;
-  hits(client: VisibleClient): boolean | Promise<boolean>;
-  /** Whether a pod that it hits may keep its access. */
-  isUncertain?: boolean;
-  /** What it would take, if nothing suggests that it will happen. */
-  onlyIf?: string | undefined;
-  /** Whether it concerns no client that the preview cannot see. */
-  isOnlyForPods?: true;
-}
+import { type Cause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
+import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
+import { networkCauses } from "./narrowing/network";
+import { flagCauses, protocolCauses } from "./narrowing/protocol";
+import { userCauses } from "./narrowing/users";
 
 /** What the trust bundle will hold in the end; undefined if a preview cannot know it. */
 export type ComingTrust = Trust | undefined;
@@ -39,23 +26,54 @@ export type ComingTrust = Trust | undefined;
 const PLAINTEXT = "`etcd:tls.client.alsoPlaintext: true`";
 const PAUSE = "`etcd:tls.pauseCAChange: true`";
 
+interface Found {
+  causes: Cause[];
+  /** The names of the present server certificate. */
+  servedNames?: string[] | undefined;
+}
+
 /** Compares with the running members, so an update that resumes warns again. */
-export async function findCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]> {
+export async function findCauses(planning: Planning, trust: ComingTrust, handed: Handed): Promise<Found> {
   const {
+    previous,
     request: { spec },
   } = planning;
   const { observation } = await planning.live();
-  if (!observation.workload || planning.review.ends) return [];
+  if (!observation.workload || planning.review.ends) return { causes: [] };
   const scheme = schemeCauses(observation, spec);
-  if (!spec.tls || !observation.liveTls) return scheme;
-  return [
+  const servesTls = observation.pods.some(({ annotations }) => (stageOf(annotations)?.client ?? "plain") !== "plain");
+  const others = previous
+    ? [
+        ...userCauses(previous, spec),
+        ...flagCauses(previous.extraArgs, spec.extraArgs, servesTls && spec.tls !== undefined),
+        ...networkCauses(previous, spec),
+      ]
+    : [];
+  if (!spec.tls || !observation.liveTls) return { causes: [...scheme, ...others] };
+  const former = formerSpec(planning);
+  const [ca, server, user] = await Promise.all([
+    spec.tls.pauseCAChange ? [] : caCauses(planning, trust),
+    servesTls ? readServerChange(observation, former, spec, handed) : undefined,
+    givenUserCauses(observation, spec, handed),
+  ]);
+  const causes = [
     ...scheme,
-    ...(spec.tls.pauseCAChange ? [] : await caCauses(planning, trust)),
+    ...ca,
     ...authCauses(observation, spec),
     ...nameCauses(observation, spec),
-    ...shortNameCauses(formerSpec(planning), spec),
-    ...secretCauses(formerSpec(planning), spec),
+    ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, former, spec) : []),
+    ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
+    ...user,
+    ...secretCauses(former, spec),
+    ...others,
   ];
+  return { causes, servedNames: server?.served.names };
+}
+
+/** During a pause, members go on with their server certificate. The update that ends it compares the two. */
+async function keepsServer(planning: Planning, trust: ComingTrust): Promise<boolean> {
+  if (!planning.request.spec.tls?.pauseCAChange) return false;
+  return isHeld((await planning.live()).observation) || (trust !== undefined && replacesServerCa(planning, trust));
 }
 
 /** The spec whose Secrets pods may still use: a pause keeps those from before it. */
@@ -63,17 +81,13 @@ export function formerSpec({ previous, request: { spec, formerTls } }: Planning)
   return previous && formerTls && !spec.tls?.pauseCAChange ? { ...previous, tls: formerTls } : previous;
 }
 
-function usesOurFiles({ leaves, readsBundle }: VisibleClient): boolean {
-  return leaves.length > 0 || readsBundle;
-}
-
 function keepsOldFiles(client: VisibleClient): boolean {
   return usesOurFiles(client) && !client.keepsUp;
 }
 
 /** It may have a certificate from elsewhere, which the preview does not read. */
-function lacksOurCertificate({ leaves, readsBundle }: VisibleClient): boolean {
-  return readsBundle && leaves.length === 0;
+async function lacksOurCertificate(client: VisibleClient): Promise<boolean> {
+  return client.leaves.length === 0 && usesTls(client);
 }
 
 function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
@@ -87,7 +101,7 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
         change: "members stop serving TLS",
         victims: "clients that use https:// or mount the certificates",
         fix: `keep etcd:tls, with ${PLAINTEXT}, until they have moved to http://`,
-        hits: usesOurFiles,
+        hits: usesTls,
       },
     ];
   return [
@@ -96,7 +110,7 @@ function schemeCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       change: "members stop serving plaintext",
       victims: "clients that use http://",
       fix: `set ${PLAINTEXT} until they have moved to https://`,
-      hits: ({ usesPlaintext }) => usesPlaintext,
+      hits: usesPlaintext,
     },
   ];
 }
@@ -184,20 +198,6 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
   ];
 }
 
-function shortNameCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
-  if (!spec.tls?.qualifiedNamesOnly || !previous?.tls || previous.tls.qualifiedNamesOnly) return [];
-  return [
-    {
-      kind: "short-names",
-      change: "`etcd:tls.qualifiedNamesOnly` takes names out of the server certificate",
-      victims: `clients that connect to ${spec.hosts ? "" : "a short name, "}localhost or a loopback address`,
-      fix: `first move them to ${endpointsOf(spec)[0]}`,
-      hits: ({ usesShortName }) => usesShortName,
-      isUncertain: true,
-    },
-  ];
-}
-
 function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
   const { tls } = spec;
   const wanted = tls!.client.allowedNames;
@@ -222,8 +222,8 @@ function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {
       victims: "clients whose certificate has no allowed name",
       fix,
       fixForPods: tls!.secrets ? undefined : `${fix}, or first give them certificates of \`etcd:tls.clients\``,
-      hits: (client) =>
-        lacksOurCertificate(client) ||
+      hits: async (client) =>
+        (await lacksOurCertificate(client)) ||
         lacksName(client) ||
         (gone.includes(qualifiedClientName(spec)) && keepsOldFiles(client)),
       isUncertain: true,

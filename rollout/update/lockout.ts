@@ -1,7 +1,9 @@
 import type { Planning } from "../action";
 import { readVisibleClients } from "../applications";
 import { isOnKubernetes } from "../cluster";
-import { type Cause, type ComingTrust, findCauses, formerSpec } from "./lockout-causes";
+import { type ComingTrust, findCauses, formerSpec } from "./lockout-causes";
+import { type Cause, cannotTell } from "./narrowing/cause";
+import type { Handed } from "./narrowing/certificates";
 
 /** One way in which an update takes access from clients. */
 export interface Lockout {
@@ -17,34 +19,49 @@ export interface Lockout {
 const MAX_NAMES = 8;
 
 /** Call it after the first half of a rehearsal. Pods are listed only if there is a cause. */
-export async function findLockouts(planning: Planning, trust: ComingTrust): Promise<{ lockouts?: Lockout[] }> {
+export async function findLockouts(
+  planning: Planning,
+  trust: ComingTrust,
+  handed: Handed = {},
+): Promise<{ lockouts?: Lockout[] }> {
   const { cluster } = planning;
-  const causes = await findCauses(planning, trust);
+  const { causes, servedNames } = await findCauses(planning, trust, handed);
   if (causes.length === 0) return {};
-  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, formerSpec(planning)) : [];
+  const clients = isOnKubernetes(cluster) ? await readVisibleClients(cluster, formerSpec(planning), servedNames) : [];
   const lockouts: Lockout[] = [];
+  const isAlone = causes.every(({ onlyIf, isOnlyForPods }) => onlyIf || isOnlyForPods);
   for (const cause of causes) {
     const areHit = await Promise.all(clients.map(cause.hits));
     const workloads = [...new Set(clients.filter((_, index) => areHit[index]).map(({ ref }) => ref))].sort();
     if (workloads.length === 0 && cause.isOnlyForPods) continue;
     const warning = cause.onlyIf ? undefined : warningOf(cause, workloads, isOnKubernetes(cluster));
-    lockouts.push({ kind: cause.kind, workloads, summary: summaryOf(cause, workloads), ...(warning && { warning }) });
+    lockouts.push({
+      kind: cause.kind,
+      workloads,
+      summary: summaryOf(cause, workloads, isAlone),
+      ...(warning && { warning }),
+    });
   }
   return lockouts.length > 0 ? { lockouts } : {};
 }
 
-function summaryOf({ victims, isUncertain, onlyIf }: Cause, workloads: string[]): string {
-  if (onlyIf) return `no client loses access, unless ${onlyIf}`;
+function summaryOf({ victims, summary, isUncertain, onlyIf }: Cause, workloads: string[], isAlone: boolean): string {
+  if (onlyIf) return isAlone ? `no client loses access, unless ${onlyIf}` : `more clients lose access if ${onlyIf}`;
+  if (summary) return `${summary}${workloads.length > 0 ? `, which affects ${workloads.join(", ")}` : ""}`;
   return `${victims} ${isUncertain ? "may " : ""}lose access${workloads.length > 0 ? `, including ${workloads.join(", ")}` : ""}`;
 }
 
 function warningOf(
-  { change, victims, fix, fixForPods, isUncertain }: Cause,
+  { change, victims, fix, fixForPods, isUncertain, hits }: Cause,
   workloads: string[],
   seesPods: boolean,
 ): string {
   if (workloads.length === 0) {
-    const sight = seesPods ? "finds none in the namespace, but cannot see every client" : "cannot see clients";
+    const inPods =
+      hits === cannotTell
+        ? "cannot tell which clients these are"
+        : "finds none in the namespace, but cannot see every client";
+    const sight = seesPods ? inPods : "cannot see clients";
     return `${change}, so ${victims} would lose access. The preview ${sight}. If you have any, ${fix}`;
   }
   const more = workloads.length - MAX_NAMES;

@@ -4,6 +4,7 @@ export { certificatesBeyond, inOneLine, subjectsBeyond, union, unionOfKnown, wit
 export { anchorsOf, certificatesOf, chainsTo, issued, matchesKey, readProfile, subjectAltNames } from "./certificate";
 export { type ChainTerms, chainFault, isAccepted, type Purpose, purposesOf } from "./chain";
 export { refusedName } from "./name-constraints";
+export { askedOffer, coversName, type Offer, offerOf } from "./offer";
 export { oldCaWarnings } from "./old-ca";
 export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./path";
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";

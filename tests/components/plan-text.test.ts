@@ -39,7 +39,7 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["1 of 1: members accept only TLS\n    db-0\n", plainSpec(1), tlsSpec(1)],
   ["only TLS from peers, and both plaintext and TLS", tls(), tls({ client: { alsoPlaintext: true } })],
   ["1 of 1: apply the change of tls.minVersion\n", tls(), tls({ minVersion: "TLS1.3" })],
-  ["check that your clients work with the change of tls.minVersion", tls(), tls({ minVersion: "TLS1.3" })],
+  ["clients without TLS 1.3 may lose access", tls(), tls({ minVersion: "TLS1.3" })],
   ["the change of tls.rotate\n", tls({ restartPolicy: "Always" }), tls({ restartPolicy: "Always", rotate: "1" })],
   ["2 of 2: members stop trusting the old CA\n", tls(), tls(OTHER_ISSUER, { rollout: { restart: "1" } })],
   ["clients can no longer connect to etcd.example.org\n", tls({ certificates: [SERVER] }), tls()],

@@ -1,0 +1,139 @@
+import { BlockList, isIPv6 } from "node:net";
+import { isDeepStrictEqual } from "node:util";
+import { type EtcdSpec, endpointsOf, memberName, type ServiceSpec } from "../../../config";
+import type { VisibleClient } from "../../applications";
+import { type Cause, cannotTell, isClient } from "./cause";
+
+interface Selector {
+  matchLabels?: Record<string, string>;
+  matchExpressions?: { key: string; operator: string; values?: string[] }[];
+}
+
+interface Peer {
+  podSelector?: Selector;
+  namespaceSelector?: Selector;
+  ipBlock?: object;
+}
+
+/** Addresses that go, and clients that may no longer reach one. */
+export function networkCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  if (spec.hosts) return [];
+  return [
+    ...memberCauses(previous, spec),
+    ...serviceCauses(previous, spec),
+    ...policyCauses(previous.networkPolicy?.clients, spec.networkPolicy?.clients),
+  ];
+}
+
+/** The member that a host name leads to, and whether through its own Service. */
+function memberOf(host: string, { name, namespace }: EtcdSpec): { ordinal: number; hasService: boolean } | undefined {
+  const [, ordinal, next = namespace] = new RegExp(`^${name}-(\\d+)(?:$|\\.([^.]+))`).exec(host) ?? [];
+  return ordinal === undefined ? undefined : { ordinal: Number(ordinal), hasService: next === namespace };
+}
+
+/** A client with several endpoints goes on with those that are left. */
+function memberCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  const leaving = Array.from({ length: previous.replicas }, (_, ordinal) => memberName(spec, ordinal)).slice(
+    spec.replicas,
+  );
+  if (leaving.length === 0) return [];
+  const hits = async (client: VisibleClient): Promise<boolean> => {
+    const ordinals = (await client.endpoints()).map(({ host }) => memberOf(host, spec)?.ordinal ?? 0);
+    return ordinals.length > 0 && ordinals.every((ordinal) => ordinal >= spec.replicas);
+  };
+  const change = `the cluster loses ${leaving.join(", ")}`;
+  const fix = `first move them to ${endpointsOf(spec)[0]}`;
+  return [
+    { kind: "network/members", change, victims: "clients that name no other member", fix, hits, isOnlyForPods: true },
+  ];
+}
+
+function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Cause[] {
+  const { service: after = {} } = spec;
+  const cause = (key: keyof ServiceSpec, change: string, victims: string, hits: Cause["hits"] = cannotTell): Cause => {
+    const fix = `leave \`etcd:service.${key}\` as it was, as long as they need access`;
+    return { kind: `network/${key}`, change, victims, fix, hits };
+  };
+  const namesMemberService: Cause["hits"] = async ({ endpoints }) =>
+    (await endpoints()).some(({ host }) => memberOf(host, spec)?.hasService);
+  const outside = "clients outside of Kubernetes";
+  const stays = before.type !== undefined && after.type !== undefined;
+  const families = ({ ipFamilyPolicy, ipFamilies }: ServiceSpec): number =>
+    ipFamilyPolicy?.endsWith("DualStack") ? 2 : (ipFamilies?.length ?? 1);
+  return [
+    before.type !== undefined &&
+      ![before.type, "LoadBalancer"].includes(after.type!) &&
+      cause("type", `the Service stops being a ${before.type}`, outside),
+    stays &&
+      after.nodePort !== undefined &&
+      after.nodePort !== before.nodePort &&
+      cause("nodePort", `the node port becomes ${after.nodePort}`, "clients that use another node port"),
+    before.type === "LoadBalancer" &&
+      after.type === "LoadBalancer" &&
+      admitsFewer(before.loadBalancerSourceRanges, after.loadBalancerSourceRanges) &&
+      cause(
+        "loadBalancerSourceRanges",
+        `the load balancer admits only ${after.loadBalancerSourceRanges!.join(", ")}`,
+        "clients with other addresses",
+      ),
+    stays &&
+      before.externalTrafficPolicy !== "Local" &&
+      after.externalTrafficPolicy === "Local" &&
+      cause("externalTrafficPolicy", "only nodes with a member answer", "clients that connect to another node"),
+    before.perMember &&
+      !after.perMember &&
+      cause("perMember", "the Services of the members are deleted", "clients that use them", namesMemberService),
+    families(before) > families(after) &&
+      cause("ipFamilyPolicy", "the Services lose their second IP family", "clients that have only that family"),
+  ].filter((each): each is Cause => Boolean(each));
+}
+
+/** An empty list admits everybody. */
+function admitsFewer(before: string[] = [], after: string[] = []): boolean {
+  if (after.length === 0) return false;
+  return !(before.length > 0 ? before : ["0.0.0.0/0"]).every((range) => after.some((wider) => isWithin(range, wider)));
+}
+
+function isWithin(range: string, wider: string): boolean {
+  const [[address, length], [network, widerLength]] = [range.split("/"), wider.split("/")];
+  if (isIPv6(address!) !== isIPv6(network!) || Number(length) < Number(widerLength)) return false;
+  const [list, family] = [new BlockList(), isIPv6(address!) ? "ipv6" : "ipv4"] as const;
+  list.addSubnet(network!, Number(widerLength), family);
+  return list.check(address!, family);
+}
+
+function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Cause[] {
+  const isKept = (peer: Peer): boolean => after!.some((each) => isDeepStrictEqual(each, peer) || includes(each, peer));
+  if (!after || before?.every(isKept)) return [];
+  return [
+    {
+      kind: "network/policy",
+      change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy begins to limit port 2379",
+      victims: "clients that it does not select",
+      fix: "add them to `etcd:networkPolicy.clients`",
+      hits: async (client) =>
+        (!before || maySelect(before, client)) && !maySelect(after, client) && (await isClient(client)),
+      // Another policy may admit them.
+      isUncertain: true,
+    },
+  ];
+}
+
+/** Whether a peer selects all pods of the namespaces in which another selects some. */
+function includes({ podSelector = {}, namespaceSelector, ipBlock }: Peer, other: Peer): boolean {
+  if (ipBlock || other.ipBlock || !isDeepStrictEqual(podSelector, {})) return false;
+  return isDeepStrictEqual(namespaceSelector, {}) || isDeepStrictEqual(namespaceSelector, other.namespaceSelector);
+}
+
+/** The labels of the namespace are not read, and an ipBlock is meant for clients outside. */
+function maySelect(peers: Peer[], { labels }: VisibleClient): boolean {
+  return peers.some(({ ipBlock, podSelector: { matchLabels = {}, matchExpressions = [] } = {} }) => {
+    const meets = ({ key, operator, values }: NonNullable<Selector["matchExpressions"]>[number]): boolean =>
+      (values?.length ? values.includes(labels[key]!) : key in labels) === ["In", "Exists"].includes(operator);
+    return (
+      !ipBlock &&
+      Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+      matchExpressions.every(meets)
+    );
+  });
+}

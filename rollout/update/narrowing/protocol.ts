@@ -1,0 +1,77 @@
+import { CIPHER_SUITES, type EtcdSpec, type KeySpec } from "../../../config";
+import type { MemberTls } from "../../../manifests";
+import type { Observation } from "../../cluster";
+import { type Cause, cannotTell, usesTls } from "./cause";
+
+/** The workload records the settings of its template, which members of an interrupted update may not have yet. */
+export function protocolCauses({ liveTls, lastTls }: Observation, spec: EtcdSpec, key: KeySpec | undefined): Cause[] {
+  const { minVersion, cipherSuites } = spec.tls!;
+  const withOlder = [liveTls, lastTls].filter(
+    (tls): tls is MemberTls => tls !== undefined && tls.minVersion !== "TLS1.3",
+  );
+  if (withOlder.length === 0) return [];
+  const common = { kind: "protocol", hits: cannotTell, isUncertain: true } as const;
+  if (minVersion === "TLS1.3")
+    return [
+      {
+        ...common,
+        change: "members stop accepting TLS 1.2",
+        victims: "clients without TLS 1.3",
+        fix: "leave `etcd:tls.minVersion` at TLS1.2 until they have it",
+      },
+    ];
+  const offered = new Set(withOlder.flatMap((tls) => suitesOf(tls.cipherSuites)));
+  const lost = [...offered].filter((suite) => fits(suite, key) && !suitesOf(cipherSuites).includes(suite));
+  if (lost.length === 0) return [];
+  return [
+    {
+      ...common,
+      change: `members stop offering ${lost.join(", ")}`,
+      victims: "clients of TLS 1.2 that have none of the remaining cipher suites",
+      fix: "list these suites in `etcd:tls.cipherSuites` until they have another",
+    },
+  ];
+}
+
+function suitesOf(listed: string[] = []): readonly string[] {
+  return listed.length > 0 ? listed : CIPHER_SUITES;
+}
+
+/** Nobody has used a suite for another type of key. */
+function fits(suite: string, key: KeySpec | undefined): boolean {
+  return !key || suite.includes("_RSA_") === (key.algorithm === "RSA");
+}
+
+type Flags = EtcdSpec["extraArgs"];
+
+/** The same for flags of `extraArgs`. `hasTls`: whether members serve TLS both now and afterwards. */
+export function flagCauses(before: Flags, after: Flags, hasTls: boolean): Cause[] {
+  const isSet = (flag: string, value: string): boolean => after[flag] === value && before[flag] !== value;
+  const cause = (flag: string, victims: string, hits: Cause["hits"] = cannotTell): Cause => ({
+    kind: `flag/${flag}`,
+    change: `\`etcd:extraArgs.${flag}\` becomes ${after[flag]}`,
+    victims,
+    fix: `${flag in before ? `keep it at ${before[flag]}` : "leave it out"} as long as they need access`,
+    hits,
+    isUncertain: true,
+  });
+  const [names, revoked] = ["client-cert-allowed-hostname", "client-crl-file"];
+  const allowed = after[names]?.split(",");
+  const admitsFewer = allowed && !before[names]?.split(",").every((name) => allowed.includes(name));
+  const ofTls = [
+    ...(isSet("tls-max-version", "TLS1.2") ? [cause("tls-max-version", "clients that demand TLS 1.3")] : []),
+    ...(admitsFewer ? [cause(names, "clients whose certificate has no allowed name", hasOtherCertificate)] : []),
+    ...(after[revoked] && after[revoked] !== before[revoked]
+      ? [cause(revoked, "clients with a revoked certificate")]
+      : []),
+  ];
+  const gateway = "enable-grpc-gateway";
+  return [
+    ...(hasTls ? ofTls : []),
+    ...(isSet(gateway, "false") ? [cause(gateway, "clients of the HTTP gateway")] : []),
+  ];
+}
+
+/** The rules of the config check the cluster's own client certificate. */
+const hasOtherCertificate: Cause["hits"] = async (client) =>
+  !client.leaves.some(({ alias }) => alias === "client") && (await usesTls(client));

@@ -1,0 +1,98 @@
+import {
+  certificateOf,
+  type EtcdSpec,
+  type LeafSpec,
+  ownCertificates,
+  type PermissionSpec,
+  qualifiedUsers,
+  roleOf,
+  type UserSpec,
+} from "../../../config";
+import type { VisibleClient } from "../../applications";
+import { type Cause, isClient } from "./cause";
+
+/** What narrows through etcd's users. Without a list of users, the config says nothing about any. */
+export function userCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  const { auth } = spec;
+  if (!auth || auth.enabled === false) return [];
+  if (auth.enabled && !previous.auth?.enabled) return [loginCause(spec)];
+  if (!auth.users || previous.auth?.enabled === false) return [];
+  const narrowed = (previous.auth?.users ?? []).flatMap((user) => narrowedCauses(user, previous, spec));
+  return [...narrowed, ...renamedCauses(previous, spec)];
+}
+
+function loginCause(spec: EtcdSpec): Cause {
+  const { secretName, users } = spec.auth!;
+  const passwords = [secretName, ...(users ?? []).map((user) => user.secretName)];
+  const signsIn = ({ leaves, secrets }: VisibleClient): boolean =>
+    secrets.some((name) => passwords.includes(name)) || leaves.some((leaf) => !users || mayHaveUser(leaf, spec));
+  return {
+    kind: "user/login",
+    change: "etcd begins to demand a user",
+    victims: "clients that do not sign in",
+    fix: "leave `etcd:auth.enabled` out until each has a user in `etcd:auth.users`",
+    hits: async (client) => !signsIn(client) && (await isClient(client)),
+    isUncertain: true,
+  };
+}
+
+function narrowedCauses(before: UserSpec, previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  const { name, secretName } = before;
+  const after = spec.auth!.users!.find((user) => user.name === name);
+  const lost = before.permissions.filter((permission) => !isGranted(permission, after?.permissions ?? []));
+  if (after && lost.length === 0) return [];
+  // A pod that the update does not give its new certificate goes on with the old one.
+  const shows = ({ leaves, keepsUp }: VisibleClient): boolean =>
+    leaves.some(({ alias }) =>
+      [spec, ...(keepsUp ? [] : [previous])].some((each) => userOf(certificateOf(each.tls, alias), each) === name),
+    );
+  const keys = lost.map(({ access, prefix, key }) => `${access} on ${JSON.stringify(prefix ?? key)}`).join(", ");
+  return [
+    {
+      kind: `user/${name}/permissions`,
+      change: after ? `the user ${name} loses ${keys}` : `the user ${name} is deleted`,
+      victims: `clients that sign in as ${name}`,
+      fix: `keep \`etcd:auth.users[${name}]\` as it was, as long as they need it`,
+      hits: (client) => shows(client) || (secretName !== undefined && client.secrets.includes(secretName)),
+      isUncertain: after !== undefined,
+    },
+  ];
+}
+
+function isGranted({ access, prefix, key }: PermissionSpec, granted: PermissionSpec[]): boolean {
+  const covering = granted.filter((each) =>
+    each.prefix === undefined ? each.key === key : (prefix ?? key!).startsWith(each.prefix),
+  );
+  const needed = access === "readwrite" ? ["read", "write"] : [access];
+  return needed.every((right) => covering.some((each) => each.access === right || each.access === "readwrite"));
+}
+
+/** Certificates that get a common name without a user. */
+function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  return ownCertificates(spec.tls).flatMap((leaf): Cause[] => {
+    const before = userOf(certificateOf(previous.tls, leaf.alias), previous);
+    if (roleOf(leaf.alias) !== "client" || !before || before === userOf(leaf, spec) || mayHaveUser(leaf, spec))
+      return [];
+    return [
+      {
+        kind: `user/${leaf.alias}/name`,
+        change: `the certificate in Secret ${leaf.secretName} no longer names the user ${before}, nor another of \`etcd:auth.users\``,
+        victims: "clients that sign in with it",
+        fix: `keep its commonName${leaf.commonName ? `, or add the user ${leaf.commonName}` : " until they have a password"}`,
+        hits: ({ leaves }) => leaves.some(({ alias }) => alias === leaf.alias),
+        isUncertain: true,
+      },
+    ];
+  });
+}
+
+/** The config does not know the common names of `tls.secrets`. */
+function mayHaveUser(leaf: LeafSpec, spec: EtcdSpec): boolean {
+  const users = ["root", ...(spec.auth!.users ?? []).map(({ name }) => name)];
+  return spec.tls?.secrets !== undefined || users.includes(userOf(leaf, spec)!);
+}
+
+/** The user of the config whose permissions a certificate has. */
+function userOf(leaf: LeafSpec | undefined, spec: EtcdSpec): string | undefined {
+  return qualifiedUsers(spec).find(({ name }) => name === leaf?.commonName)?.short ?? leaf?.commonName;
+}

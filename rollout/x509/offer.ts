@@ -1,0 +1,30 @@
+import type { X509Certificate } from "node:crypto";
+import { canonicalIp, type KeySpec, type LeafSpec } from "../../config";
+
+/** What clients depend on in a server certificate, apart from its CA. */
+export interface Offer {
+  /** Its DNS names, IP addresses, URIs and email addresses. */
+  names: string[];
+  key: KeySpec;
+}
+
+export function offerOf({ subjectAltName = "", publicKey }: X509Certificate): Offer {
+  const names = subjectAltName.split(", ").flatMap((entry) => {
+    const [, kind, name] = /^(DNS|IP Address|URI|email):(.+)$/.exec(entry) ?? [];
+    if (name === undefined) return [];
+    return kind === "DNS" ? name.toLowerCase() : (canonicalIp(name) ?? name);
+  });
+  const { asymmetricKeyType: type, asymmetricKeyDetails: { modulusLength, namedCurve = "" } = {} } = publicKey;
+  if (type === "ec") return { names, key: { algorithm: "ECDSA", size: Number(/\d{3}/.exec(namedCurve)?.[0]) } };
+  return { names, key: type === "ed25519" ? { algorithm: "Ed25519" } : { algorithm: "RSA", size: modulusLength } };
+}
+
+/** The same of a certificate that is not issued yet. */
+export function askedOffer({ dnsNames, ipAddresses, uris, emailAddresses, privateKey }: LeafSpec): Offer {
+  return { names: [...dnsNames, ...ipAddresses, ...uris, ...emailAddresses], key: privateKey };
+}
+
+/** A wildcard stands for exactly one label. */
+export function coversName(names: string[], name: string): boolean {
+  return names.includes(name) || (canonicalIp(name) === undefined && names.includes(name.replace(/^[^.]+\./, "*.")));
+}

@@ -16,7 +16,8 @@ import { configureAccess } from "./access";
 import { type Connection, WrongGuess } from "./connection";
 import { logged } from "./engine-log";
 import { failureText } from "./failure-text";
-import { isGivenUp, isReconnected, noteConnection, withPresentConnection } from "./reconnection";
+import { isGivenUp } from "./given-up";
+import { isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
 
 /** Inputs of every dynamic resource. A change of them changes at most the state. */
@@ -154,7 +155,8 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async delete(_id: string, outputs: object) {
       const last = withPresentConnection(parse(outputs));
       const remove = async (): Promise<void> => {
-        if (methods.delete && !(await isGivenUp(last, () => open(last)))) await methods.delete(await open(last), last);
+        // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
+        if (!(await isGivenUp(last, () => open(last)))) await methods.delete?.(await open(last), last);
       };
       await remove().catch(failWithCode);
     },

@@ -5,6 +5,7 @@ export type { ApiClientOptions } from "./kubernetes";
 export {
   activeCluster,
   type ClusterAccess,
+  isAbsent,
   KubeAdapter,
   KubeError,
   type KubeErrorReason,

@@ -8,9 +8,9 @@ import { type Credentials, Login, type TlsSettings } from "./login";
 /** The way to one API server, as one user. Requests and port-forwards share it. */
 export class ApiServer {
   readonly address: string;
+  readonly proxy: string | undefined;
   readonly login: Login;
   readonly roundTrip = new RoundTrip();
-  readonly #proxy: string | undefined;
   #kept: { settings: string; connections: Connections } | undefined;
   /** The server's time in its last answer, precise to the second, and the local time of that answer. */
   #lastAnswer: { time: number; at: number } | undefined;
@@ -18,7 +18,7 @@ export class ApiServer {
   constructor(cluster: KubeCluster, user: KubeUser) {
     this.address = cluster.server;
     this.login = new Login(cluster, user);
-    this.#proxy = cluster["proxy-url"];
+    this.proxy = cluster["proxy-url"];
   }
 
   /** Its present time, in milliseconds since 1970; undefined before its first answer. */
@@ -56,7 +56,7 @@ export class ApiServer {
   #connections(tls: TlsSettings): Connections {
     const settings = JSON.stringify(tls);
     if (this.#kept?.settings !== settings)
-      this.#kept = { settings, connections: new Connections(new URL(this.address), tls, this.#proxy) };
+      this.#kept = { settings, connections: new Connections(new URL(this.address), tls, this.proxy) };
     return this.#kept.connections;
   }
 }

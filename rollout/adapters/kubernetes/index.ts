@@ -1,3 +1,4 @@
+export { isAbsent } from "./absence";
 export type { ApiClientOptions } from "./api-client";
 export { KubeError, type KubeErrorReason } from "./error";
 export { KubeAdapter } from "./kube";

@@ -1,0 +1,49 @@
+import { CodedError } from "../../config";
+import { ANY_FAILURE, expected, type KubePorts } from "../../rollout";
+import { type ClusterAccess, isAbsent, KubeError, loadKubeConfig } from "../../rollout/adapters";
+import { configuredAccess } from "./access";
+import type { Connection } from "./connection";
+import { EngineReport } from "./report";
+
+/** Pulumi's Kubernetes plugin forgets its objects after any failure to connect, also in a command that fails here. */
+const KEPT =
+  "deleteUnreachable is set, but nothing shows that the API server is gone, so this resource stays in the state. " +
+  "Once you can connect, run pulumi up before any other command: it imports the objects that Pulumi's Kubernetes provider has just forgotten. " +
+  "If Kubernetes is really gone, run `pulumi state delete --force --target-dependents URN` with the URN of the component, which `pulumi stack --show-urns` prints";
+
+/** By address, so that all resources of a command wait only once. */
+const absent = new Map<string, Promise<boolean>>();
+
+/**
+ * Whether Kubernetes is gone, and the provider's `deleteUnreachable` says to forget its resources then. Throws if it says so, and
+ * Kubernetes can neither be used nor is gone.
+ */
+export async function isGivenUp(
+  outputs: { connection?: Connection | undefined; resourceUrn: string },
+  open: () => unknown,
+): Promise<boolean> {
+  const access = outputs.connection ?? configuredAccess();
+  const { deleteUnreachable = process.env.PULUMI_K8S_DELETE_UNREACHABLE } = access;
+  if (deleteUnreachable !== "true") return false;
+  try {
+    await ((await open()) as Partial<KubePorts> | undefined)?.kube?.ping();
+    return false;
+  } catch (error) {
+    const failure = expected(error, ...ANY_FAILURE);
+    if (!(failure instanceof KubeError)) throw failure;
+    const mayBeGone = failure.status === undefined && failure.reason !== "Kubeconfig";
+    if (!mayBeGone || !(await isGone(access)))
+      throw new CodedError(failure.failureCode, `${failure.message} ${KEPT}`, { cause: failure });
+    new EngineReport(outputs.resourceUrn).plan([
+      `the API server ${failure.server} is gone and deleteUnreachable is set, so this resource is only removed from the state`,
+    ]);
+    return true;
+  }
+}
+
+async function isGone(access: ClusterAccess): Promise<boolean> {
+  const server = loadKubeConfig(access);
+  const key = `${server.address} ${server.proxy}`;
+  if (!absent.has(key)) absent.set(key, isAbsent(server));
+  return absent.get(key)!;
+}

@@ -3,8 +3,7 @@ import { certificateOf, type LeafSpec, ownIssuerOf, type PemLeaf } from "../../c
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
-import type { KeepIssuer } from "../issuer/issuer";
-import { keepSharedIssuers } from "../issuer/shared";
+import { type KeepIssuer, keepSharedIssuers } from "../issuer/shared";
 import type { Place } from "../resources/dynamic";
 import type { Dependency } from "../resources/kubernetes-resource";
 import { readLastUpdate } from "../resources/own-state";

@@ -50,7 +50,12 @@ export class EtcdIssuer extends ObjectParent {
       shape: shape.spec,
       from: (map) => mapInput(real, ({ spec }) => map(spec)),
     });
-    noteSharedIssuer({ name, keep: issuerKeeper(() => place, shape.spec, facts, objects) });
+    noteSharedIssuer({
+      name,
+      resource: this,
+      issuer: shape.spec,
+      keep: issuerKeeper(() => place, shape.spec, facts, objects),
+    });
     this.issuerRef = onceThere(issuerRefOf(shape.spec), objects);
     this.registerOutputs({ issuerRef: this.issuerRef });
   }

@@ -1,11 +1,12 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
 import { type KubeObject, renderIssuer, renderOwnedIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { IssuerSecret, type IssuerSecretArgs, type Place } from "../resources/dynamic";
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
-import { findInState } from "../resources/own-state";
 import { Part } from "../resources/parts";
+import { findPredecessor } from "./predecessor";
+import type { KeepIssuer } from "./shared";
 
 /** The validated settings of an issuer. */
 interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via"> {
@@ -29,8 +30,8 @@ export function declareIssuer(
   const namespace = from((issuer) => issuer.namespace);
   const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
   const issuer = from((each) => each);
-  const knownAs = facts.stack === undefined ? undefined : findKey(secret.secretName, namespace, connection);
-  const key = new IssuerSecret(title, { ...secret, issuer, knownAs, ...facts }, { parent, connection, dependsOn });
+  const known = facts.stack === undefined ? {} : findPredecessor({ name, parent, connection }, shape, namespace);
+  const key = new IssuerSecret(title, { ...secret, issuer, ...known, ...facts }, { parent, connection, dependsOn });
   const declared: Dependency[] = [key];
   for (const [index, { metadata, ...outline }] of renderOwnedIssuer(shape, facts.stack).entries()) {
     const object = {
@@ -45,24 +46,6 @@ export function declareIssuer(
   }
   return declared;
 }
-
-/** An issuer has no ID that would show a new name of its component. Two Kubernetes clusters may have issuers of one name. */
-function findKey(
-  secretName: string,
-  namespace: pulumi.Input<string>,
-  connection: Place["connection"],
-): pulumi.Output<string | undefined> {
-  const found = pulumi.all([namespace, connection]).apply(([here, now]) =>
-    findInState("IssuerSecret", (outputs) => {
-      const isHere = (outputs.connection as typeof now)?.kubeSystem === now?.kubeSystem && outputs.namespace === here;
-      return isHere && outputs.secretName === secretName;
-    }),
-  );
-  return pulumi.unsecret(found);
-}
-
-/** Declares an earlier generation of an issuer, unless the program has it already. Returns its objects. */
-export type KeepIssuer = (former: IssuerSpec) => Dependency[];
 
 export function issuerKeeper(
   place: () => Place,

@@ -3,18 +3,22 @@ import { type IssuerSpec, issuerName, ownCertificates, type TlsSpec } from "../.
 import type { Dependency } from "../resources/kubernetes-resource";
 import type { State } from "../resources/own-state";
 import { fromWire } from "../state/wire";
-import type { KeepIssuer } from "./issuer";
+
+/** Declares an earlier generation of an issuer, unless the program has it already. Returns its objects. */
+export type KeepIssuer = (former: IssuerSpec) => Dependency[];
 
 interface Shared {
   /** The component's name. */
   name: string;
+  resource: pulumi.Resource;
+  issuer: Pick<IssuerSpec, "name" | "kind">;
   keep: KeepIssuer;
 }
 
 /** The `EtcdIssuer` components by run, because the Automation API runs several programs in one process. */
 const declared = new WeakMap<object, Shared[]>();
 
-function sharedIssuers(): Shared[] {
+export function sharedIssuers(): Shared[] {
   const run = pulumi.runtime.getStackResource() ?? declared;
   if (!declared.has(run)) declared.set(run, []);
   return declared.get(run)!;
@@ -34,7 +38,12 @@ export function keepSharedIssuers(state: State, tls: TlsSpec, namespace: string)
     if (type !== "pulumi-nodejs:dynamic/etcd:IssuerSecret") return [];
     const { issuer, stack } = fromWire(outputs) as { issuer: IssuerSpec; stack?: string };
     if (stack === undefined || !isUsed(issuer)) return [];
-    const component = sharedIssuers().find(({ name }) => urn.endsWith(`::${name}-${issuer.generation}`));
+    const namesakes = sharedIssuers().filter(
+      ({ issuer: { name, kind } }) => name === issuer.name && kind === issuer.kind,
+    );
+    // The same update may rename the component.
+    const renamed = namesakes.length === 1 ? namesakes[0] : undefined;
+    const component = sharedIssuers().find(({ name }) => urn.endsWith(`::${name}-${issuer.generation}`)) ?? renamed;
     return component?.keep(issuer) ?? [];
   });
 }

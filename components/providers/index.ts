@@ -16,4 +16,5 @@ export const {
   rollout,
   trustBundle,
 } = kubernetesProviders(portsFor);
+export type { FormerRoute } from "./issuer-secret";
 export type { ProviderRef } from "./route";

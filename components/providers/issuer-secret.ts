@@ -12,7 +12,15 @@ import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
 import { ifKnown } from "./base";
 import { type Clearance, checkRoute } from "./clearance";
+import type { Connection } from "./connection";
 import { type HeldSecret, secretMethods } from "./held-secret";
+import type { Route } from "./route";
+
+/** How the last generation of an issuer was reached. The state of earlier releases has only the connection. */
+export interface FormerRoute extends Pick<Clearance, "route"> {
+  secretName: string;
+  connection?: Connection | undefined;
+}
 
 interface IssuerInputs extends HeldSecret, Clearance {
   issuer: IssuerSpec;
@@ -24,6 +32,8 @@ interface IssuerInputs extends HeldSecret, Clearance {
   awaits?: boolean;
   /** The URN under which the state has this issuer's key. */
   knownAs?: string;
+  /** Present if the state has only other generations. `check` removes it from the inputs. */
+  former?: FormerRoute;
   /** Found by `check`: the objects that somebody has deleted. */
   drift?: string[];
 }
@@ -39,8 +49,11 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.secretName === undefined)
       throw new CodedError("ETCD_NAME_IN_USE", renamedText(knownAs, news.resourceUrn, `-${issuer.generation}`));
-    const key = (): Promise<unknown> => ports.kube.get("v1", "Secret", news.namespace, news.secretName);
-    const route = stack === undefined ? {} : await checkRoute(olds, { ...news, dryRun }, key);
+    const last: Partial<IssuerInputs> =
+      olds.secretName === undefined && ifKnown(news.former) ? { ...news.former } : olds;
+    const key = (): Promise<unknown> =>
+      ports.kube.get("v1", "Secret", news.namespace, last.secretName ?? news.secretName);
+    const route = stack === undefined ? {} : await checkRoute(last, { ...news, dryRun }, key);
     if (route.stop) return route;
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([
@@ -55,7 +68,8 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (problems.length > 0) throw new Refusal(problems);
     const objects = renderOwnedIssuer(issuer, stack);
     const [drift, existing] = await Promise.all([
-      isNew ? [] : deletedObjects(ports, objects),
+      // An update that has stopped here may not have created them yet.
+      isNew || olds.stop ? [] : deletedObjects(ports, objects),
       findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
     ]);
     // An update with a refresh creates them right after this check.
@@ -65,8 +79,14 @@ export const issuerSecret = secretMethods<IssuerInputs>({
 
   unforeseen: ({ existing }) => ({ existing }),
 
-  diff: (olds, { drift, stop, existing }) =>
-    drift !== undefined || olds.stop !== stop || !same(olds.existing, existing),
+  diff: (olds, { drift, stop, existing, route }) =>
+    isOutdated(olds.route, route) || drift !== undefined || olds.stop !== stop || !same(olds.existing, existing),
 
   delete: releaseIssuedSecret,
 });
+
+/** The next generation finds the route in the outputs, which Pulumi writes only in an update. New credentials do not matter. */
+function isOutdated(stored: Route | undefined, route: Route | undefined): boolean {
+  const essence = ({ provider, cluster, identifier }: Route): unknown[] => [provider?.urn, cluster, identifier];
+  return stored !== undefined && route !== undefined && !same(essence(stored), essence(route));
+}

@@ -9,7 +9,7 @@ import {
   withCode,
 } from "../../config";
 import { ownerText } from "../../manifests";
-import type { ProviderRef } from "../providers";
+import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
 import type { WalkedSpec } from "../state/walked-spec";
@@ -252,11 +252,13 @@ export class CertificateSecret extends EtcdDynamicResource {
   }
 }
 
+export type { FormerRoute };
 
 export interface IssuerSecretArgs extends CertificateSecretArgs {
   issuer: pulumi.Input<IssuerSpec>;
   via?: Promise<ProviderRef | undefined>;
   knownAs?: pulumi.Input<string | undefined>;
+  former?: pulumi.Input<FormerRoute | undefined>;
   path: string;
   stack?: string | undefined;
   awaits?: boolean | undefined;

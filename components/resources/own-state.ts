@@ -15,10 +15,14 @@ export type State = Record<string, { type: string; outputs: Fields }>;
  * state was lost.
  */
 export async function findInState(type: string, matches: (outputs: Fields) => boolean): Promise<string | undefined> {
-  const found = Object.entries(await readState().catch(warnOfRenames)).find(
-    ([, each]) => each.type === `pulumi-nodejs:dynamic/etcd:${type}` && matches(fromWire(each.outputs)),
-  );
-  return found?.[0];
+  return (await findAllInState<Fields>(type)).find(({ outputs }) => matches(outputs))?.urn;
+}
+
+/** The dynamic resources of a type. */
+export async function findAllInState<Outputs>(type: string): Promise<{ urn: string; outputs: Outputs }[]> {
+  return Object.entries(await readState().catch(warnOfRenames))
+    .filter(([, each]) => each.type === `pulumi-nodejs:dynamic/etcd:${type}`)
+    .map(([urn, { outputs }]) => ({ urn, outputs: fromWire(outputs) as Outputs }));
 }
 
 /** The Identity of this owner, which is an ID or the whole text of the annotation. */

@@ -1,0 +1,35 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ifPresent } from "./known";
+
+/** Pulumi's SDK has no public way to read the options of a resource that somebody else has declared. */
+interface Internals {
+  __aliases?: pulumi.Input<string>[];
+  __parentResource?: pulumi.Resource;
+}
+
+/** The URNs under which the state may have a resource: its own, its aliases, and those that it inherits. */
+export async function urnsOf(resource: pulumi.Resource): Promise<string[]> {
+  const { __aliases: aliases = [], __parentResource: parent } = resource as unknown as Internals;
+  const own = await resolved([resource.urn, ...aliases]);
+  if (!parent) return own;
+  const [present, ...former] = (await urnsOf(parent)).map((urn) => ({ urn, ...partsOf(urn) }));
+  const inherited = own.map(partsOf).flatMap(({ name, type }) =>
+    former.map((each) => {
+      // As Pulumi does, for a child that is named after its parent.
+      const renamed = name.startsWith(present!.name) ? each.name + name.slice(present!.name.length) : name;
+      return pulumi.createUrn(renamed, type, each.urn);
+    }),
+  );
+  return [...own, ...(await resolved(inherited))];
+}
+
+async function resolved(urns: pulumi.Input<string>[]): Promise<string[]> {
+  const all = await Promise.all(urns.map((urn) => ifPresent(pulumi.output(urn))));
+  // The SDK writes the stack as a parent into aliases, and the engine leaves it out.
+  return all.flatMap((urn) => urn?.replace("::pulumi:pulumi:Stack$", "::") ?? []);
+}
+
+function partsOf(urn: string): { type: string; name: string } {
+  const [, , types = "", ...names] = urn.split("::");
+  return { type: types.split("$").at(-1)!, name: names.join("::") };
+}

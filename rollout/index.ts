@@ -28,6 +28,7 @@ export {
   isGone,
   lastBackup,
   missingPrerequisites,
+  nearOutages,
   objectsOf,
   otherOwners,
   ownIssuerProblems,
@@ -99,7 +100,14 @@ export {
   verifyMembership,
   widenTrust,
 } from "./update";
-export { accountStepText, droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./users";
+export {
+  accountStepText,
+  droppedUsers,
+  planAccounts,
+  type SecretVersions,
+  settleAccounts,
+  stillUsedProblems,
+} from "./users";
 export {
   deployedVersion,
   notesWithoutLeader,

@@ -43,6 +43,7 @@ import { declareOnce } from "./declared";
 import { forcedIfContested } from "./forced";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
+import { failIfOutageIsNear } from "./near-outages";
 import { Protection } from "./protection";
 import { existingWorkload, onlyAfterWalk, withOwner, workloadArgs } from "./workload";
 
@@ -198,6 +199,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
     this.declareFollowers(place, cluster, membership);
+    failIfOutageIsNear(membership);
     return { cluster, namespace, services, bundle, rollout, workload, membership };
   }
 

@@ -1,11 +1,14 @@
 import {
+  type AccountChange,
   accountStepText,
+  Cluster,
   droppedUsers,
   expected,
   planAccounts,
   Refusal,
   type SecretVersions,
   settleAccounts,
+  stillUsedProblems,
 } from "../../rollout";
 import type { AwaitingInputs, Methods } from "./base";
 import { trustOf } from "./page";
@@ -30,10 +33,11 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_STEPS] };
     const plan = found.steps.map(accountStepText);
-    // The users of qualified names are added before the certificates change, so the plan of the members lists them.
-    const own = plan.filter((line) => !trustOf(news)?.steps.some(({ text }) => text === line));
-    if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
     const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
+    const problems = await stillUsedProblems(new Cluster(ports, news.spec), olds.spec, deleted, news.dryRun === true);
+    if (problems.length > 0) throw new Refusal(problems);
+    const own = found.steps.flatMap((step) => afterFirstHalf(step, news)).map(accountStepText);
+    if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
     if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
@@ -46,6 +50,14 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     secrets: await settleAccounts(ports, spec, { ...olds, dropped }),
   }),
 };
+
+/** The users of applications and of qualified names are added before the certificates change, so the plan of the members lists them. */
+function afterFirstHalf(step: AccountChange, news: AuthenticationInputs): AccountChange[] {
+  if (!trustOf(news)?.steps.some(({ text }) => text === accountStepText(step))) return [step];
+  // This resource does not know from which version of the Secret the user has got its password.
+  const hasPassword = step.kind === "add-user" && step.password !== undefined;
+  return hasPassword ? [{ kind: "set-password", user: step.user, password: step.password! }] : [];
+}
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {
   if (!(error instanceof Refusal)) return void expected(error, "no-answer");

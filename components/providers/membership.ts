@@ -16,6 +16,7 @@ import {
   lastBackup,
   leaveMigration,
   markVolumes,
+  nearOutages,
   Refusal,
   readBundle,
   readTerms,
@@ -24,6 +25,7 @@ import {
   trustOutputs,
   verifyMembership,
 } from "../../rollout";
+import type { NearOutages } from "../state/outputs";
 import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, type Methods, viewOf } from "./base";
@@ -54,14 +56,14 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       news.dryRun && reportBackup(ports, news.spec),
     ]);
     if (verifies) return { drift: [] };
-    if (news.dryRun) await reportHorizon(ports, news.spec);
+    const outages = await reportHorizon(ports, news);
     const cluster = new Cluster(ports, news.spec);
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
     return {
       ...(isKept && { caBundle: await readBundle(cluster) }),
-      drift: [...deleted, ...reasons, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
+      drift: [...deleted, ...reasons, ...outages, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
     };
   },
 
@@ -75,12 +77,13 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
     );
+    const outages = early(findOutages(ports, olds.spec, spec));
     const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(ports, surroundingsOf(spec))));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     const missing = await deleted;
     if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
-    const outputs = { drift: [], ...facts, ...(await dated) };
+    const outputs = { drift: [], ...facts, ...(await dated), ...(await outages) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;
@@ -156,10 +159,32 @@ async function findDrift(cluster: Cluster): Promise<string[]> {
   return reasons;
 }
 
-/** Reports until when members trust each other without an update; as a warning if an update is due. */
-async function reportHorizon(ports: ProviderPorts, spec: EtcdSpec): Promise<void> {
-  const terms = await readTerms(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
-  const note = horizonNote(terms ?? [], ports.clock.now());
+/**
+ * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
+ * that are near and that no update prevents. They count as drift, so that an update with nothing else to do gets to `findOutages`.
+ */
+async function reportHorizon(ports: ProviderPorts, { spec, dryRun }: MembershipInputs): Promise<string[]> {
+  const terms = (await readTerms(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
+  const outages = nearOutages(spec, terms, ports.clock.now());
+  if (!dryRun) return outages;
+  for (const line of outages) ports.report.warn(line);
+  const note = outages.length === 0 ? horizonNote(terms, ports.clock.now()) : undefined;
   if (note?.urgent) ports.report.warn(note.text);
   else if (note) ports.report.plan([note.text]);
+  return outages;
+}
+
+/** The program fails with this output. Whoever changes the config is at work on the cluster, and only gets a warning. */
+async function findOutages(
+  ports: ProviderPorts,
+  last: EtcdSpec | undefined,
+  spec: EtcdSpec,
+): Promise<{ outages?: NearOutages }> {
+  const terms = await new Cluster(ports, spec).retry("the dates of certificates", () =>
+    readTerms(new Cluster(viewOf(ports), spec)).catch(tolerate("forbidden", "invalid")),
+  );
+  const lines = nearOutages(spec, terms ?? [], ports.clock.now());
+  if (lines.length > 0 && same(last, spec)) return { outages: { at: ports.clock.machine(), lines } };
+  for (const line of lines) ports.report.warn(line);
+  return {};
 }

@@ -10,7 +10,7 @@ import {
 } from "../../config";
 import { ownerText } from "../../manifests";
 import type { FormerRoute, ProviderRef } from "../providers";
-import type { Condition, LastOperation, Member, WorkloadChange } from "../state/outputs";
+import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
 import type { WalkedSpec } from "../state/walked-spec";
 import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
@@ -220,11 +220,15 @@ export class Membership extends EtcdDynamicResource {
   declare readonly lastBackup: pulumi.Output<string | undefined>;
 
   constructor(name: string, args: MembershipArgs, opts: DynamicOptions) {
-    super("membership", "Membership", name, { ...args, ...VERIFIED, drift: undefined }, opts);
+    super("membership", "Membership", name, { ...args, ...VERIFIED, drift: undefined, outages: undefined }, opts);
   }
 
   get caBundle(): pulumi.Output<string | undefined> {
     return this.output("caBundle");
+  }
+
+  get outages(): pulumi.Output<NearOutages | undefined> {
+    return this.output("outages");
   }
 }
 

@@ -100,3 +100,10 @@ export interface WorkloadChange {
   deleted?: string | undefined;
   created?: string | undefined;
 }
+
+/** The outages that an update has left near. */
+export interface NearOutages {
+  /** When it found them, by the clock of its machine, in milliseconds since 1970. */
+  at: number;
+  lines: string[];
+}

@@ -2,7 +2,7 @@ import { certificateOf, heldSecretName } from "../../config";
 import { holdsServer } from "../../manifests";
 import type { KubeCluster, KubeObservation } from "../cluster";
 import { anchorsOf, certificatesBeyond, chainsTo } from "../x509";
-import { type Files, outdatedPods, readFiles, stampOf, stampText } from "./loaded";
+import { type Files, isStampOf, outdatedPods, readFiles, stampOf } from "./loaded";
 import {
   type Application,
   type ApplicationPod,
@@ -68,14 +68,15 @@ export async function findRestart(
   const files = await readFiles(cluster, application, stakes.settled);
   const outdated = getsNewFiles ? application.pods : outdatedPods(spec, application.pods, files, stakes.changesCa);
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
-  const isBegun = !getsNewFiles && stamp !== undefined && stampText(stamp) === stampText(files.stamp);
+  const isBegun = !getsNewFiles && isStampOf(stamp, files);
   const stuck = whyNotRolling(application) ?? notRolledOut(application);
   // With the strategy Recreate, or a single pod of a StatefulSet, no old pod is left while the new ones fail.
   const isAwaited = stakes.changesCa && isBegun && notRolledOut(application) !== undefined;
   if (outdated.length === 0 && !isAwaited) return undefined;
   const isAtRisk = endangered(outdated, stakes).length > 0;
-  // A pause is the time to restart such a workload by hand, and a later outage of an application must not stop scheduled updates.
-  const isVital = spec.tls?.pauseCAChange ? isAtRisk && !whyNotRolling(application) : isAtRisk || isAwaited;
+  // A pause cuts nobody off. It is the time to restart a workload by hand, or to bring it a fix that waits for this update.
+  const isLeftToPeople = whyNotRolling(application) !== undefined || (isBegun && stuck !== undefined);
+  const isVital = spec.tls?.pauseCAChange ? isAtRisk && !isLeftToPeople : isAtRisk || isAwaited;
   return { application, files, stuck, isBegun, isVital };
 }
 

@@ -1,7 +1,14 @@
-import { certificateOf, type LeafAlias } from "../../config";
+import { certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
 import type { KubeCluster } from "../cluster";
-import { isOlder, type LeafFile, readFiles, stampOf } from "./loaded";
-import { type ApplicationPod, declaredWorkloads, readApplications } from "./workloads";
+import { type Files, isOlder, type LeafFile, readFiles, stampOf } from "./loaded";
+import {
+  type Application,
+  type ApplicationPod,
+  declaredWorkloads,
+  notRolledOut,
+  readApplications,
+  whyNotRolling,
+} from "./workloads";
 
 /** Until when a declared workload can connect with the certificate that it has read. */
 export interface LoadedUntil {
@@ -10,6 +17,10 @@ export interface LoadedUntil {
   ends: number;
   /** Whether the Secret has a newer certificate already. */
   isOutdated: boolean;
+  /** Of the certificate in the Secret. */
+  commonName: string | undefined;
+  /** Why its controller does not replace the pods that have the older one. */
+  stuck: string | undefined;
 }
 
 /**
@@ -24,7 +35,8 @@ export async function readLoaded(
   const { spec } = cluster;
   const applications = await readApplications(cluster);
   const all = declaredWorkloads(spec).map(async ({ ref, alias }) => {
-    const { pods = [], leaves = [] } = applications.find((each) => each.ref === ref) ?? {};
+    const application = applications.find((each) => each.ref === ref);
+    const { pods = [], leaves = [] } = application ?? {};
     const used = leaves.length > 0 ? leaves : [certificateOf(spec.tls, alias)!];
     const files = await readFiles(cluster, { leaves: used }, bundle);
     return files.leaves.map((file): LoadedUntil => {
@@ -35,10 +47,20 @@ export async function readLoaded(
         return stamped > pod.createdAt ? stamped : earliestEnd(pod, file, periodOf(file.spec.alias));
       });
       const ends = Math.min(file.ends, ...older);
-      return { ref, alias: file.spec.alias, ends, isOutdated: older.length > 0 };
+      const isOutdated = older.length > 0;
+      const commonName = file.leaf.toLegacyObject().subject?.CN as string | undefined;
+      const stuck = application && isOutdated ? whyStuck(spec, application, files) : undefined;
+      return { ref, alias: file.spec.alias, ends, isOutdated, commonName, stuck };
     });
   });
   return (await Promise.all(all)).flat();
+}
+
+/** A rollout for other reasons does not count: the next update asks for its own. */
+function whyStuck(spec: EtcdSpec, application: Application, files: Files): string | undefined {
+  const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
+  const isBegun = stamp?.certificates === files.stamp.certificates;
+  return whyNotRolling(application) ?? (isBegun ? notRolledOut(application) : undefined);
 }
 
 /** The certificate that the pod has read is gone, so its expiry is counted back by whole periods of renewal. */

@@ -1,15 +1,19 @@
+export { caFileOf, lackingCas, withCas } from "./ca-file";
 export { findRestart, isActedOn, type Restart, readStakes, type Stakes } from "./due";
 export { readLoaded } from "./expiry";
 export { stampOf } from "./loaded";
-export { findObstacles } from "./problems";
+export { findObstacles, type Obstacle, PAUSE_KEY } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf, workloadOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
 export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {
   type Application,
+  createdAt,
   declaredWorkloads,
+  needsCaFile,
   readApplications,
   readPods,
   readsOurFiles,
   restartRights,
+  whyNotRolling,
 } from "./workloads";

@@ -3,10 +3,14 @@ import { certificateOf, type EtcdSpec, type LeafSpec } from "../../config";
 import type { KubeCluster } from "../cluster";
 import type { ManagedFields } from "../ports";
 import { anchorsOf, certificatesOf, endOf, firstEnding } from "../x509";
+import { caFileOf } from "./ca-file";
 import { type Application, type ApplicationPod, createdAt } from "./workloads";
 
 /** Begins an annotation of a pod template. One application may use several clusters, so their names follow. */
 const LOADED = "pulumi-etcd/loaded-";
+
+/** The time of an addition is taken before its write has reached the API server and the kubelets. */
+const WRITE_MS = 2000;
 
 /** The files that were in place when an update restarted a workload. Its pods have read these or newer ones. */
 export interface Stamp {
@@ -15,6 +19,8 @@ export interface Stamp {
   cas: string;
   /** When the first of them expires, RFC 3339. */
   expires: string;
+  /** For an application without the trust bundle: when an update had added CAs to the Secrets of its certificates. */
+  addedAt?: number | undefined;
 }
 
 /** What a pod reads if it starts now. */
@@ -33,25 +39,34 @@ export interface LeafFile {
   /** When the Secret was created, and when it got this content. */
   createdAt: number;
   writtenAt: number;
+  /** When an update has added CAs to its `ca.crt`. */
+  addedAt: number | undefined;
 }
 
 export function stampName({ name }: Pick<EtcdSpec, "name">): string {
   return `${LOADED}${name}`;
 }
 
-export function stampText({ certificates, cas, expires }: Stamp): string {
-  return `${certificates} ${cas} ${expires}`;
+export function stampText({ certificates, cas, expires, addedAt }: Stamp): string {
+  return [certificates, cas, expires, ...(addedAt === undefined ? [] : [addedAt])].join(" ");
+}
+
+/** Whether a workload was restarted for these files. CAs that have left its Secret since are no reason for another restart. */
+export function isStampOf(stamp: Stamp | undefined, files: Files): boolean {
+  const addedAt = files.stamp.addedAt ?? stamp?.addedAt;
+  return stamp !== undefined && stampText(stamp) === stampText({ ...files.stamp, addedAt });
 }
 
 export function stampOf(spec: Pick<EtcdSpec, "name">, annotations: Record<string, string> = {}): Stamp | undefined {
-  const [certificates, cas, expires] = annotations[stampName(spec)]?.split(" ") ?? [];
-  return certificates && cas && expires ? { certificates, cas, expires } : undefined;
+  const [certificates, cas, expires, added] = annotations[stampName(spec)]?.split(" ") ?? [];
+  if (!certificates || !cas || !expires) return undefined;
+  return { certificates, cas, expires, ...(added && { addedAt: Number(added) }) };
 }
 
 /** `trusted`: the CAs that stay, PEM. */
 export async function readFiles(
   cluster: KubeCluster,
-  application: Pick<Application, "leaves">,
+  application: Pick<Application, "leaves"> & { readsBundle?: boolean },
   trusted: string,
 ): Promise<Files> {
   const [server, ...found] = await Promise.all([
@@ -62,7 +77,9 @@ export async function readFiles(
   const certificates = leaves.map(({ leaf }) => leaf);
   const cas = anchorsOf(server?.certificate ?? "", trusted);
   const expires = new Date(Math.min(Math.max(0, ...cas.map(endOf)), ...leaves.map(({ ends }) => ends))).toISOString();
-  return { leaves, cas, stamp: { certificates: hashOf(certificates), cas: hashOf(cas), expires } };
+  const additions = application.readsBundle ? [] : leaves.flatMap(({ addedAt }) => addedAt ?? []);
+  const addedAt = additions.length > 0 ? Math.max(...additions) : undefined;
+  return { leaves, cas, stamp: { certificates: hashOf(certificates), cas: hashOf(cas), expires, addedAt } };
 }
 
 async function readLeafFile(cluster: KubeCluster, spec: LeafSpec, trusted: string): Promise<LeafFile[]> {
@@ -75,7 +92,7 @@ async function readLeafFile(cluster: KubeCluster, spec: LeafSpec, trusted: strin
   const writes = managedFields.flatMap(({ fieldsV1, time }) => (fieldsV1["f:data"]?.["f:tls.crt"] && time) || []);
   const writtenAt = Math.max(...[leaf.validFrom, ...writes].map((time) => Date.parse(time)));
   const ends = endOf(firstEnding(material!.certificate, trusted, cluster.ports.clock.now()));
-  return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt }];
+  return [{ spec, leaf, ends, createdAt: createdAt(secret), writtenAt, addedAt: caFileOf(secret).addedAt }];
 }
 
 function hashOf(certificates: X509Certificate[]): string {
@@ -97,6 +114,10 @@ export function outdatedPods(
     // Its workload has not finished moving to the Secret of another source.
     if (changesCa && files.leaves.some((file) => !pod.secrets.includes(file.spec.secretName))) return true;
     const stamp = stampOf(spec, pod.annotations);
+    const { addedAt } = files.stamp;
+    // It may have started between a renewal and the update that brought the old CA back.
+    if (changesCa && addedAt !== undefined && stamp?.addedAt !== addedAt && pod.createdAt <= addedAt + WRITE_MS)
+      return true;
     const startedAt = Math.min(...pod.starts);
     const lacksCa = changesCa || files.cas.every(({ validFrom }) => startedAt < Date.parse(validFrom));
     if (stamp?.cas !== files.stamp.cas && lacksCa) return true;

@@ -26,7 +26,11 @@ export interface Obstacle {
   problem: CodedProblem;
   /** Whether completing a change of the CA would cut the application off. */
   cutsOff: boolean;
+  /** Whether the update would do so in any case, even with a pause. */
+  isCertain?: boolean;
 }
+
+export const PAUSE_KEY = "etcd:tls.pauseCAChange";
 
 export async function findObstacles(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<Obstacle[]> {
   const { spec } = cluster;
@@ -71,7 +75,7 @@ function obstacleOf(application: Application, spec: EtcdSpec, previous: EtcdSpec
   const former = secrets.includes(secretName) ? undefined : names.find((name) => secrets.includes(name ?? ""));
   if (former) {
     const rule = `uses Secret ${former}, but its certificate belongs in Secret ${secretName} now, so a restart does not help`;
-    const fix = "Let it mount the new Secret. If the CA changes, do so while etcd:tls.pauseCAChange is true";
+    const fix = `Let it mount the new Secret. If the CA changes, set ${PAUSE_KEY} to true for that, and remove the key afterwards`;
     return { rule, fix, cutsOff: true };
   }
   const bundle = `ConfigMap ${trustBundleName(spec)}`;
@@ -79,15 +83,16 @@ function obstacleOf(application: Application, spec: EtcdSpec, previous: EtcdSpec
     // It cannot have them before they exist, and need not while plaintext works.
     if (before === undefined || spec.tls!.client.alsoPlaintext) return undefined;
     const rule = `uses neither Secret ${secretName} nor ${bundle}, so no update restarts it`;
-    return { rule, fix: "Mount both, or correct the name" };
+    return { rule, fix: "Mount that Secret, or correct the name" };
   }
   const fixed = whyNotRolling(application);
   if (fixed) {
-    const fix = "Change that, or remove the entry and restart its pods yourself while etcd:tls.pauseCAChange is true";
+    // A refusal also stops the change of a workload that the same program declares.
+    const fix = `Change that. If this stops an update, set ${PAUSE_KEY} to true meanwhile. To restart its pods yourself, do so during that pause, and take the workload out of \`restart\` when you remove the key`;
     return { rule: `cannot be restarted, because ${fixed}`, fix, cutsOff: true };
   }
-  if (application.readsBundle) return undefined;
-  const rule = `does not use ${bundle}, and the ca.crt of its Secret lacks the members' CA while the CA changes`;
-  const fix = "Let it read its CAs from that ConfigMap, or give it the new CA while etcd:tls.pauseCAChange is true";
+  if (application.readsBundle || application.getsCaFile) return undefined;
+  const rule = `uses neither ${bundle} nor ca.crt of its Secret, so a restart brings it no new CA`;
+  const fix = `Let it read its CAs from one of them before the CA changes, or give it the new CA while ${PAUSE_KEY} is true`;
   return { rule, fix, cutsOff: !previous?.tls?.pauseCAChange };
 }

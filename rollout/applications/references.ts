@@ -29,6 +29,32 @@ export function referencesOf({ volumes = [], containers = [], initContainers = [
   };
 }
 
+/** Whether a container gets this key of a Secret, as a file or as a variable. */
+export function readsKey(
+  { volumes = [], containers = [], initContainers = [] }: PodSpec,
+  secret: string,
+  key: string,
+): boolean {
+  const all = [...containers, ...initContainers];
+  const isMounted = (volume: string, items: core.v1.KeyToPath[] | undefined): boolean => {
+    const path = items?.length ? items.find((item) => item.key === key)?.path : key;
+    if (path === undefined) return false;
+    const mounts = all.flatMap(({ volumeMounts }) => volumeMounts ?? []).filter(({ name }) => name === volume);
+    return mounts.length === 0 || mounts.some(({ subPath }) => !subPath || `${path}/`.startsWith(`${subPath}/`));
+  };
+  const asFile = volumes.some(
+    ({ name, secret: whole, projected }) =>
+      (whole?.secretName === secret && isMounted(name, whole.items)) ||
+      projected?.sources?.some((part) => part.secret?.name === secret && isMounted(name, part.secret.items)),
+  );
+  const asVariable = all.some(
+    ({ env = [], envFrom = [] }) =>
+      envFrom.some(({ secretRef }) => secretRef?.name === secret) ||
+      env.some(({ valueFrom }) => valueFrom?.secretKeyRef?.name === secret && valueFrom.secretKeyRef.key === key),
+  );
+  return asFile || asVariable;
+}
+
 /** What has created a pod, such as `deployment/storefront`, or else `pod/<name>`. It needs no right to read the owners. */
 export function workloadOf({ metadata }: KubeObject): string {
   const { ownerReferences = [] } = metadata as { ownerReferences?: Owner[] };

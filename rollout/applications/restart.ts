@@ -2,8 +2,10 @@ import { leafPath } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, overdue, type PlanStep } from "../cluster";
 import { endangered, type Restart, type Stakes } from "./due";
+import { Evictions, statefulAdvice } from "./evictions";
 import { outdatedPods, stampName, stampText } from "./loaded";
-import { type Application, type ApplicationPod, type Declared, notRolledOut, readApplications } from "./workloads";
+import { PAUSE_KEY } from "./problems";
+import { type Declared, notRolledOut, readApplications } from "./workloads";
 
 export function restartStep({ application }: { application: Declared }): PlanStep {
   return {
@@ -22,11 +24,12 @@ export async function restartApplication(cluster: KubeCluster, restart: Restart,
   try {
     // Each pod that is replaced begins a new deadline, so that the size of a workload does not matter.
     let left: number | undefined = application.pods.length;
-    while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left);
+    const evictions = new Evictions(cluster);
+    while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left, evictions);
   } catch (error) {
     const { message } = overdue(error);
     if (!(await canGoOn(cluster, restart, stakes)))
-      throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(restart)}`);
+      throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${wayOn(cluster, restart)}`);
     cluster.ports.report.warn?.(`${message}. Its last rollout had not finished either, so the update goes on`);
   }
 }
@@ -59,6 +62,7 @@ function awaitProgress(
   restart: Restart,
   stakes: Stakes,
   before: number,
+  evictions: Evictions,
 ): Promise<number | undefined> {
   const look = async (): Promise<{ done: number | undefined } | string> => {
     const [application] = await readApplications(cluster, [restart.application]);
@@ -66,7 +70,7 @@ function awaitProgress(
     const outdated = outdatedPods(cluster.spec, application.pods, restart.files, stakes.changesCa);
     const { metadata, status } = application.object;
     if (status?.observedGeneration !== metadata.generation) return "its controller has not seen the change yet";
-    await evictBlocking(cluster, application, outdated);
+    await evictions.unblock(application, outdated);
     const [awaited] = outdated;
     const reason = notRolledOut(application);
     if (!awaited && !reason) return { done: undefined };
@@ -83,19 +87,18 @@ function awaitProgress(
   );
 }
 
-/** A StatefulSet replaces no pod while one is not ready, not even that one. */
-async function evictBlocking(
-  { ports, spec }: KubeCluster,
-  { object }: Application,
-  outdated: ApplicationPod[],
-): Promise<void> {
-  if (object.kind !== "StatefulSet") return;
-  for (const { name, uid } of outdated.filter(({ ready }) => !ready)) await ports.kube.evict(spec.namespace, name, uid);
-}
-
-function wayOn({ application: { alias }, isVital }: Restart): string {
+function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string {
+  const lists = (spec.tls?.applications ?? []).filter(({ restart }) => restart?.includes(application.ref));
+  const paths = lists.map(({ alias }) => `etcd:${leafPath(alias)}.restart`).join(" and ");
   const state = isVital
     ? "The members still trust the old and the new CA"
     : "Its old certificate works until it expires";
-  return `${state}. Fix the application and run the update again, or revert the change. To go on without the application, remove it from etcd:${leafPath(alias)}.restart`;
+  // Outside of a pause, every update waits for the application, and Pulumi changes a workload only after the cluster that it uses.
+  const fix =
+    isVital && !spec.tls?.pauseCAChange
+      ? `Repair the application, then repeat the update. If the fix is in this program, the workload gets it only after the cluster's update: set ${PAUSE_KEY} to true with the fix, update, and then remove the key and update again. A revert of the change goes back to the old CA`
+      : "Repair the application, then repeat the update";
+  return [state, fix, ...statefulAdvice(application), `To go on without the application, remove it from ${paths}`].join(
+    ". ",
+  );
 }

@@ -1,9 +1,9 @@
-import type { core } from "@pulumi/kubernetes/types/output";
+import type { apps, core } from "@pulumi/kubernetes/types/output";
 import { type EtcdSpec, type LeafAlias, type LeafSpec, roleOf, trustBundleName } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import type { Right } from "../ports";
-import { isFinished, type PodSpec, referencesOf, workloadOf } from "./references";
+import { isFinished, type PodSpec, readsKey, referencesOf, workloadOf } from "./references";
 
 const KINDS: Record<string, string> = { deployment: "Deployment", statefulset: "StatefulSet", daemonset: "DaemonSet" };
 
@@ -24,7 +24,10 @@ export interface Application extends Declared {
   secrets: string[];
   /** The client certificates of the spec among these. */
   leaves: LeafSpec[];
+  configMaps: string[];
   readsBundle: boolean;
+  /** Whether its containers get `ca.crt` from the Secret of such a certificate. */
+  getsCaFile: boolean;
 }
 
 export interface Workload extends KubeObject {
@@ -35,7 +38,7 @@ export interface Workload extends KubeObject {
     updateStrategy?: { type?: string; rollingUpdate?: { partition?: number } };
     template: { metadata?: { annotations?: Record<string, string> }; spec: PodSpec };
   };
-  status?: Record<string, number | undefined>;
+  status?: Partial<apps.v1.StatefulSetStatus & apps.v1.DaemonSetStatus>;
 }
 
 /** Times are milliseconds since 1970, rounded down to seconds. */
@@ -48,6 +51,9 @@ export interface ApplicationPod {
   /** When each of its running containers started. */
   starts: number[];
   ready: boolean;
+  isTerminating: boolean;
+  /** Of a StatefulSet's template. */
+  revision: string | undefined;
   /** Why a container waits, or the pod has no node. */
   trouble: string | undefined;
 }
@@ -82,13 +88,16 @@ export async function readApplications(
     const object = objects[index] as Workload | undefined;
     if (!object) return [];
     const { secrets, configMaps } = referencesOf(object.spec.template.spec);
+    const leaves = certificates.filter((leaf) => roleOf(leaf.alias) === "client" && secrets.includes(leaf.secretName));
     return {
       ref,
       alias,
       object,
       pods: pods.filter((pod) => workloadOf(pod) === ref).map(applicationPod),
       secrets,
-      leaves: certificates.filter((leaf) => roleOf(leaf.alias) === "client" && secrets.includes(leaf.secretName)),
+      leaves,
+      configMaps,
+      getsCaFile: leaves.some(({ secretName }) => readsKey(object.spec.template.spec, secretName, "ca.crt")),
       readsBundle: configMaps.includes(trustBundleName(spec)),
     };
   });
@@ -101,6 +110,11 @@ export async function readPods({ ports, spec }: KubeCluster): Promise<KubeObject
 
 export function readsOurFiles({ leaves, readsBundle }: Application): boolean {
   return leaves.length > 0 || readsBundle;
+}
+
+/** Whether it has the members' CA from the Secret of its certificate, as far as its pods show. */
+export function needsCaFile({ getsCaFile, readsBundle }: Application): boolean {
+  return getsCaFile && !readsBundle;
 }
 
 export function createdAt({ metadata }: KubeObject): number {
@@ -123,6 +137,8 @@ function applicationPod(pod: KubeObject): ApplicationPod {
     createdAt: createdAt(pod),
     starts: states.flatMap((state) => (state?.running ? [Date.parse(state.running.startedAt)] : [])),
     ready: condition("Ready")?.status === "True",
+    isTerminating: "deletionTimestamp" in pod.metadata,
+    revision: pod.metadata.labels?.["controller-revision-hash"],
     trouble: [reason, message].filter(Boolean).join(": ") || condition("PodScheduled")?.message,
   };
 }

@@ -8,7 +8,7 @@ export {
   issueDeadlineMs,
   purposesIn,
 } from "./issued";
-export { differs, writeOwnLeaf } from "./leaf-secret";
+export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
 export { goDurationSeconds, lifetimeFault } from "./lifetime";
 export {
   canUsePlaceholders,

@@ -1,7 +1,9 @@
-import { samePem } from "../../config";
+import { heldSecretName, samePem } from "../../config";
+import { caFileOf, lackingCas, withCas } from "../applications";
 import { FatalError, type NamedCluster, platformOf, readBundle } from "../cluster";
 import type { KubePorts, LeafSecret } from "../ports";
 import { chainFault } from "../x509";
+import { isForClient } from "./release";
 
 /**
  * Writes a leaf of the cluster's own CA. Throws `FatalError` if the members do not trust that CA yet, as after `pulumi
@@ -20,14 +22,32 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
       `Secret ${cluster.spec.namespace}/${leaf.secretName} was not written: ${why}`,
     );
   }
-  await platformOf(cluster.ports).certificates.writeLeaf(cluster.spec, leaf);
+  await platformOf(cluster.ports).certificates.writeLeaf(cluster.spec, await withServedCa(cluster, leaf, bundle));
 }
 
-/** Whether the Secret is missing or has other content. */
+/** While members keep their old server certificate, a client gets that CA in the same write as its new certificate. */
+export async function withServedCa(
+  { ports, spec }: NamedCluster<KubePorts>,
+  leaf: LeafSecret,
+  bundle: string,
+): Promise<LeafSecret> {
+  if (!isForClient(spec, leaf.madeFor)) return leaf;
+  const held = await ports.kube.secretMaterial(spec.namespace, heldSecretName(spec));
+  if (!held) return leaf;
+  const own = leaf.material.ca ?? "";
+  const { pem, annotations } = withCas(own, lackingCas(own, [held.certificate], bundle), ports.clock.now());
+  return { ...leaf, material: { ...leaf.material, ca: pem }, annotations };
+}
+
+/** Whether the Secret is missing or has other content, apart from the CAs that an update has added. */
 export async function differs({ ports, spec }: NamedCluster<KubePorts>, { secretName, material }: LeafSecret) {
   // Not `secretMaterial`, which would hide what else ca.crt contains.
   const live = await ports.kube.get("v1", "Secret", spec.namespace, secretName);
   const data = (live?.data ?? {}) as Record<string, string>;
   const has = (name: string, pem = ""): boolean => samePem(Buffer.from(data[name] ?? "", "base64").toString(), pem);
-  return !(has("tls.crt", material.certificate) && has("tls.key", material.key) && has("ca.crt", material.ca));
+  return !(
+    has("tls.crt", material.certificate) &&
+    has("tls.key", material.key) &&
+    samePem(caFileOf(live).own, material.ca ?? "")
+  );
 }

@@ -19,15 +19,18 @@ export interface CaTerm {
 /** A leaf that members or clients show, and its future without an update. Times are milliseconds since 1970. */
 export interface LeafTerm {
   alias: LeafAlias;
+  begins?: number;
   ends: number;
+  /** Of a copy of `tls.secrets`: whether nobody has renewed it since the copy was made. */
+  isFirst?: boolean;
   /** When the first CA certificate of its chain expires; absent if the leaf chains to no CA of the trust bundle. */
   caEnds?: number;
   /** That certificate, if it comes with the leaf and is not in the trust bundle. `fix`: how it gets replaced. */
   intermediate?: { subject: string; fix: string };
   /** cert-manager's next renewal, and the time between two renewals; absent if only an update renews the leaf. */
   renewal?: { at: number; everyMs: number; by: CaTerm };
-  /** If it is the copy in the memory of a workload. `from`: when a restart will bring a newer one, if not now. */
-  loaded?: { by: string; from: number | undefined };
+  /** If it is the copy in the memory of a workload. `from`: when a restart will bring a newer one, if not now. `stuck`: why no update can restart it. */
+  loaded?: { by: string; from: number | undefined; stuck?: string };
   /** Whether it is the server certificate of the old CA, during a pause. */
   isHeld?: boolean;
 }
@@ -73,7 +76,7 @@ export const WARN_MS = 14 * DAY_MS;
 const FAR_MS = 180 * DAY_MS;
 
 /** Nobody can be expected to run an update within a shorter time. */
-const TOO_SHORT_MS = DAY_MS;
+export const TOO_SHORT_MS = DAY_MS;
 
 /**
  * The note of a preview. `urgent`: an update is needed within two weeks. For short-lived leaves, it is a third of the
@@ -151,6 +154,6 @@ function caLine({ label, trusted, renewal }: CaTerm): string {
 }
 
 /** Minutes are precise enough, because kubelets update Secrets with some delay. */
-function moment(time: number): string {
+export function moment(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16)}Z`;
 }

@@ -13,6 +13,7 @@ export {
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { horizonNote, WARN_MS } from "./horizon";
 export { withMissingPods } from "./missing-pods";
+export { nearOutages } from "./near-outages";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {
   type Claim,

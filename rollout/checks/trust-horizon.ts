@@ -9,7 +9,7 @@ import {
   ownCertificates,
 } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
-import { readLoaded } from "../applications";
+import { createdAt, readLoaded } from "../applications";
 import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
 import { expected, Failure, type KubePorts } from "../ports";
@@ -68,10 +68,10 @@ export async function readTerms(cluster: KubeCluster): Promise<LeafTerm[]> {
   const terms = found.filter((term) => term !== undefined);
   const renewal = (alias: LeafAlias): LeafTerm["renewal"] => terms.find((term) => term.alias === alias)?.renewal;
   const loaded = (await readLoaded(cluster, bundle, (alias) => renewal(alias)?.everyMs)).map(
-    ({ ref, alias, ends, isOutdated }): LeafTerm => ({
+    ({ ref, alias, ends, isOutdated, stuck }): LeafTerm => ({
       alias,
       ends,
-      loaded: { by: ref, from: isOutdated ? undefined : renewal(alias)?.at },
+      loaded: { by: ref, from: isOutdated ? undefined : renewal(alias)?.at, ...(stuck && { stuck }) },
     }),
   );
   return [...terms, ...loaded];
@@ -98,7 +98,9 @@ async function readLeaf(
   const renewal = issuerRef && (await renewalOf(cluster, certificateName(spec, alias), Date.parse(leaf.validFrom)));
   return {
     alias,
+    begins: Date.parse(leaf.validFrom),
     ends: Date.parse(leaf.validTo),
+    ...(spec.tls?.secrets && { isFirst: await isFirstContent(cluster, secretName, Date.parse(leaf.validFrom)) }),
     ...(secretName === heldSecretName(spec) && { isHeld: true }),
     ...(ca && { caEnds: endOf(ca) }),
     ...(ca &&
@@ -107,6 +109,11 @@ async function readLeaf(
       }),
     ...(signer && renewal && { renewal: { ...renewal, by: await signer } }),
   };
+}
+
+async function isFirstContent(cluster: KubeCluster, secretName: string, issuedAt: number): Promise<boolean> {
+  const secret = await cluster.get("v1", "Secret", secretName);
+  return secret !== undefined && issuedAt <= createdAt(secret);
 }
 
 function renewalAdvice(spec: EtcdSpec, secretName: string): string {

@@ -68,7 +68,7 @@ function leavesIn({ spec }: KubeObject): [string, Alias][] {
 
 function renderedLeaf(
   cluster: Named,
-  { secretName, madeFor, material }: LeafSecret,
+  { secretName, madeFor, material, annotations }: LeafSecret,
   component: "certificate" | "seed",
 ): KubeObject {
   const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -79,7 +79,7 @@ function renderedLeaf(
       name: secretName,
       namespace: cluster.namespace,
       labels: labels(cluster, component),
-      annotations: { [MADE_FOR]: madeFor, ...(component === "seed" && NOT_ISSUED) },
+      annotations: { ...annotations, [MADE_FOR]: madeFor, ...(component === "seed" && NOT_ISSUED) },
     },
     type: "kubernetes.io/tls",
     data: {

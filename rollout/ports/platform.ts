@@ -95,6 +95,7 @@ export interface LeafSecret {
   /** Name of the certificate that the Secret is for, from `certificateName`. */
   madeFor: string;
   material: SecretMaterial;
+  annotations?: Record<string, string>;
 }
 
 /** The leaves and the trust bundle that members read. */

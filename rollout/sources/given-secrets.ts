@@ -9,7 +9,7 @@ import {
   memberHost,
 } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
-import { checkMaterial, purposesIn } from "../certificates";
+import { checkMaterial, purposesIn, withServedCa } from "../certificates";
 import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { LeafSecret, SecretMaterial } from "../ports";
 import { certificatesOf, chainFault, type Purpose, purposesOf, unadmitted, unservableKey } from "../x509";
@@ -197,6 +197,6 @@ export async function copyGiven(cluster: KubeCluster, alias: Alias): Promise<Lea
       `Secret ${spec.namespace}/${spec.tls?.secrets?.[alias]} was not copied: ${wrong}. If somebody changed it a moment ago, run the update again`,
     );
   }
-  await cluster.platform.certificates.writeLeaf(cluster.spec, leaf);
+  await cluster.platform.certificates.writeLeaf(cluster.spec, await withServedCa(cluster, leaf, bundle));
   return leaf;
 }

@@ -13,10 +13,13 @@ import {
   type Stakes,
   stampOf,
 } from "../applications";
-import { refuse } from "../cluster";
+import { type PlanStep, refuse } from "../cluster";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";
+import { accountStep, changeAccount, newPasswords } from "../users";
 import { beyond, type Trust } from "../x509";
+import { lackingSecrets, mendCaFiles } from "./ca-files";
+import { caReaders, judgeCaReaders } from "./ca-readers";
 import { holdServer, replacesServerCa } from "./held-server";
 import { syncLeaves } from "./leaves";
 import { ISSUED_STEP } from "./steps";
@@ -31,14 +34,18 @@ export const checkApplications: KubeAction<Trust | undefined> = {
 
   async plan(planning, settled) {
     const { cluster, previous } = planning;
-    const obstacles = await findObstacles(cluster, previous);
-    if (obstacles.length === 0) return {};
+    const found = await findObstacles(cluster, previous);
+    if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
     const changes = settled
       ? await replacesServerCa(planning, settled)
       : classify(previous, cluster.spec).issuerChanged;
-    if (changes && !cluster.spec.tls?.pauseCAChange)
-      refuse(obstacles.filter(({ cutsOff }) => cutsOff).map(({ problem }) => problem));
-    return { warnings: obstacles.map(({ problem }) => describeProblem(problem)) };
+    const readers = await judgeCaReaders(planning, changes ? { settled } : undefined);
+    const obstacles = [...found, ...readers.obstacles];
+    const completes = changes && !cluster.spec.tls?.pauseCAChange;
+    refuse(
+      obstacles.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
+    );
+    return { warnings: [...obstacles.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
   },
 };
 
@@ -49,7 +56,12 @@ export const restartApplications: KubeAction<Trust | undefined> = {
 
   async plan(planning, settled) {
     const restarts = await foreseeRestarts(planning, settled);
-    const steps = restarts.filter(isActedOn).map(restartStep);
+    const steps: PlanStep[] = [];
+    for (const restart of restarts.filter(isActedOn)) {
+      const passwords = await newPasswords((await planning.live()).observation, restart.application);
+      const sets = passwords.map(accountStep).filter(({ text }) => !steps.some((step) => step.text === text));
+      steps.push(...sets, restartStep(restart));
+    }
     const warnings = restarts.flatMap(({ application: { ref }, stuck }) =>
       stuck ? [`${ref} needs a restart to read its new certificates, but ${stuck}`] : [],
     );
@@ -78,6 +90,10 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     });
     // One after the other: certificates that break one application must not reach them all.
     for (const restart of due) {
+      for (const change of await newPasswords(observation, restart.application)) {
+        await changeAccount(observation, change);
+        journal.note(accountStep(change), "", "CertificateSynced");
+      }
       await restartApplication(cluster, restart, stakes);
       journal.note(restartStep(restart), "", "CertificateSynced");
       running.forget();
@@ -98,12 +114,15 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
   const changesCa = found.changesCa || planning.did(holdServer);
   const stakes: Stakes = { ...found, changesCa, drops: beyond(bundle, settled ?? bundle).length > 0 };
   const getsNewCa = isReissued && (planning.did(holdServer) || classify(planning.previous, cluster.spec).issuerChanged);
+  const mended = planning.partsOf(mendCaFiles).some(({ steps }) => steps?.length) ? await lackingSecrets(planning) : [];
   const restarts = applications.map(async (application) => {
     const writes = await Promise.all(application.leaves.map(writeOf));
     // Without a stamp, any write to the Secret counts as a new certificate.
     const seemsNew =
       writes.includes("metadata") && application.pods.some((pod) => !stampOf(cluster.spec, pod.annotations));
-    const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && getsNewCa);
+    const isMended =
+      !application.readsBundle && application.leaves.some(({ secretName }) => mended.includes(secretName));
+    const getsNewFiles = writes.includes("certificate") || seemsNew || (changesCa && (getsNewCa || isMended));
     return findRestart(cluster, application, stakes, getsNewFiles);
   });
   return (await Promise.all(restarts)).filter((each) => each !== undefined);

@@ -1,5 +1,6 @@
 export { checkApplications, restartApplications } from "./applications";
 export { learnCas, restoreBundle, setBundle } from "./bundle";
+export { mendCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreHeld } from "./deleted-held";
 export { dropHeldStep, holdServer, isHeld, releaseServer, replacesServerCa, staysHeld } from "./held-server";
 export { dropSecrets, mustServe, serveLeaves, sweepProbes, syncLeaves } from "./leaves";

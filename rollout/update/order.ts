@@ -7,7 +7,7 @@ import { join } from "../operations/join";
 import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
-import { addQualifiedUsers } from "../operations/qualify";
+import { addUsersFirst } from "../operations/qualify";
 import { replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { restore } from "../operations/restore";
@@ -20,6 +20,7 @@ import {
   keptTrust,
   learnCas,
   makeLeavesUsable,
+  mendCaFiles,
   mendTrust,
   mentionOldCa,
   mustServe,
@@ -34,10 +35,12 @@ import {
   setBundle,
   staysHeld,
   sweepProbes,
+  syncCaFiles,
   syncLeaves,
   walkOntoBundle,
   walkOntoSecrets,
   walkToSpec,
+  withCaFiles,
   withUnknown,
 } from "../tls";
 import { beyond, mergeTrust, type Trust } from "../x509";
@@ -101,7 +104,8 @@ export async function widen(update: Update): Promise<Trust | undefined> {
     await update.do(restoreHeld);
     await update.do(repairTrust, found.repair);
   }
-  await update.do(addQualifiedUsers);
+  await update.do(mendCaFiles);
+  await update.do(addUsersFirst);
   if (settled && bundle) await walkOntoBundle(update, bundle, settled);
   return settled;
 }
@@ -112,7 +116,7 @@ export async function widen(update: Update): Promise<Trust | undefined> {
  */
 export async function settle(update: Update, settled: Trust | undefined, renewed = false): Promise<void> {
   await update.do(sweepProbes);
-  const isNew = (await update.do(syncLeaves, settled)) || renewed;
+  const isNew = (await withCaFiles(update, () => update.do(syncLeaves, settled))) || renewed;
   if (!(await hasWorkload(update, settled)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return;
   await update.do(shareWorkload);
   await update.do(restoreHeld);
@@ -145,10 +149,14 @@ async function handOver(update: Update, settled: Trust | undefined, hasNewLeaves
   const releases = !pauses && isHeld((await update.look()).observation);
   const isRenewed = pauses && (await update.do(renewHeld));
   if (!releases && (hasNewLeaves || isRenewed)) await update.do(serveLeaves);
+  await update.do(syncCaFiles);
   await update.do(restartApplications, settled);
+  // cert-manager may have renewed a certificate while its application restarted.
+  if (pauses && (await update.do(syncCaFiles))) await update.do(restartApplications, settled);
   if (!releases) return;
   await update.do(releaseServer);
   await update.do(serveLeaves);
+  await update.do(syncCaFiles);
 }
 
 /** Before both halves on hosts: there is one member on each host, with the right data. `prepare`: gives hosts their files. */

@@ -94,16 +94,25 @@ export async function wantedAccounts(
   const secrets: SecretVersions = {};
   const accounts: Account[] = [];
   for (const user of users) {
-    const { name, permissions } = user;
-    const { password, version } = (await readSecret(ports, namespace, user)) ?? {};
-    if (version !== undefined) secrets[name] = version;
-    accounts.push({ name, password, isNew: version !== last.secrets?.[name], permissions: permissions.map(rangeOf) });
+    const { version, ...account } = await readAccount(ports, namespace, user);
+    if (version !== undefined) secrets[user.name] = version;
+    accounts.push({ ...account, isNew: version !== last.secrets?.[user.name] });
   }
   const gone = last.dropped ?? droppedUsers(last.spec?.auth, auth);
   // A full name outlives `tls.qualifiedNamesOnly`, as its certificates do, but not its user.
   const full = gone.map((name) => qualifiedName(spec, name)).filter((each) => !users.some(({ name }) => name === each));
   const [dropped, qualified] = [[...new Set([...full, ...gone])], qualifiedUsers(spec)];
   return { wanted: { enabled, root: { password: root.password }, accounts, dropped, qualified }, secrets };
+}
+
+/** With the version of its Secret, if it has one. */
+export async function readAccount(
+  ports: KubePorts,
+  namespace: string,
+  user: UserSpec,
+): Promise<Omit<Account, "isNew"> & { version: string | undefined }> {
+  const { password, version } = (await readSecret(ports, namespace, user)) ?? {};
+  return { name: user.name, password, permissions: user.permissions.map(rangeOf), version };
 }
 
 /** Users that were taken out of the list. Without a list, the config says nothing about any user. */

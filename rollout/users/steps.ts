@@ -68,7 +68,7 @@ export function administratorSteps(live: Accounts, { name, password }: EtcdUser)
   return [...rootSteps(live, {}), ...userSteps(live, { name, password, isNew: true }, ROOT)];
 }
 
-function stepsFor(live: Accounts, account: Account): AccountChange[] {
+export function stepsFor(live: Accounts, account: Account): AccountChange[] {
   const { name: role, permissions } = account;
   const has = live.roles[role] ?? [];
   const surplus = has.filter((each) => !permissions.some((wanted) => sameRange(wanted, each)));

@@ -50,6 +50,17 @@ describe.each(SHAPES)("an application that does not become ready (%s)", (shape) 
     expect(story.restarts).toEqual({ members: 6, applications: [1] });
   });
 
+  test("lets a pause end the update, so that a fix in the same program reaches it", async () => {
+    const story = await stopped();
+    await expect(story.once(story.spec("to"))).rejects.toThrow("set etcd:tls.pauseCAChange to true with the fix");
+    const { warnings } = await story.step(story.spec("to", { pauseCAChange: true }));
+    expect(warnings.join()).toContain("is not ready");
+    story.world.clients.applications[0]!.mend();
+    story.world.timeline.advance(120_000);
+    await story.step(story.spec("to"));
+    expect(story.restarts).toEqual({ members: 6, applications: [1] });
+  });
+
   test.each([false, true])("lets a revert go back (stays broken: %s)", async (isBroken) => {
     const story = await stopped();
     story.world.clients.applications[0]!.isBroken = isBroken;

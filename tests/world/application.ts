@@ -50,6 +50,8 @@ export class Application {
     readonly shape: Shape,
     secretName: string,
     private readonly replicas = 2,
+    /** Whether it takes `ca.crt` from the Secret of its certificate instead. */
+    private readonly readsCaFile = false,
   ) {
     this.mount(secretName);
   }
@@ -63,7 +65,8 @@ export class Application {
   }
 
   mount(secretName: string): void {
-    const volumes = [{ secret: { secretName } }, { configMap: { name: trustBundleName(this.world.spec) } }];
+    const bundle = this.readsCaFile ? [] : [{ configMap: { name: trustBundleName(this.world.spec) } }];
+    const volumes = [{ secret: { secretName } }, ...bundle];
     this.change({ metadata: this.templates.at(-1)?.metadata ?? { annotations: {} }, spec: { volumes } });
   }
 
@@ -98,7 +101,8 @@ export class Application {
     const { secrets, configMaps } = kubelet.view;
     const secretName = secretsOf(pod.template)[0]!;
     const leaf = secrets.get(secretName)?.certificate ?? pod.files?.leaf;
-    const bundle = bundleOf(configMaps.get(trustBundleName(spec))) || pod.files?.bundle;
+    const cas = this.readsCaFile ? secrets.get(secretName)?.ca : bundleOf(configMaps.get(trustBundleName(spec)));
+    const bundle = cas || pod.files?.bundle;
     if (!leaf || !bundle) return;
     pod.isMisled ??= leaf !== certManager.secrets.get(secretName)?.certificate;
     pod.files = { leaf, bundle, at: this.world.now() };

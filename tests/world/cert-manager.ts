@@ -219,6 +219,13 @@ export class CertManager {
     this.reclaim(object.metadata.name);
   }
 
+  /** Another field manager writes `ca.crt` alone. cert-manager minds that only when it issues the next time. */
+  applyCaFile({ metadata: { name, annotations }, data }: KubeObject): void {
+    const { object, ...material } = this.secrets.get(name)!;
+    const ca = Buffer.from((data as Record<string, string>)["ca.crt"]!, "base64").toString();
+    this.write({ ...object, metadata: { ...object.metadata, annotations } }, { ...material, ca });
+  }
+
   /** A Secret that neither cert-manager nor the program makes. */
   giveSecret(name: string, material: Omit<LeafSecret, "object">): void {
     this.given += 1;

@@ -59,6 +59,8 @@ export interface ClientSchedule {
   replicas?: number;
   /** Of each application. */
   pods?: number;
+  /** Whether they take `ca.crt` from their Secrets. */
+  readsCaFile?: boolean;
   pauses?: boolean;
   revert?: boolean;
   wavering?: boolean;
@@ -85,7 +87,7 @@ export class ClientStory extends Scenario {
     if (schedule.habits) for (const issuer of certManager.issuers.values()) issuer.habits = schedule.habits;
     const spec = await story.until(story.spec("from"));
     for (const [index, shape] of story.shapes.entries())
-      clients.deploy(`app${index}`, shape, spec.tls!.clients![index]!.secretName, schedule.pods);
+      clients.deploy(`app${index}`, shape, spec.tls!.clients![index]!.secretName, schedule.pods, schedule.readsCaFile);
     timeline.advance(30_000);
     story.transition.happens?.(story);
     timeline.advance(5000);

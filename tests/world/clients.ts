@@ -14,8 +14,8 @@ export class Clients {
 
   constructor(private readonly world: World) {}
 
-  deploy(name: string, shape: Shape, secretName: string, replicas?: number): Application {
-    const application = new Application(this.world, name, shape, secretName, replicas);
+  deploy(name: string, shape: Shape, secretName: string, replicas?: number, readsCaFile?: boolean): Application {
+    const application = new Application(this.world, name, shape, secretName, replicas, readsCaFile);
     this.applications.push(application);
     return application;
   }

@@ -175,6 +175,10 @@ export class SimulatedEtcd implements EtcdPort {
   async authentication(address: MemberAddress): Promise<Authentication> {
     this.reach(address);
     const denied = this.denied(address);
+    const { name = "", password } = address.user ?? {};
+    // Another user signs in, but may not list the roles.
+    if (denied && name !== this.world.etcdUser?.name && password && this.world.accounts.passwords[name] === password)
+      return { on: true, denied: "etcdserver: permission denied", lacksRole: true as const };
     if (denied) return { on: true, denied };
     this.reachQuorum(address);
     return { on: this.world.etcdUser !== undefined };

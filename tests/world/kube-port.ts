@@ -53,6 +53,7 @@ export class SimulatedKube implements KubePort {
     const application = this.world.clients.find(kind, object.metadata.name);
     if (application) application.change({ ...application.template, ...(object.spec as { template: object }).template });
     else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
+    else if (options.fieldManager === "pulumi-etcd-trust") this.world.certManager.applyCaFile(object);
     else if (options.fieldManager === "pulumi-etcd-replacement")
       this.world.workload!.record(options.fieldManager, object);
     else if (options.fieldManager === "pulumi-etcd-migration") this.migrate(options.fieldManager, object);

@@ -1,37 +1,38 @@
 import { qualifiedUsers } from "../../../config";
 import type { KubeAction, Update } from "../../action";
-import { CALL_DEADLINE_MS, type PlanStep } from "../../cluster";
-import { type AccountChange, tolerate } from "../../ports";
-import { accountStepText, qualifiedSteps } from "../../users";
+import { CALL_DEADLINE_MS } from "../../cluster";
+import { type AccountChange, type KubePorts, tolerate } from "../../ports";
+import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps } from "../../users";
 
-/** etcd must know the users of `tls.qualifiedNamesOnly` before a client, or the update itself, shows such a certificate. */
-export const addQualifiedUsers: KubeAction = {
+/**
+ * etcd must know a user before a client, or the update itself, signs in with it: those of applications, and those of
+ * `tls.qualifiedNamesOnly`. Whatever takes access away waits for the resource of the users, which comes last.
+ */
+export const addUsersFirst: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({}),
 
-  plan: async (planning) => ({ steps: (await dueChanges(planning)).map(stepOf) }),
+  plan: async (planning) => ({ steps: (await dueChanges(planning)).map(accountStep) }),
 
   async run(running) {
     for (const change of await dueChanges(running)) {
-      const { cluster, pods } = (await running.live()).observation;
-      await cluster.askAny(pods, (address) => cluster.ports.etcd.changeAccounts(address, change, CALL_DEADLINE_MS));
-      running.journal.note(stepOf(change), "", "CertificateSynced");
+      await changeAccount((await running.live()).observation, change);
+      running.journal.note(accountStep(change), "", "CertificateSynced");
     }
   },
 };
 
-async function dueChanges(update: Update): Promise<AccountChange[]> {
-  const users = qualifiedUsers(update.request.spec);
-  if (users.length === 0) return [];
+async function dueChanges(update: Update<KubePorts>): Promise<AccountChange[]> {
+  const qualified = qualifiedUsers(update.request.spec);
+  const needed = await neededAccounts(update.cluster, update.previous);
+  if (qualified.length + needed.length === 0) return [];
   const { cluster, pods } = (await update.live()).observation;
   // Members that do not answer may need the certificates of this update first.
   const live = await cluster
     .askAny(pods, (address) => cluster.ports.etcd.accounts(address, CALL_DEADLINE_MS))
     .catch(tolerate("no-answer"));
-  return live?.on ? qualifiedSteps(live, users) : [];
-}
-
-function stepOf(change: AccountChange): PlanStep {
-  return { kind: change.kind, effect: "none", text: accountStepText(change) };
+  if (!live?.on) return [];
+  const own = needed.flatMap((account) => addingSteps(live, account));
+  return [...own, ...qualifiedSteps(live, qualified, own)];
 }

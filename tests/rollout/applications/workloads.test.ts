@@ -32,7 +32,7 @@ test.each([
 test.each([
   ["its rollout is paused", true, { settings: { paused: true } }],
   ["has a partition", true, { settings: { updateStrategy: { rollingUpdate: { partition: 1 } } } }],
-  ["does not use ConfigMap db-trust-bundle", true, { volumes: [SECRET] }],
+  ["nor ca.crt of its Secret", true, { volumes: [{ secret: { ...SECRET.secret, items: [{ key: "tls.crt" }] } }] }],
   ["uses neither Secret", false, { volumes: [] }],
 ])("an application is reported: %s", async (rule, cutsOff, given) => {
   const found = await findObstacles(clusterWith(given), specOf());

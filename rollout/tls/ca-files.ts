@@ -1,0 +1,144 @@
+import { certificateOf, type LeafSpec, ownCertificates, roleOf } from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { KubeAction, Running, Update } from "../action";
+import { caFileOf, declaredWorkloads, lackingCas, needsCaFile, readApplications, withCas } from "../applications";
+import { refreshApplications } from "../certificates";
+import { demandSecretRights } from "../checks";
+import { failedStep, type PlanStep } from "../cluster";
+import type { KubePorts } from "../ports";
+import { chainsTo } from "../x509";
+import { isHeld, serverLeaf } from "./held-server";
+
+/*
+ * Many clients take `ca.crt` from the Secret of their certificate. Its source writes only the CA of that certificate there, so
+ * an update appends the CAs of the server certificates as long as they are others (docs/adr/0026).
+ */
+
+/** Not that of the certificate: the time of its last write tells which pods have read an older one. */
+const MANAGER = "pulumi-etcd-trust";
+
+const MEND_STEP: PlanStep = {
+  kind: "mend-ca-files",
+  effect: "none",
+  text: "add the CA that members serve to ca.crt in the Secrets of clients",
+};
+
+/** Between two updates of one change of the CA, cert-manager may have written such a Secret again. */
+export const mendCaFiles: KubeAction = {
+  needsKubernetes: true,
+  keepsState: true,
+  assume: async () => ({}),
+
+  async plan(planning) {
+    if (!isHeld((await planning.live()).observation)) return {};
+    if ((await lackingSecrets(planning)).length === 0) return {};
+    await demandSecretRights(planning.cluster);
+    return { steps: [MEND_STEP] };
+  },
+
+  async run(running) {
+    if (isHeld((await running.look()).observation) && (await writeCaFiles(running)))
+      running.journal.note(MEND_STEP, "", "CertificateSynced");
+  },
+};
+
+/**
+ * Belongs to the steps that issue and release certificates, and so has none of its own. The result: whether a Secret has lacked
+ * a CA.
+ */
+export const syncCaFiles: KubeAction<void, boolean | undefined> = {
+  needsKubernetes: true,
+  keepsState: true,
+  plan: async () => ({ result: false }),
+
+  async run(running) {
+    const { cluster, previous } = running;
+    const hasClients = declaredWorkloads(cluster.spec).length > 0 || previous?.tls?.pauseCAChange;
+    return (hasClients || isHeld((await running.look()).observation)) && writeCaFiles(running);
+  },
+};
+
+/** cert-manager leaves the new CA alone in each Secret, and a pod may start at any time, even if another certificate fails. */
+export async function withCaFiles<T>(update: Update, issue: () => Promise<T>): Promise<T> {
+  const result = await issue().catch(async (error: unknown) => {
+    failedStep(error);
+    await update.do(syncCaFiles).catch(failedStep);
+    throw error;
+  });
+  await update.do(syncCaFiles);
+  return result;
+}
+
+/** The names of the Secrets whose `ca.crt` lacks a CA. */
+export async function lackingSecrets(update: Update<KubePorts>): Promise<string[]> {
+  return (await findWrites(update)).flatMap(({ patch, adds }) => (adds ? [patch.metadata.name] : []));
+}
+
+async function writeCaFiles(running: Running<KubePorts>): Promise<boolean> {
+  const { cluster } = running;
+  let hasAdded = false;
+  await cluster.retry("ca.crt to be written to the Secrets of clients", async () => {
+    for (const { patch, adds } of await findWrites(running)) {
+      await cluster.ports.kube.apply(patch, { fieldManager: MANAGER });
+      hasAdded ||= adds;
+    }
+  });
+  if (hasAdded) await refreshApplications(cluster);
+  return hasAdded;
+}
+
+interface Write {
+  patch: KubeObject;
+  /** Otherwise it only takes CAs away. */
+  adds: boolean;
+}
+
+async function findWrites(update: Update<KubePorts>): Promise<Write[]> {
+  const { cluster } = update;
+  const { observation, bundle } = await update.live();
+  if (!cluster.spec.tls || !observation.liveTls) return [];
+  const [applications, ...servers] = await Promise.all([
+    readApplications(cluster),
+    ...[observation.liveTls, cluster.spec.tls].map(async (tls) => (await serverLeaf(cluster, tls))?.certificate ?? ""),
+  ]);
+  const read = applications.filter(needsCaFile).flatMap(({ leaves }) => leaves.map(({ secretName }) => secretName));
+  const writes = clientLeaves(update).map((leaf) => {
+    const isNeeded = isHeld(observation) || read.includes(leaf.secretName);
+    return writeOf(update, leaf, { servers, bundle: bundle?.pem ?? "", isNeeded });
+  });
+  return (await Promise.all(writes)).flat();
+}
+
+function clientLeaves({ cluster: { spec } }: Update): LeafSpec[] {
+  const server = certificateOf(spec.tls, "server")!.secretName;
+  return ownCertificates(spec.tls).filter(
+    ({ alias, secretName }) => roleOf(alias) === "client" && secretName !== server,
+  );
+}
+
+interface Needs {
+  /** The certificate that members serve, and the one that they will. */
+  servers: string[];
+  bundle: string;
+  isNeeded: boolean;
+}
+
+async function writeOf(
+  { cluster }: Update<KubePorts>,
+  { secretName: name, issuerRef }: LeafSpec,
+  { servers, bundle, isNeeded }: Needs,
+): Promise<Write[]> {
+  const { ports, spec } = cluster;
+  const [secret, material] = await Promise.all([cluster.get("v1", "Secret", name), cluster.secret(name)]);
+  const file = caFileOf(secret);
+  if (!secret || !material || (!isNeeded && file.addedAt === undefined)) return [];
+  // For an issuer that returns no CA, cert-manager leaves the file as an update has written it for the issuer before.
+  const own = issuerRef && file.addedAt !== undefined && !chainsTo(material.certificate, file.own) ? "" : file.own;
+  const added = isNeeded || own !== file.own ? lackingCas(own, servers, bundle) : [];
+  const { pem, annotations } = withCas(own, added, ports.clock.now());
+  if (pem === file.pem) return [];
+  // The version keeps it from undoing a renewal, and from creating a Secret that was deleted meanwhile.
+  const metadata = { name, namespace: spec.namespace, resourceVersion: secret.metadata.resourceVersion, annotations };
+  const patch = { apiVersion: "v1", kind: "Secret", metadata, data: { "ca.crt": Buffer.from(pem).toString("base64") } };
+  return [{ patch: patch as KubeObject, adds: added.length > 0 && lackingCas(file.pem, servers, bundle).length > 0 }];
+}

@@ -1,0 +1,131 @@
+import type { X509Certificate } from "node:crypto";
+import {
+  certificateName,
+  certificateOf,
+  codedProblem,
+  type IssuerRef,
+  type LeafSpec,
+  leafPath,
+  type TlsSpec,
+  trustBundleName,
+} from "../../config";
+import { CERT_MANAGER } from "../../manifests";
+import type { Planning } from "../action";
+import { type Application, type Obstacle, PAUSE_KEY, readApplications, readsOurFiles } from "../applications";
+import type { KubePorts } from "../ports";
+import { peekCa } from "../sources";
+import { anchorsOf, certificatesBeyond, certificatesOf, type Trust } from "../x509";
+import { isHeld, serverLeaf } from "./held-server";
+
+/** What a preview can tell about declared applications that do not mount the trust bundle. */
+export interface CaReaders {
+  obstacles: Obstacle[];
+  warnings: string[];
+}
+
+/** `change`: the CAs that stay, if the server certificate gets another CA. */
+export async function judgeCaReaders(
+  planning: Planning<KubePorts>,
+  change: { settled: Trust | undefined } | undefined,
+): Promise<CaReaders> {
+  const judged = (await caReaders(planning)).map(async (application): Promise<CaReaders> => {
+    const obstacle =
+      (await otherIssuer(planning, application, change !== undefined)) ??
+      (change && (await staleCopy(planning, application, change.settled)));
+    if (obstacle) return { obstacles: [obstacle], warnings: [] };
+    return {
+      obstacles: [],
+      warnings: change && application.getsCaFile ? [await assumption(planning, application)] : [],
+    };
+  });
+  const all = await Promise.all(judged);
+  return { obstacles: all.flatMap(({ obstacles }) => obstacles), warnings: all.flatMap(({ warnings }) => warnings) };
+}
+
+export async function caReaders({ cluster }: Planning<KubePorts>): Promise<Application[]> {
+  return (await readApplications(cluster)).filter((each) => readsOurFiles(each) && !each.readsBundle);
+}
+
+function obstacleOf({ alias, ref }: Application, rule: string, fix: string): Obstacle {
+  const problem = codedProblem("ETCD_CLIENT_RESTART_FAILED", `${leafPath(alias)}.restart`, ref, rule, fix);
+  return { problem, cutsOff: true };
+}
+
+function mountFirst({ cluster: { spec } }: Planning): string {
+  return `Let it read its CAs from ConfigMap ${trustBundleName(spec)} first, in an update without this change`;
+}
+
+/** At each renewal, cert-manager writes the CA of the client's issuer alone. */
+async function otherIssuer(
+  planning: Planning<KubePorts>,
+  application: Application,
+  changesCa: boolean,
+): Promise<Obstacle | undefined> {
+  const { cluster, previous } = planning;
+  const { ports, spec } = cluster;
+  const leaf = application.leaves.find(({ alias }) => !sharesIssuer(spec.tls, alias));
+  if (!leaf || !application.getsCaFile) return undefined;
+  const isNew = certificateOf(previous?.tls, leaf.alias) !== undefined && sharesIssuer(previous!.tls, leaf.alias);
+  if (!isNew && !changesCa) return undefined;
+  const refs = [leaf.issuerRef!, certificateOf(spec.tls, "server")!.issuerRef!];
+  const [own, server] = await Promise.all(refs.map((ref) => peekCa(ports, spec.namespace, ref)));
+  const differs = own && server ? certificatesBeyond(server, own).length > 0 : undefined;
+  if (differs === false) return undefined;
+  const rule = `does not use the trust bundle, and Secret ${leaf.secretName} has another issuer than the server certificate, so its ca.crt ${differs ? "lacks" : "may lack"} the members' CA after each renewal`;
+  if (isNew && differs) return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: true };
+  const fix = `${mountFirst(planning)}, or give it the new CA while ${PAUSE_KEY} is true`;
+  return { ...obstacleOf(application, rule, fix), cutsOff: !previous?.tls?.pauseCAChange };
+}
+
+function sharesIssuer(tls: TlsSpec | undefined, alias: LeafSpec["alias"]): boolean {
+  const nameOf = (ref: IssuerRef | undefined): string => `${ref?.kind}/${ref?.name}`;
+  return nameOf(certificateOf(tls, alias)?.issuerRef) === nameOf(certificateOf(tls, "server")?.issuerRef);
+}
+
+/** Another object of its pods has the members' old CA and not the new one, so that is probably where it reads. */
+async function staleCopy(
+  planning: Planning<KubePorts>,
+  application: Application,
+  settled: Trust | undefined,
+): Promise<Obstacle | undefined> {
+  const { cluster } = planning;
+  const { observation, bundle } = await planning.live();
+  const served = observation.liveTls && (await serverLeaf(cluster, observation.liveTls));
+  const old = anchorsOf(served?.certificate ?? "", bundle?.pem ?? "");
+  const next = certificatesOf(settled?.server || settled?.pem || "").filter((ca) => !has(old.join(""), ca));
+  const others = application.secrets.filter((name) => !application.leaves.some((leaf) => leaf.secretName === name));
+  const places = [
+    ...others.map((name) => ["Secret", name]),
+    ...application.configMaps.map((name) => ["ConfigMap", name]),
+  ];
+  for (const [kind, name] of places as [string, string][]) {
+    const data = ((await cluster.get("v1", kind, name))?.data ?? {}) as Record<string, string>;
+    const isOfMembers = kind === "Secret" && cluster.spec.tls!.certificates.some((each) => each.secretName === name);
+    // The same CA may have signed a certificate that the application has for another purpose.
+    if ("tls.key" in data && application.getsCaFile && !isOfMembers) continue;
+    const text = Object.values(data)
+      .map((value) => (kind === "Secret" ? Buffer.from(value, "base64").toString() : value))
+      .join();
+    if (!old.some((ca) => has(text, ca)) || next.some((ca) => has(text, ca))) continue;
+    const rule = `does not use the trust bundle, but ${kind} ${name}, which ${isOfMembers ? "never has both CAs" : "has the members' old CA and lacks the new one"}`;
+    if (isOfMembers) return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: !isHeld(observation) };
+    const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the output caBundle there and restart the application`;
+    return obstacleOf(application, rule, fix);
+  }
+  return undefined;
+}
+
+/** The text may be any file of an application, such as YAML with an indented certificate. */
+function has(text: string, { raw }: X509Certificate): boolean {
+  return text.replace(/\s/g, "").includes(raw.toString("base64"));
+}
+
+/** A pod's spec does not show which of its files the program reads. */
+async function assumption({ cluster }: Planning<KubePorts>, { ref, leaves: [leaf] }: Application): Promise<string> {
+  const { spec } = cluster;
+  const text = `${ref} does not use ConfigMap ${trustBundleName(spec)}, so the update keeps both CAs in ca.crt of Secret ${leaf!.secretName} while the CA changes. If it reads another file, it needs the new CA there`;
+  if (!spec.tls!.pauseCAChange || !leaf!.issuerRef) return text;
+  const certificate = await cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, leaf!.alias));
+  const { renewalTime } = (certificate?.status ?? {}) as { renewalTime?: string };
+  return `${text}. A renewal by cert-manager takes the old CA out until the next update, so end the pause before ${renewalTime ?? "the next one"}`;
+}

@@ -1,0 +1,54 @@
+import { certificateOf, type EtcdSpec, qualifiedUsers, type UserSpec } from "../../config";
+import { declaredWorkloads, readApplications } from "../applications";
+import { type KubeCluster, Refusal } from "../cluster";
+import type { AccountChange, Accounts } from "../ports";
+import { readAccount } from "./accounts";
+import { type Account, stepsFor } from "./steps";
+
+/** The names by which `auth.users` may list the user of a certificate with this common name. */
+export function userNamesOf(spec: EtcdSpec, commonName: string | undefined): string[] {
+  const short = qualifiedUsers(spec).flatMap(({ name, short }) => (name === commonName ? [short] : []));
+  return commonName ? [commonName, ...short] : [];
+}
+
+/**
+ * The users that clients need before the update has ended: those of workloads that it restarts, by their certificate or their
+ * password, and the new names of certificates, which any pod may read as soon as they are issued.
+ */
+export async function neededAccounts(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<Account[]> {
+  const { spec } = cluster;
+  const users = spec.auth?.users ?? [];
+  if (users.length === 0) return [];
+  const applications = await readApplications(cluster);
+  const renamed = (spec.tls?.clients ?? []).filter(({ alias, commonName }) => {
+    const before = certificateOf(previous?.tls, alias);
+    return before !== undefined && before.commonName !== commonName;
+  });
+  const declared = declaredWorkloads(spec).map(({ alias }) => certificateOf(spec.tls, alias)!);
+  const leaves = [...renamed, ...declared, ...applications.flatMap(({ leaves }) => leaves)];
+  const names = leaves.flatMap(({ commonName }) => userNamesOf(spec, commonName));
+  const secrets = applications.flatMap(({ secrets }) => secrets);
+  const needed = users.filter(({ name, secretName = "" }) => names.includes(name) || secrets.includes(secretName));
+  return (await Promise.all(needed.map((user) => unlessMissing(cluster, user)))).flat();
+}
+
+/** The program may create a user's Secret later. The resource of the users reports it if not. */
+export async function unlessMissing({ ports, spec }: KubeCluster, user: UserSpec): Promise<Account[]> {
+  try {
+    const { version: _, ...account } = await readAccount(ports, spec.namespace, user);
+    return [{ ...account, isNew: false }];
+  } catch (error) {
+    if (error instanceof Refusal && error.problems.every(({ missing }) => missing)) return [];
+    throw error;
+  }
+}
+
+/** Of the steps for an account, those that take nothing from pods that still run. */
+export function addingSteps(live: Accounts, account: Account): AccountChange[] {
+  return stepsFor(live, account).flatMap((step): AccountChange[] => {
+    if (step.kind !== "grant") return step.kind === "revoke" ? [] : [step];
+    const { key, rangeEnd, access } = step.permission;
+    const replaced = live.roles[step.role]?.find((each) => each.key === key && each.rangeEnd === rangeEnd);
+    return replaced && access !== "readwrite" ? [] : [step];
+  });
+}

@@ -1,0 +1,40 @@
+import type { Application } from "../applications";
+import { CALL_DEADLINE_MS, type Observation, type PlanStep } from "../cluster";
+import { type AccountChange, type KubePorts, tolerate } from "../ports";
+import { unlessMissing } from "./needed";
+import { accountStepText } from "./steps";
+
+/**
+ * The passwords that the new pods of a workload will read, and that etcd does not have yet. They are set right before its restart,
+ * because its old pods cannot sign in afterwards.
+ */
+export async function newPasswords(
+  { cluster, pods }: Observation<KubePorts>,
+  { secrets }: Application,
+): Promise<AccountChange[]> {
+  const { etcd } = cluster.ports;
+  const users = (cluster.spec.auth?.users ?? []).filter(({ secretName = "" }) => secrets.includes(secretName));
+  const accounts = (await Promise.all(users.map((user) => unlessMissing(cluster, user)))).flat();
+  const changes = accounts.map(({ name, password = "" }) =>
+    cluster
+      .askAny(pods, async (address): Promise<AccountChange[]> => {
+        const live = await etcd.accounts(address, CALL_DEADLINE_MS);
+        if (!live.on || !live.users[name]) return [];
+        const { denied, lacksRole } = await etcd.authentication(
+          { ...address, user: { name, password } },
+          CALL_DEADLINE_MS,
+        );
+        return denied && !lacksRole ? [{ kind: "set-password", user: name, password }] : [];
+      })
+      .catch(tolerate("no-answer")),
+  );
+  return (await Promise.all(changes)).flatMap((each) => each ?? []);
+}
+
+export function accountStep(change: AccountChange): PlanStep {
+  return { kind: change.kind, effect: "none", text: accountStepText(change) };
+}
+
+export async function changeAccount({ cluster, pods }: Observation<KubePorts>, change: AccountChange): Promise<void> {
+  await cluster.askAny(pods, (address) => cluster.ports.etcd.changeAccounts(address, change, CALL_DEADLINE_MS));
+}

@@ -28,7 +28,7 @@ const MAY_USE = {
   "rollout/cluster": ["config", "manifests", "rollout/x509"],
   "rollout/data": ["config", "manifests", "rollout/cluster"],
   "rollout/requests": ["config", "manifests", "rollout/cluster"],
-  "rollout/users": ["config", "rollout/cluster", "rollout/requests"],
+  "rollout/users": ["config", ...engine("cluster", "requests", "applications")],
   "rollout/applications": [...BASE, "rollout/x509"],
   "rollout/certificates": [...BASE, ...engine("x509", "applications")],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
@@ -67,7 +67,7 @@ const MAY_USE = {
   ),
   "rollout/tls": [
     ...FOR_ACTIONS,
-    ...engine("applications", "certificates", "sources", "repair", "operations/snapshot"),
+    ...engine("applications", "certificates", "sources", "repair", "users", "operations/snapshot"),
   ],
   "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
   "rollout/update": [

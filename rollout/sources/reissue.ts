@@ -181,10 +181,18 @@ function marked(object: CertificateObject, now: string): KubeObject {
 
 async function rememberToken({ ports, spec }: KubeCluster, name: string, token: string): Promise<void> {
   const annotations = { [ROTATED_FOR]: token };
-  await ports.kube.apply(
-    { apiVersion: CERT_MANAGER, kind: "Certificate", metadata: { name, namespace: spec.namespace, annotations } },
-    { fieldManager: ROTATION_MANAGER },
-  );
+  const { namespace } = spec;
+  try {
+    await ports.kube.apply(
+      { apiVersion: CERT_MANAGER, kind: "Certificate", metadata: { name, namespace, annotations } },
+      { fieldManager: ROTATION_MANAGER },
+    );
+  } catch (error) {
+    // For a deleted object, this patch asks to create a Certificate without a spec.
+    const isGone = (await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name)) === undefined;
+    const text = `Certificate ${namespace}/${name} was deleted during the update. Run pulumi up --refresh, which creates it again`;
+    throw isGone ? new FatalError("ETCD_CHANGED_EXTERNALLY", text) : error;
+  }
 }
 
 /** Stores the token in new certificates: they need no rotation. */

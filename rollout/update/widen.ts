@@ -4,6 +4,7 @@ import type { UpdateRequest } from "../action";
 import { demandAuthentication, demandRights, withClockSkew, withMissingPods } from "../checks";
 import {
   Cluster,
+  FatalError,
   hasKubernetes,
   Journal,
   type KubeCluster,
@@ -97,6 +98,11 @@ async function widenAlone(ports: KubePorts, request: TrustRequest): Promise<Trus
   const settled = (await withMissingPods(cluster, () => widen(execution)))!.pem!;
   // Somebody may have deleted it since.
   await restoreBundle(execution);
-  const caBundle = (await execution.look()).bundle!.pem!;
+  const caBundle = (await execution.look()).bundle?.pem;
+  if (caBundle === undefined)
+    throw new FatalError(
+      "ETCD_CHANGED_EXTERNALLY",
+      `the trust bundle of ${request.spec.name} was deleted during the update. Run the update again, which writes it anew`,
+    );
   return { caBundle, revision: trustRevision(caBundle), settled, ...journal.record() };
 }

@@ -296,5 +296,15 @@ export const REGRESSIONS: Record<string, Kept> = {
       { kind: "object-deleted", after: "apply StatefulSet db", choice: 12 },
     ],
   },
+  "a Certificate is deleted just before it gets the token of a rotation": {
+    replicas: 1,
+    change: "rotate",
+    budget: false,
+    durations: [],
+    faults: [
+      { kind: "kubelet-lags", after: "update 1", choice: 0 },
+      { kind: "object-deleted", at: "apply Certificate db-server-cert", choice: 56 },
+    ],
+  },
   ...BY_PEOPLE,
 };

@@ -183,9 +183,12 @@ function noNodeProblem({ spec }: KubeCluster, member: string, verdicts: Verdict[
   const reasons =
     [...named, ...(more > 0 ? [`${more} more do not take it either`] : [])].join("; ") || "its volume allows none";
   const rule = `${member} would stay Pending after a restart: ${reasons}${isPinned && verdicts.length > 0 ? ", and its volume is there" : ""}`;
-  const other = isPinned
-    ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own`
-    : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
+  // A replacement copies the data from another member.
+  const move =
+    spec.replicas > 1
+      ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own`
+      : "The only member of a cluster cannot move to another node";
+  const other = isPinned ? move : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
   return codedProblem(
     "ETCD_POD_UNSCHEDULABLE",
     "name",

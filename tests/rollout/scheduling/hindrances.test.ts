@@ -112,6 +112,11 @@ describe("nodes", () => {
       /node a is cordoned.*kubectl uncordon a.*rollout.replace to db-0/,
     ],
     [
+      "a cordon and the local volume of the only member",
+      { nodes: closed, volume: at(HOST, "a"), config: { replicas: 1 } },
+      /kubectl uncordon a.*The only member of a cluster cannot move/,
+    ],
+    [
       "a cordon and a volume of its zone",
       { nodes: closed, volume: at(ZONE, "zone-a") },
       /node a is cordoned.*add `nodes` to etcd:rollout.skipChecks/,

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdIssuer } from "../../components";
 import { issuerSecret } from "../../components/providers/issuer-secret";
 import { parseIssuer } from "../../config";
+import { labels } from "../../manifests/labels";
 
 let declared = [];
 
@@ -22,11 +23,15 @@ async function declare(program) {
     const found = declared.find((each) => each.resource === resource);
     return found && `${short(found.type)} ${found.name}`;
   };
-  const described = ({ type, name, opts, resource }) => [
+  const described = async ({ type, name, opts, resource }) => [
     titleOf(resource),
-    { inputs: inputs.get(`${type} ${name}`), parent: titleOf(opts.parent), after: (opts.dependsOn ?? []).map(titleOf) },
+    {
+      inputs: inputs.get(`${type} ${name}`),
+      parent: titleOf(opts.parent),
+      after: (await Promise.all((await opts.dependsOn) ?? [])).map(titleOf),
+    },
   ];
-  return Object.fromEntries(declared.map(described));
+  return Object.fromEntries(await Promise.all(declared.map(described)));
 }
 
 test("the tree of a cluster shows its issuer, its certificates and its workload", async () => {
@@ -100,7 +105,7 @@ describe("the check before the objects of an issuer", () => {
   const owned = (owner, hasCa = true) => ({
     get: async (_, kind) =>
       kind === "Issuer" || (hasCa && kind === "Certificate")
-        ? { metadata: { annotations: { "pulumi-etcd/owner": owner } } }
+        ? { metadata: { labels: labels({ name: "shop" }, "issuer"), annotations: { "pulumi-etcd/owner": owner } } }
         : undefined,
   });
   const below = inputs({ issuerRef: { name: "company" } });
@@ -123,11 +128,15 @@ describe("the check before the objects of an issuer", () => {
   });
 
   test.each([
-    ["its own issuer after a lost state", owned("ours"), {}, inputs()],
     ["a renamed stack", owned("former"), inputs(), inputs()],
     ["a preview of a program that creates the parent", {}, {}, { ...below, awaits: true, dryRun: true }],
   ])("accepts %s", async (_, kube, olds, news) => {
     await expect(check(kube, olds, news)).resolves.toEqual({ route: {} });
+  });
+
+  test("imports its own issuer after a lost state", async () => {
+    const { existing } = await check(owned("ours"), {}, inputs());
+    expect(Object.keys(existing).sort()).toEqual(["Certificate shop-ca-1", "Issuer shop-ca-1", "Issuer shop-root"]);
   });
 
   test("reports a deleted object", async () => {

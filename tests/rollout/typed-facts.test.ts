@@ -13,6 +13,7 @@ const PROSE = /^(message|trouble|reason|silence|denied|detail|refusal|failure|er
 /** The functions that may take any error, and why none gets lost there. */
 const EXEMPT: Record<string, string> = {
   "components/providers/base.ts check": "shows every error as a failure of the check",
+  "components/providers/engine-log.ts sendWaiting": "prints the error and the lines on stderr",
   "components/providers/ports.ts portsFor": "awaits the same promise",
   "rollout/cluster/wait.ts early": "returns the same promise",
   "rollout/sources/sync.ts reissueAll": "throws the first error when all calls have ended",

@@ -230,7 +230,7 @@ export const STEERING: RegExp[] = [
   /^(maintenance|migrate)\./,
   /^auth\.(secretName|enabled|users)/,
   /^backup\.(before|restore)/,
-  /^rollout\.(\w+Timeout|replace|recover)$/,
+  /^rollout\.(\w+Timeout|replace|recover|skipChecks)$/,
   /^storage\.(labels|annotations)$/,
   /^tls\.(secrets|pauseCAChange|rotate|trustBundle)/,
   /^tls\.clients\[\]\.(restart|reloads)$/,

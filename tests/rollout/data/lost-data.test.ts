@@ -142,12 +142,14 @@ describe("a restarted member that does not become ready", () => {
 
   test("and reports its own ID has another problem", async () => {
     expect(await failure((original) => original())).toMatch(
-      /^waited 5 s for db-[012] to be ready: its pod is not ready$/,
+      /^waited 5 s for db-[012] to be ready: its pod is not ready\nNo other member restarts until db-[012] is back\./,
     );
   });
 
   test("and does not answer has another problem", async () => {
     const silent = async () => Promise.reject(new Failure("no-answer", "no connection"));
-    expect(await failure(silent)).toMatch(/^waited 5 s for db-[012] to be ready: its pod is not ready$/);
+    expect(await failure(silent)).toMatch(
+      /^waited 5 s for db-[012] to be ready: its pod is not ready\nNo other member restarts until db-[012] is back\./,
+    );
   });
 });

@@ -28,7 +28,15 @@ test.each(Object.keys(SAMPLES))("%s changes objects", async (key) => {
 });
 
 /** For values that would be invalid with another letter at their end. */
-const OTHERS = { "5m": "6m", "1Gi": "2Gi", "etcd-1": "etcd-2", "a.db": "b.db", read: "write", GCS: "Minio" };
+const OTHERS = {
+  "5m": "6m",
+  "1Gi": "2Gi",
+  "etcd-1": "etcd-2",
+  "a.db": "b.db",
+  read: "write",
+  GCS: "Minio",
+  nodes: "admission",
+};
 
 function another(value: unknown): unknown {
   if (typeof value === "boolean") return !value;

@@ -26,6 +26,8 @@ export function endWithEngine(end: () => void = () => process.exit(1)): void {
   const host = name ?? ipv6;
   if (watching || !host) return;
   watching = true;
+  // The CLI's pipes close with it. Pulumi would print the error of a write to the same pipe, endlessly, and no timer would fire.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
   let failures = 0;
   const look = async () => {
     failures = (await answers(host, Number(port))) ? 0 : failures + 1;

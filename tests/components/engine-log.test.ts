@@ -1,4 +1,5 @@
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Server, ServerCredentials, type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
@@ -83,6 +84,20 @@ test("with flags, the process ends after its engine", async () => {
     });
     setTimeout(() => {}, 10_000);`;
   expect(await provider(["--logtostderr", "-v=3", address], script)).toBe("ended\n");
+});
+
+test("Pulumi's provider process ends after a killed CLI, although it still has lines for the closed stderr", async () => {
+  const { address, stop } = await engine();
+  stop();
+  const script = `
+    require("@pulumi/pulumi/cmd/dynamic-provider");
+    require("./dist/components/providers/engine-connection").endWithEngine();
+    ${REPORT}
+    setInterval(() => report.plan(["the next step"]), 100);`;
+  const options = { cwd: ROOT, timeout: 40_000, killSignal: "SIGKILL" } as const;
+  const child = spawn(process.execPath, ["-e", script, "--", "script", address], options);
+  child.stderr.destroy();
+  expect(await once(child, "exit")).toEqual([1, null]);
 });
 
 test.each([

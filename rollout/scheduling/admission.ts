@@ -4,7 +4,7 @@ import type { KubeCluster } from "../cluster";
 import { claimName } from "../data";
 import { expected, type LiveWorkload, type Objection } from "../ports";
 import { ifAllowed } from "./if-allowed";
-import { type Hindrances, type PodFields, type PodTemplate, skipAdvice } from "./pod";
+import { type Hindrances, type PodFields, type PodTemplate, skipAdvice, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
 /** The API server's answer to a dry run: the pod as it would be, or why not. */
@@ -85,22 +85,14 @@ export function admissionHindrances(spec: EtcdSpec, { answer, quotas, present, n
     };
   }
   // The dry run counts its pod beside the one that it replaces.
-  if (isOverQuota(refusal)) return quotas ? {} : doubt("list resourcequotas");
-  if (!refusal) return isForbidden ? doubt("create pods in a dry run") : {};
+  if (isOverQuota(refusal)) return quotas ? {} : { warnings: [unseenWarning("admission", "list resourcequotas")] };
+  if (!refusal) return isForbidden ? { warnings: [unseenWarning("admission", "create pods in a dry run")] } : {};
   const isNew = (field: "serviceAccountName" | "priorityClassName"): boolean =>
     next[field] !== undefined && next[field] !== present[field];
   if (refusal.rule === "missing-object" && isPreview && (isNew("serviceAccountName") || isNew("priorityClassName")))
     return {};
   // The members' ServiceAccount may have constraints that the user lacks; the check of OpenShift knows.
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
-}
-
-function doubt(right: string): Hindrances {
-  return {
-    warnings: [
-      `the deployer may not ${right}, so the update cannot see whether Kubernetes admits a member's next pod before it stops the member. Grant that as stacks/rbac.yaml does, or ${skipAdvice("admission")}`,
-    ],
-  };
 }
 
 const FIXES: Partial<Record<NonNullable<Objection["rule"]>, string>> = {

@@ -41,12 +41,16 @@ export async function findHindrances(
   });
   const [first] = replacements;
   if (!first) return { problems: [], warnings: [] };
+  // A budget may select a single member. Mostly it selects all, so one refusal is enough.
+  const blocked = replacements.flatMap((each) =>
+    each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
+  );
   const found: Hindrances[] = [
     answer
       ? admissionHindrances(spec, { answer, quotas, present: first.present.spec, next: first.next.spec, isPreview })
       : {},
     asks("nodes") ? await placementHindrances(cluster, replacements, ownNodes) : {},
-    { problems: [...budgetProblems(cluster, budgets, first.present), ...refused] },
+    { problems: [...blocked.slice(0, 1), ...refused] },
   ];
   return {
     problems: found.flatMap(({ problems = [] }) => problems),

@@ -5,7 +5,7 @@ import { LIST_VOLUMES, may, readClaim } from "../data";
 import { ifAllowed } from "./if-allowed";
 import { mindsNeighbours, whyApart, whyFull } from "./neighbours";
 import { closedBy, isAutoscaled, isSelected, READ_NODES } from "./nodes";
-import { type Hindrances, type PodObject, type Stop, skipAdvice } from "./pod";
+import { type Hindrances, type PodObject, type Stop, skipAdvice, unseenWarning } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
 
@@ -42,16 +42,12 @@ export async function placementHindrances(
   // Another scheduler has other rules.
   if (replacements.some(({ next }) => (next.spec.schedulerName ?? "default-scheduler") !== "default-scheduler"))
     return {};
-  if (!ownNodes) return { warnings: [doubt("get and list nodes")] };
+  if (!ownNodes) return { warnings: [unseenWarning("nodes", "get and list nodes")] };
   const scheduler = new Scheduler(cluster);
   const problems: CodedProblem[] = [];
   for (const replacement of replacements.filter((each) => !canStay(each, ownNodes)))
     problems.push(...(await scheduler.place(replacement)));
   return { problems, warnings: [...scheduler.doubts] };
-}
-
-function doubt(right: string): string {
-  return `the deployer may not ${right}, so the update cannot see whether a node takes a member's next pod before it stops the member. Grant that, or ${skipAdvice("nodes")}`;
 }
 
 class Scheduler {
@@ -78,7 +74,7 @@ class Scheduler {
         verdicts.push(verdict);
         continue;
       }
-      if (reach === "unknown" && !isOwn(node)) this.doubts.add(doubt("list persistentvolumes"));
+      if (reach === "unknown" && !isOwn(node)) this.doubts.add(unseenWarning("nodes", "list persistentvolumes"));
       this.placed.push({ ...next, spec: { ...next.spec, nodeName: node.metadata.name } });
       return [];
     }
@@ -119,7 +115,7 @@ class Scheduler {
       node,
       pods.filter(({ spec }) => spec.nodeName === name),
     );
-    if (!full && !seesAll) this.doubts.add(doubt("list the pods of all namespaces"));
+    if (!full && !seesAll) this.doubts.add(unseenWarning("nodes", "list the pods of all namespaces"));
     return full ? { node: name, why: full, fix: "Make room there, or lower etcd:resources.requests" } : undefined;
   }
 

@@ -66,3 +66,9 @@ export interface Hindrances {
 export function skipAdvice(check: "admission" | "nodes"): string {
   return `add \`${check}\` to etcd:rollout.skipChecks`;
 }
+
+/** The warning of a check for which the deployer lacks a permission. */
+export function unseenWarning(check: "admission" | "nodes", right: string): string {
+  const [question, how] = check === "nodes" ? ["a node takes", ""] : ["Kubernetes admits", " as stacks/rbac.yaml does"];
+  return `the deployer may not ${right}, so the update cannot see whether ${question} a member's next pod before it stops the member. Grant that${how}, or ${skipAdvice(check)}`;
+}

@@ -298,6 +298,18 @@ describe("the eviction", () => {
       { PodDisruptionBudget: [budget("db", {}, { desiredHealthy: 3, expectedPods: 3 })] },
       /needs all 3.*--refresh/,
     ],
+    [
+      "a second budget that selects only a later member",
+      {
+        pods: [
+          pod("db-0", "a"),
+          { ...pod("db-1", "b"), metadata: { name: "db-1", labels: { ...labels, pinned: "yes" } } },
+        ],
+        stopped: [0, 1],
+        PodDisruptionBudget: [budget("db"), budget("pinned", { matchLabels: { pinned: "yes" } })],
+      },
+      /db and pinned select.*Delete pinned/,
+    ],
     ["a policy", { evict: refusing("Forbidden", "no evictions on Fridays") }, /evict db-0: no evictions on Fridays/],
   ])("is refused by %s", async (_, given, text) => {
     expect((await ask(given)).refusal).toMatch(text);

@@ -28,7 +28,8 @@ describe("with empty caches", () => {
     for (const { module, file, from, to } of tool.edits ?? []) {
       const text = readFileSync(join(source, "changed", module, file), "utf8");
       expect(text).toContain(to);
-      expect(text).not.toContain(from);
+      // An edit that only adds lines has the old text within the new.
+      expect(text.replaceAll(to, "")).not.toContain(from);
     }
   });
 

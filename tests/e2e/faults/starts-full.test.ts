@@ -1,5 +1,13 @@
 import { DEFAULT_VERSION } from "../../../config/input";
-import { CLUSTER, describeCreation, describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
+import {
+  CLUSTER,
+  describeCreation,
+  describeFault,
+  describeOnCluster,
+  eventually,
+  OVER_TLS,
+  onScenario,
+} from "../harness";
 import { disarm, raiseNoSpace } from "../harness/faults/alarm";
 import { cordon } from "../harness/faults/cordon";
 
@@ -58,20 +66,25 @@ describeOnCluster("faults: members that cannot start or serve", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "a restart of all members",
-    fault: "the second member's pod cannot be scheduled; all nodes are cordoned until the update has failed",
+    fault: "all nodes are cordoned while the first member starts, until the update has failed",
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "no-node", "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {
       const update = run.start();
-      await update.said(/^rolling restart 1: restart /);
+      const { kube, namespace } = run.scenario;
+      const before = (await kube.list("v1", "Pod", namespace)).map(({ metadata }) => metadata.uid);
+      await eventually("the first new pod to have a node", 120_000, async () =>
+        (await kube.list("v1", "Pod", namespace)).some(
+          ({ metadata, spec }) => metadata.name.match(/^etcd-\d$/) && !before.includes(metadata.uid) && spec.nodeName,
+        ),
+      );
       const uncordon = await cordon(run.scenario);
       try {
-        expect(await update.fail()).toMatch(/etcd-\d to be ready: Unschedulable/);
+        expect(await update.fail()).toMatch(/ETCD_RESTART_BLOCKED.*is cordoned/);
       } finally {
         await uncordon();
       }
       await run.scenario.stack.set({ "etcd:rollout.stepTimeout": "2m" });
     },
-    // The pending pod becomes ready, and is not replaced.
     restarts: 3,
   });
 
@@ -88,12 +101,11 @@ describeOnCluster("faults: members that cannot start or serve", () => {
         });
       await select("yes");
       const printed = await run.start().fail();
-      expect(printed).toMatch(/etcd-\d to be ready: Unschedulable/);
+      expect(printed).toMatch(/ETCD_POD_UNSCHEDULABLE.*nodeSelector/);
       await select(null);
       await stack.set({ "etcd:rollout.stepTimeout": "2m" });
     },
-    restarts: 4,
-    failedStarts: 1,
+    restarts: 3,
   });
 
   describeFault(GROUP, step, current, {

@@ -24,6 +24,7 @@ const OPERATIONS = {
 const MAY_USE = {
   config: [],
   manifests: ["config"],
+  "rollout/plan": ["config", "manifests"],
   "rollout/x509": ["config", "manifests"],
   "rollout/cluster": ["config", "manifests", "rollout/x509"],
   "rollout/data": ["config", "manifests", "rollout/cluster"],
@@ -129,7 +130,7 @@ const DOORS = [
 
 const ROOMS = "^(config|manifests|rollout|components|construct|command|synth|timeline|index[.]ts)";
 
-/** `rollout/ports` is what every room of the engine speaks to the world by. */
+/** `rollout/ports` is what every room of the engine speaks to the world by, and `rollout/plan` what it says. */
 function direction([room, uses]) {
   const allowed = [room, ...uses].map((folder) => `${folder}/`);
   return {
@@ -138,7 +139,10 @@ function direction([room, uses]) {
     from: { path: `^${room}/` },
     to: {
       path: ROOMS,
-      pathNot: [`^(${allowed.join("|")})`, ...(room.startsWith("rollout/") ? ["^rollout/ports/index[.]ts$"] : [])],
+      pathNot: [
+        `^(${allowed.join("|")})`,
+        ...(room.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$"] : []),
+      ],
     },
   };
 }

@@ -41,7 +41,7 @@ export {
   type TrustOutputs,
   trustOutputs,
 } from "./checks";
-export type { Effect, KubeCluster, PlanStep, RestartRecord, Timeline } from "./cluster";
+export type { KubeCluster, RestartRecord, Timeline } from "./cluster";
 export {
   Cluster,
   codeOf,
@@ -49,11 +49,9 @@ export {
   early,
   leaseName,
   markInstance,
-  plainText,
   Refusal,
   readBundle,
-  rollingLabel,
-  textsOf,
+  type UpdateRecord,
 } from "./cluster";
 export {
   bootstrapDrift,
@@ -68,20 +66,29 @@ export {
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
 export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
+export {
+  type Cost,
+  costLine,
+  costOf,
+  displayText,
+  lossWarnings,
+  type PlanStep,
+  recordedText,
+  rollingRestartsIn,
+  stepLines,
+  unforeseenCost,
+} from "./plan";
 export * from "./ports";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export {
-  type Cost,
   carryOut,
   carryOutHosts,
   certManagerObjects,
-  costLine,
-  costOf,
   demandSamePlace,
   type EarlierHosts,
   type Findings,
   inspectMembership,
-  lossWarnings,
+  joinHalves,
   type MembershipFacts,
   type Outcome,
   type OutlineStage,
@@ -96,12 +103,11 @@ export {
   type TrustOutcome,
   type TrustPreview,
   type TrustRequest,
-  unforeseenCost,
   verifyMembership,
   widenTrust,
 } from "./update";
 export {
-  accountStepText,
+  accountStep,
   droppedUsers,
   planAccounts,
   type SecretVersions,
@@ -117,5 +123,4 @@ export {
   planRollout,
   readPodDefaults,
   reportedVersion,
-  type Step,
 } from "./walk";

@@ -1,11 +1,11 @@
 import { certificateOf, clientUrl, type EtcdSpec, heldSecretName, memberName, peerUrl, type Scheme } from "../config";
 import { SERVER_PATH, TRUST_BUNDLE_KEY, TRUST_PATH } from "../manifests";
-import { textsOf } from "../rollout";
+import { type PlanStep, recordedText } from "../rollout";
 import type { Walk, WalkStage } from "./walk";
 
 /** The steps of one stage, as Markdown. */
 export function stageText({ folder, before, after }: WalkStage): string {
-  const steps = [...textsOf(before), "apply the objects in this folder", ...textsOf(after)];
+  const steps = [...before.map(recordedText), "apply the objects in this folder", ...after.map(recordedText)];
   return [`# ${folder}`, "", ...steps.map((step, index) => `${index + 1}. ${step}`), ""].join("\n");
 }
 
@@ -54,7 +54,7 @@ function statusCommands(from: EtcdSpec, to: EtcdSpec): string {
 }
 
 /** How to do each kind of step. */
-function commands(spec: EtcdSpec, from: EtcdSpec): [kind: string, step: string, how: string][] {
+function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step: string, how: string][] {
   const [http, https] = [peerUrl(spec, 0, "http"), peerUrl(spec, 0, "https")];
   const register = "`etcdctl member update ID --peer-urls=";
   const kubectl = `kubectl -n ${spec.namespace}`;

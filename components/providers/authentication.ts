@@ -1,18 +1,21 @@
 import {
   type AccountChange,
-  accountStepText,
+  accountStep,
   Cluster,
+  displayText,
   droppedUsers,
   expected,
   planAccounts,
   Refusal,
+  recordedText,
   type SecretVersions,
   settleAccounts,
   stillUsedProblems,
 } from "../../rollout";
+import { same } from "../state/same";
 import type { AwaitingInputs, Methods } from "./base";
-import { trustOf } from "./page";
 import type { ProviderPorts } from "./ports";
+import type { Session } from "./session";
 
 interface AuthenticationInputs extends AwaitingInputs {
   /** Found by `check`: the steps that are left. */
@@ -27,16 +30,18 @@ interface AuthenticationInputs extends AwaitingInputs {
 export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
-  async check(ports, olds, news) {
+  async check(ports, olds, news, session) {
     const planned = planAccounts(ports, news.spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_STEPS] };
-    const plan = found.steps.map(accountStepText);
+    const plan = found.steps.map(accountStep).map(recordedText);
     const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
     const problems = await stillUsedProblems(new Cluster(ports, news.spec), olds.spec, deleted, news.dryRun === true);
     if (problems.length > 0) throw new Refusal(problems);
-    const own = found.steps.flatMap((step) => afterFirstHalf(step, news)).map(accountStepText);
+    const own = found.steps
+      .flatMap((step) => afterFirstHalf(step, session))
+      .map((step) => displayText(accountStep(step)));
     if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
     if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
@@ -52,8 +57,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
 };
 
 /** The users of applications and of qualified names are added before the certificates change, so the plan of the members lists them. */
-function afterFirstHalf(step: AccountChange, news: AuthenticationInputs): AccountChange[] {
-  if (!trustOf(news)?.steps.some(({ text }) => text === accountStepText(step))) return [step];
+function afterFirstHalf(step: AccountChange, { firstHalf }: Session): AccountChange[] {
+  if (!firstHalf?.steps.some((each) => same(each, accountStep(step)))) return [step];
   // This resource does not know from which version of the Secret the user has got its password.
   const hasPassword = step.kind === "add-user" && step.password !== undefined;
   return hasPassword ? [{ kind: "set-password", user: step.user, password: step.password! }] : [];

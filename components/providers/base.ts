@@ -13,12 +13,12 @@ import {
 } from "../../rollout";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
-import { type Connection, WrongGuess } from "./connection";
+import { type Connection, isReconnected, WrongGuess } from "./connection";
 import { logged } from "./engine-log";
 import { failureText } from "./failure-text";
 import { isGivenUp } from "./given-up";
-import { isReconnected, noteConnection, withPresentConnection } from "./reconnection";
 import { EngineReport } from "./report";
+import { Command, type Session } from "./session";
 
 /** Inputs of every dynamic resource. A change of them changes at most the state. */
 export interface CommonInputs {
@@ -56,15 +56,17 @@ export interface Methods<I extends CommonInputs, P> {
    * Looks at the cluster, in previews and before updates. The result is added to the inputs, so that previews show it.
    * Throws `Refusal` if the update must not start.
    */
-  check(ports: P, olds: Partial<I>, news: I): Promise<object>;
+  check(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Added to the inputs if a preview cannot look at the cluster. */
   unforeseen?(olds: Partial<I>, news: I): object;
   /** Whether an update has something to do. */
   diff(olds: I, news: I): boolean;
+  /** Lines for a preview that need the outputs of the last update, which `check` does not get. */
+  recall?(outputs: I, session: Session): string[];
   /** Inputs whose change needs a new resource. Pulumi creates it before it deletes the old one. */
   replacing?: readonly (keyof I & string)[];
   /** Creates the resource, or updates it from `olds`. Returns the outputs besides the inputs. */
-  apply?(ports: P, olds: Partial<I>, news: I): Promise<object>;
+  apply?(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Whether `apply` is called. Default: always. */
   needsApply?(news: I): boolean;
   /** The outputs after a refresh, or undefined if the resource is gone. Default: the old outputs. */
@@ -80,9 +82,14 @@ export interface Methods<I extends CommonInputs, P> {
  * It reads the state of earlier releases, too, which has other field names. The first update writes the new names, and
  * changes nothing in the cluster if nothing else differs.
  *
- * @param open Opens the ports for a resource.
+ * @param connect Opens the ports for a resource.
  */
-export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Promise<P>, methods: Methods<I, P>) {
+export function provider<I extends CommonInputs, P>(
+  connect: (inputs: I, session: Session) => P | Promise<P>,
+  methods: Methods<I, P>,
+  command = new Command(),
+) {
+  const open = (inputs: I): P | Promise<P> => connect(inputs, command.sessionOf(inputs));
   const parse = (state: object) => fromWire(state) as I;
   // Pulumi fails on undefined values, at any depth. JSON has none.
   const write = (fields: object) => toWire(JSON.parse(JSON.stringify(fields)));
@@ -90,7 +97,9 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
   const apply = async (olds: Partial<I>, news: I) =>
     write({
       ...news,
-      ...(methods.apply && methods.needsApply?.(news) !== false && (await methods.apply(await open(news), olds, news))),
+      ...(methods.apply &&
+        methods.needsApply?.(news) !== false &&
+        (await methods.apply(await open(news), olds, news, command.sessionOf(news)))),
     });
   // Pulumi also asks for a diff after a read. It then passes the inputs of the last update, with the work that was due then.
   const refreshed = new Map<string, boolean>();
@@ -101,11 +110,13 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
       checked.add(wanted.resourceUrn);
-      noteConnection(wanted);
+      command.noteConnection(wanted);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
       const look = async (): Promise<object> => {
         const ports = await open(inputs);
-        return methods.check(ports, before, inputs).finally(() => (ports as Viewing | undefined)?.checked?.());
+        return methods
+          .check(ports, before, inputs, command.sessionOf(inputs))
+          .finally(() => (ports as Viewing | undefined)?.checked?.());
       };
       // An update does not stop half-way for a short outage.
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
@@ -121,6 +132,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
       const [before, after] = [parse(olds), parse(news)];
       const drifted = checked.has(after.resourceUrn) ? undefined : refreshed.get(before.resourceUrn);
       if (drifted !== undefined) return { changes: drifted };
+      if (methods.recall) new EngineReport(after.resourceUrn).plan(methods.recall(before, command.sessionOf(after)));
       const fields = replaces(before, after);
       if (fields.length > 0) return { changes: true, replaces: fields.map(wireName) };
       return { changes: methods.diff(before, after) || isOldForm(olds) || isReconnected(before, after) };
@@ -153,7 +165,7 @@ export function provider<I extends CommonInputs, P>(open: (inputs: I) => P | Pro
     },
 
     async delete(_id: string, outputs: object) {
-      const last = withPresentConnection(parse(outputs));
+      const last = command.withPresentConnection(parse(outputs));
       const remove = async (): Promise<void> => {
         // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
         if (!(await isGivenUp(last, () => open(last)))) await methods.delete?.(await open(last), last);

@@ -12,6 +12,7 @@ import { configuredAccess } from "./access";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
 import { type ProviderRef, type Route, replacesObjects, reroutedText, routeOf, STOPPED } from "./route";
+import type { Command } from "./session";
 
 /** What the first resource of a component checks before Pulumi may plan any of its Kubernetes objects. */
 export interface Clearance {
@@ -30,16 +31,18 @@ export interface Clearance {
   existing?: ExistingObjects | undefined;
 }
 
-/** Routes for which an earlier update has stopped at another component. Those that depend on it need not stop again. */
-const passed = new Set<string>();
-
 type Inputs = Partial<CommonInputs> & Clearance;
 
 /**
  * Pulumi replaces the objects only in the update that replaces their provider, and so again in the one that reverts this. A
  * provider of another name is compared with the former one in every update.
  */
-export async function checkRoute(olds: Inputs, news: Inputs, existsHere: () => Promise<unknown>): Promise<Clearance> {
+export async function checkRoute(
+  olds: Inputs,
+  news: Inputs,
+  existsHere: () => Promise<unknown>,
+  { passedRoutes: passed }: Command,
+): Promise<Clearance> {
   const route = routeOf(news.connection ?? configuredAccess(), news.via);
   const before = olds.route ?? (olds.connection && routeOf(olds.connection));
   if (olds.stop && same(olds.route, route)) passed.add(JSON.stringify(route));
@@ -71,13 +74,16 @@ export function reviewWorkload(
   return { ...((reclaims || isEdited) && { contested: true, reclaims }), ...shares };
 }
 
-const claimed: { urn: unknown; place: string; server: string; kubeSystem: string | undefined }[] = [];
-
 /** Two providers may lead to one Kubernetes cluster, which the program cannot see. */
-export function claimPlace({ server }: ProviderPorts, { namespace, name }: WorkloadPlace, news: Inputs): void {
+export function claimPlace(
+  { server }: ProviderPorts,
+  { namespace, name }: WorkloadPlace,
+  news: Inputs,
+  { declared }: Command,
+): void {
   if (server === undefined) return;
   const own = { urn: news.resourceUrn, place: `${namespace}/${name}`, server, kubeSystem: news.connection?.kubeSystem };
-  const others = claimed.filter(({ urn, place }) => urn !== own.urn && place === own.place);
+  const others = declared.filter(({ urn, place }) => urn !== own.urn && place === own.place);
   if (
     others.some((each) =>
       each.kubeSystem && own.kubeSystem ? each.kubeSystem === own.kubeSystem : each.server === server,
@@ -87,5 +93,5 @@ export function claimPlace({ server }: ProviderPorts, { namespace, name }: Workl
       "ETCD_NAME_IN_USE",
       `etcd:name = "${name}": this program declares two clusters with this name in namespace ${namespace}, and their providers lead to the same Kubernetes cluster. Correct the context of one provider, or change a name`,
     );
-  claimed.push(own);
+  declared.push(own);
 }

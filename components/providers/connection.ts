@@ -42,3 +42,16 @@ export async function demandSameCluster(
     },
   ]);
 }
+
+/** Pulumi passes only stored outputs to a refresh or deletion, so these must have the present connection. */
+export function isReconnected({ connection: before }: Connected, { connection: now }: Connected): boolean {
+  // A preview may not know it.
+  if (typeof now === "string") return true;
+  return (["kubeconfig", "context", "cluster", "deleteUnreachable"] as const).some(
+    (key) => before?.[key] !== now?.[key],
+  );
+}
+
+interface Connected {
+  connection?: Connection | undefined;
+}

@@ -1,6 +1,7 @@
 import { type CertificateSecret, claimSecret, markInstance, releaseSecret } from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
+import type { Session } from "./session";
 
 /** Inputs of a resource that stands for a certificate's Secret. */
 export type HeldSecret = CommonInputs & CertificateSecret;
@@ -20,15 +21,15 @@ export function secretMethods<I extends HeldSecret>({
     delete: releaseSecret,
     ...methods,
 
-    async check(ports, olds, news) {
+    async check(ports, olds, news, session) {
       if (olds.secretName !== news.secretName) await claimSecret(ports, news);
-      return check ? check(ports, olds, news) : {};
+      return check ? check(ports, olds, news, session) : {};
     },
 
     /** Marks the Secret with this instance of the resource, so that an older instance does not delete it. */
     ...(apply && {
-      async apply(ports: ProviderPorts, olds: Partial<I>, news: I) {
-        const outputs = await apply(ports, olds, news);
+      async apply(ports: ProviderPorts, olds: Partial<I>, news: I, session: Session) {
+        const outputs = await apply(ports, olds, news, session);
         const secret = { kind: "Secret", namespace: news.namespace, name: news.secretName } as const;
         return { ...outputs, instance: await markInstance(ports, secret, (olds as { instance?: string }).instance) };
       },

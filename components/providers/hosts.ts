@@ -23,9 +23,9 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
-import { warnOf, withAccess } from "./page";
-import { pageLines } from "./plan-text";
+import { pageLines, pageOf, warnOf } from "./plan-text";
 import { EngineReport } from "./report";
+import type { Session } from "./session";
 
 interface HostsInputs extends AwaitingInputs, VersionInputs {
   owner: string;
@@ -52,9 +52,9 @@ type Ports = HostsPorts & { report: EngineReport };
 export const hosts = provider<HostsInputs, Ports>(portsOf, {
   id: ({ spec, owner }) => `${owner}/${spec.name}`,
 
-  async check(own, olds, given) {
+  async check(own, olds, given, session) {
     demandSamePlace(given.spec, earlierOf(olds));
-    const ports = withFormer(own, olds, given);
+    const ports = withFormer(own, olds, given, session);
     const version = await keepVersion(ports, olds, given);
     const news = { ...given, ...version };
     if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
@@ -71,11 +71,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       earlierOf(olds),
       unknown,
     );
-    const cost = {
-      ...costOf(found.steps, found.lockouts),
-      ...(unknown && !discards && { mayBeMore: mayRun(olds, news) }),
-    };
-    const page = withAccess({ ...found, cost }, olds.spec, news.spec);
+    const page = pageOf(found, olds.spec, news.spec);
+    if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
     warnOf(ports.report, page);
     if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
     return {
@@ -83,7 +80,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       operation,
       plan,
       wholePlan: plan,
-      cost,
+      cost: page.cost,
       ...(drift.length > 0 && { drift }),
       ...(discards && { discarded: news.access.discardData }),
     };
@@ -97,8 +94,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
 
-  async apply(own, olds, news) {
-    const ports = withFormer(own, olds, news);
+  async apply(own, olds, news, session) {
+    const ports = withFormer(own, olds, news, session);
     // New settings must reach the state even if members are down: a destroy has no others.
     if (goneHosts(news).length > 0 || (!same(olds.access, news.access) && !changesHosts(olds, news)))
       return { ...olds, ...news };
@@ -168,18 +165,17 @@ function earlierOf({ spec, ca }: Partial<HostsInputs>): EarlierHosts | undefined
 }
 
 /** Machines that the config has dropped are reached with the settings of the last update. */
-function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Ports {
+function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs, session: Session): Ports {
   const former = droppedHosts(olds.spec, news.spec).flatMap((place) => {
     const ssh = olds.access?.hosts.find(({ name, gone }) => name === place.name && !gone);
     return ssh ? [{ ...ssh, place }] : [];
   });
-  return former.length === 0 ? ports : portsOf({ ...news, access: { ...news.access, former } });
+  return former.length === 0 ? ports : portsOf({ ...news, access: { ...news.access, former } }, session);
 }
 
-const opened = new Map<string, { ports: Omit<HostsPorts, "report">; memory: Memory | undefined }>();
-
 /** The engine's ports to the hosts. Progress is reported in the resource's row. */
-function portsOf({ spec, access, resourceUrn, dryRun }: HostsInputs): Ports {
+function portsOf({ spec, access, resourceUrn, dryRun }: HostsInputs, session: Session): Ports {
+  const opened = session.command.hosts;
   endWithEngine();
   // Only a check knows `dryRun`. It reads each thing once.
   const isCheck = dryRun !== undefined;

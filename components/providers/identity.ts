@@ -60,7 +60,7 @@ interface IdentityInputs extends CommonInputs, Clearance {
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
 
-  async check(ports, olds, news) {
+  async check(ports, olds, news, { command }) {
     const { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun } = news;
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.ownerId === undefined)
@@ -70,8 +70,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const kept = ownerId === undefined ? {} : { ownerId };
     if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall === true };
     if (!ports) return kept;
-    claimPlace(ports, place, news);
-    const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec));
+    claimPlace(ports, place, news, command);
+    const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec), command);
     if (route.stop) return { ...kept, ...route };
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");

@@ -43,7 +43,7 @@ interface IssuerInputs extends HeldSecret, Clearance {
  * them changes, and the key is deleted last.
  */
 export const issuerSecret = secretMethods<IssuerInputs>({
-  async check(ports, olds, { path, stack, awaits, dryRun, ...news }) {
+  async check(ports, olds, { path, stack, awaits, dryRun, ...news }, session) {
     const issuer = ifKnown(news.issuer);
     if (!issuer) return {};
     const knownAs = ifKnown(news.knownAs);
@@ -53,7 +53,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       olds.secretName === undefined && ifKnown(news.former) ? { ...news.former } : olds;
     const key = (): Promise<unknown> =>
       ports.kube.get("v1", "Secret", news.namespace, last.secretName ?? news.secretName);
-    const route = stack === undefined ? {} : await checkRoute(last, { ...news, dryRun }, key);
+    const route = stack === undefined ? {} : await checkRoute(last, { ...news, dryRun }, key, session.command);
     if (route.stop) return route;
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([

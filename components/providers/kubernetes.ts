@@ -9,22 +9,26 @@ import { membership } from "./membership";
 import { migration } from "./migration";
 import type { ProviderPorts } from "./ports";
 import { rollout } from "./rollout";
+import { Command, type Session } from "./session";
 import { withSurroundings } from "./surroundings";
 import { trustBundle } from "./trust-bundle";
 
 /** The providers of a cluster on Kubernetes. `open`: opens the ports for a resource. */
-export function kubernetesProviders(open: (inputs: CommonInputs) => ProviderPorts | Promise<ProviderPorts>) {
+export function kubernetesProviders(
+  open: (inputs: CommonInputs, session: Session) => ProviderPorts | Promise<ProviderPorts>,
+) {
+  const command = new Command();
   return {
     // On hosts, the owner is only an ID in the state.
-    identity: provider((inputs) => (inputs.place ? open(inputs) : undefined), identity),
-    trustBundle: provider(open, withSurroundings(trustBundle)),
-    certificateSecret: provider(open, certificateSecret),
-    issuerSecret: provider(open, issuerSecret),
-    leafSecret: provider(open, leafSecret),
-    copiedSecret: provider(open, copiedSecret),
-    migration: provider(open, migration),
-    rollout: provider(open, withSurroundings(rollout)),
-    membership: provider(open, membership),
-    authentication: provider(open, authentication),
+    identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
+    trustBundle: provider(open, withSurroundings(trustBundle), command),
+    certificateSecret: provider(open, certificateSecret, command),
+    issuerSecret: provider(open, issuerSecret, command),
+    leafSecret: provider(open, leafSecret, command),
+    copiedSecret: provider(open, copiedSecret, command),
+    migration: provider(open, migration, command),
+    rollout: provider(open, withSurroundings(rollout), command),
+    membership: provider(open, membership, command),
+    authentication: provider(open, authentication, command),
   };
 }

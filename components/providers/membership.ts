@@ -30,9 +30,7 @@ import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, type Methods, viewOf } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
-import { placeOf } from "./page";
 import type { ProviderPorts } from "./ports";
-import { onlyReconnected } from "./rollout";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -48,8 +46,8 @@ interface MembershipInputs extends CommonInputs {
 export const membership: Methods<MembershipInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
-  async check(ports, olds, news) {
-    const isKept = onlyReconnected.delete(placeOf(news));
+  async check(ports, olds, news, session) {
+    const isKept = session.onlyReconnects;
     const verifies = !isKept && needsVerification(olds, news);
     const [deleted] = await Promise.all([
       verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),

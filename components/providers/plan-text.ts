@@ -1,6 +1,18 @@
 import { accessAfter, applicationOf, certificateLines, changeLines, diffSpecs, type EtcdSpec } from "../../config";
-import { costLine, type PlanStep, plainText, rollingLabel } from "../../rollout";
-import type { Page } from "./page";
+import { type Cost, costLine, costOf, type Findings, lossWarnings, rollingRestartsIn, stepLines } from "../../rollout";
+import type { Timeline } from "../state/outputs";
+import type { EngineReport } from "./report";
+
+/** The preview of one cluster: the plan of all its resources, and the cost. */
+export interface Page extends Findings {
+  cost: Cost;
+}
+
+/** Adds the cost, and the warnings about who can connect. */
+export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: EtcdSpec): Page {
+  const warnings = [...(plan.warnings ?? []), ...accessAfter(previous, spec).warnings];
+  return { ...plan, warnings, cost: costOf(plan.steps, plan.lockouts) };
+}
 
 /** Keys that can cut off clients in ways that a preview does not look for. */
 const UNJUDGED = /^(auth|networkPolicy|service|migrate|extraArgs|tls\..*\.commonName)\b/;
@@ -26,7 +38,7 @@ function section(title: string, lines: string[]): string[] {
 }
 
 function headline({ steps, cost }: Page): string {
-  const count = groupsOf(steps).filter(isRollingRestart).length;
+  const count = rollingRestartsIn(steps).length;
   const parts = [
     ...(cost.replacesData ? ["the data is replaced"] : cost.passes > count ? ["members are stopped or replaced"] : []),
     ...(count > 0 ? [`${count} rolling restart${count > 1 ? "s" : ""}`] : []),
@@ -37,7 +49,7 @@ function headline({ steps, cost }: Page): string {
 
 function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const { steps, cost, lockouts = [] } = page;
-  const restarted = steps.flatMap(({ application }) => application ?? []);
+  const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
   const risks = [
     ...lockouts.map(({ summary }) => summary),
     ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
@@ -47,7 +59,8 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
   ];
   const nobody =
     cost.mayBeMore || page.warnings?.length ? "no client is known to lose access" : "no client loses access";
-  const awaitsClients = spec.tls?.pauseCAChange && previous?.tls && steps.some(({ kind }) => kind === "trust-bundle");
+  const awaitsClients =
+    spec.tls?.pauseCAChange && previous?.tls && steps.some(({ kind }) => kind === "add-ca" || kind === "drop-ca");
   const keepsOld = !lockouts.some(({ warning }) => warning) && steps.some(({ kind }) => kind === "await-serving");
   return [
     ...(risks.length === 0 && previous ? [nobody] : risks),
@@ -79,44 +92,35 @@ function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
   return keys.size > 0 ? [`check that your clients work with the change of ${[...keys].join(", ")}`] : [];
 }
 
-/** The steps of one rolling restart together, and every other step alone. */
-function groupsOf(steps: PlanStep[]): PlanStep[][] {
-  const groups: PlanStep[][] = [];
-  for (const step of steps) {
-    const last = groups.at(-1);
-    if (last && rollingLabel(step.text) && last[0]!.pass === step.pass) last.push(step);
-    else groups.push([step]);
-  }
-  return groups;
+/** Prints the warnings, loss of data and of access first. */
+export function warnOf(
+  report: Pick<EngineReport, "warn">,
+  { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
+): void {
+  for (const line of new Set([
+    ...lossWarnings(steps),
+    ...lockouts.flatMap(({ warning }) => warning ?? []),
+    ...warnings,
+  ]))
+    report.warn(line);
 }
 
-/** An interrupted update may have left only the other steps of one. */
-function isRollingRestart(group: PlanStep[]): boolean {
-  return group.some(({ kind, text }) => kind === "restart" && rollingLabel(text));
+/** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */
+export function lastRun({ operation, completedAt, __timeline, ...own }: LastRun): string | undefined {
+  // In records of earlier releases, at most the timeline has the rolling restart of TrustBundle.
+  const steps = __timeline?.steps ?? [];
+  const restarts = Math.max(steps.filter(({ restart }) => restart).length, own.restarts?.length ?? 0);
+  if (restarts === 0 || own.durationMs === undefined || completedAt === undefined) return undefined;
+  const wholeMs = steps[0] ? Date.parse(completedAt) - Date.parse(steps[0].startedAt) : own.durationMs;
+  const seconds = Math.round(wholeMs / 1000);
+  const kind = operation === "template" ? "restart" : operation;
+  return `the last operation (${kind}, ${completedAt.slice(0, 10)}) took ${seconds} s for ${restarts} restart${restarts > 1 ? "s" : ""}`;
 }
 
-function stepLines(steps: PlanStep[]): string[] {
-  const groups = groupsOf(steps);
-  const rolling = groups.filter(isRollingRestart);
-  const purposesOf = (group: PlanStep[]): string[] => [...new Set(group.flatMap(({ purposes = [] }) => purposes))];
-  return groups.flatMap((group) => {
-    const index = rolling.indexOf(group);
-    if (index < 0) return group.map(({ text }) => plainText(text));
-    const achieved = rolling.slice(0, index).flatMap(purposesOf);
-    const purposes = purposesOf(group).filter((purpose) => !achieved.includes(purpose));
-    const title = purposes.join("; ") || "members get the remaining settings of the config";
-    return section(`Rolling restart ${index + 1} of ${rolling.length}: ${title}`, orderLines(group));
-  });
-}
-
-function orderLines(group: PlanStep[]): string[] {
-  const membersOf = (kind: string): string[] => group.flatMap((step) => (step.kind === kind ? step.member! : []));
-  const turns = membersOf("restart").map((member, index, all) => {
-    const heir = group.find((step) => step.member === member && step.heir)?.heir;
-    const then = index > 0 && index === all.length - 1 ? "then " : "";
-    return `${then}${member}${heir ? ` (the leader; hands over to ${heir})` : ""}`;
-  });
-  const urls = group.filter(({ kind }) => kind === "register-final").map(({ text }) => plainText(text));
-  const isForEach = membersOf("register-final").join() === membersOf("restart").join();
-  return [turns.join(", "), ...(isForEach ? [`the peer URL of each changes to ${urls[0]!.split(" ").at(-1)}`] : urls)];
+export interface LastRun {
+  operation?: string;
+  restarts?: unknown[];
+  durationMs?: number;
+  completedAt?: string;
+  __timeline?: Timeline;
 }

@@ -16,17 +16,7 @@ import { isUnknown, type Viewing } from "./base";
 import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
 import { EngineReport } from "./report";
-
-type OwnPorts = Omit<ProviderPorts, "report" | "view">;
-
-interface Opened {
-  /** Every read asks the cluster. */
-  live: OwnPorts;
-  viewing(memory: Memory): OwnPorts;
-  previewed: Memory;
-  /** The clusters that the preview has begun to read. */
-  begun: Set<string>;
-}
+import type { KubeConnection, Session } from "./session";
 
 /** The checks of an update that read ahead. That of Identity opens the connections, while Pulumi starts its other providers. */
 const READING = /(Identity|TrustBundle|Rollout)::/;
@@ -34,12 +24,10 @@ const READING = /(Identity|TrustBundle|Rollout)::/;
 /** Pulumi asks for the diff right after the check. */
 const UNTIL_DIFF_MS = 30;
 
-const opened = new Map<string, Promise<Opened>>();
-
 export interface ProviderPorts extends KubePorts, Viewing {
   /** The address of the API server. Checks and refreshes know it. */
   server?: string;
-  report: Omit<EngineReport, "restarting">;
+  report: Pick<EngineReport, keyof EngineReport>;
 }
 
 interface Resource {
@@ -54,13 +42,9 @@ interface Resource {
  * The engine's ports for a resource. Progress is reported in the resource's row. Throws `Refusal` if the explicit
  * provider connects to another cluster than its kubeconfig, and `WrongGuess` if a preview cannot tell.
  */
-export async function portsFor({
-  resourceUrn,
-  connection,
-  dryRun,
-  coming,
-  spec = coming,
-}: Resource): Promise<ProviderPorts> {
+export async function portsFor(resource: Resource, session: Session): Promise<ProviderPorts> {
+  const { resourceUrn, connection, dryRun, coming, spec = coming } = resource;
+  const opened = session.command.kubernetes;
   endWithEngine();
   const key = JSON.stringify(connection ?? configuredAccess());
   let ports = opened.get(key);
@@ -70,15 +54,14 @@ export async function portsFor({
     // Do not cache a failure: the user may fix its cause, such as an unreadable kubeconfig, before the next call.
     ports.catch(() => opened.delete(key));
   }
-  const { live, viewing, previewed, begun } = await ports;
+  const { live, viewing, previewed } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
   const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
   const report = new EngineReport(resourceUrn);
   const all = { ...own, report, view: () => ({ ...viewing(new Memory()), report }) };
-  const place = `${spec?.namespace}/${spec?.name}`;
-  const isFirst = dryRun ? !begun.has(place) : dryRun === false && READING.test(resourceUrn);
+  const isFirst = dryRun ? !session.hasReadAhead : dryRun === false && READING.test(resourceUrn);
   if (!spec || !isFirst || isUnknown(spec)) return all;
-  begun.add(place);
+  session.hasReadAhead = true;
   const read = (): void => void readAhead(new Cluster(all, spec));
   // Pulumi starts the Kubernetes provider only when it has the answers about Identity, and reading would hold them up.
   if (coming) return { ...all, checked: () => setTimeout(read, UNTIL_DIFF_MS).unref() };
@@ -86,7 +69,7 @@ export async function portsFor({
   return all;
 }
 
-async function open(connection: Connection | undefined, report: EngineReport): Promise<Opened> {
+async function open(connection: Connection | undefined, report: EngineReport): Promise<KubeConnection> {
   const server = kubeConfigOf(connection);
   server.login.prompt = (line) => report.warn(line);
   const kube = new KubeAdapter(server);
@@ -94,18 +77,18 @@ async function open(connection: Connection | undefined, report: EngineReport): P
   const clock = new SystemClock(() => server.time);
   const live = { kube, etcd, tls: nodeTls, clock, events: new WorkloadEvents(kube, clock) };
   if (connection) await demandSameCluster(live, connection);
-  const viewing = (memory: Memory): OwnPorts => ({
+  const viewing: KubeConnection["viewing"] = (memory) => ({
     server: server.address,
     kube: kube.remembering(memory),
     etcd: etcd.remembering(memory),
     tls: nodeTls,
-    // Who waits wants to see what has changed.
+    // Every sleep invalidates the cache.
     clock: new SystemClock(
       () => server.time,
       () => memory.forget(),
     ),
   });
-  return { live, viewing, previewed: new Memory(), begun: new Set() };
+  return { live, viewing, previewed: new Memory() };
 }
 
 function kubeConfigOf(connection: Connection | undefined): ReturnType<typeof loadKubeConfig> {

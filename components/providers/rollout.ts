@@ -7,11 +7,12 @@ import {
   early,
   forgetCluster,
   isGone,
+  joinHalves,
   previewRollout,
   type RolloutRequest,
   readBundle,
   readPodDefaults,
-  textsOf,
+  recordedText,
   unforeseenCost,
   withLiveMigration,
 } from "../../rollout";
@@ -20,12 +21,9 @@ import { same } from "../state/same";
 import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { type LastRun, lastRun, laterLockouts, pageOf, placeOf, trustOf, warnOf, withAccess } from "./page";
-import { pageLines } from "./plan-text";
+import { isReconnected } from "./connection";
+import { type LastRun, lastRun, pageLines, pageOf, warnOf } from "./plan-text";
 import type { ProviderPorts } from "./ports";
-import { isReconnected } from "./reconnection";
-import { EngineReport } from "./report";
-import { wholeTimeline } from "./timeline";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
   spec: WalkedSpec;
@@ -57,22 +55,14 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   workloadChange?: WorkloadChange;
 }
 
-/** URNs of the rollouts with restarts in this preview. Only these previews show the duration of the last operation. */
-const previewed = new Set<string>();
-
-/**
- * The clusters whose update only stores new credentials. Their checks add outputs to the inputs, which a preview takes for the
- * outputs: otherwise it would show changes of the workload and of applications.
- */
-export const onlyReconnected = new Set<string>();
-
 /** Restarts the members one at a time until they match the spec. */
 export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
-  async check(ports, olds, given) {
+  async check(ports, olds, given, session) {
+    const { firstHalf } = session;
     // A preview does not know the outputs of a TrustBundle that only stores new credentials.
-    const isKept = isUnknown(given.settled) && trustOf(given)?.isIdle && same(olds.spec?.tls, given.spec.tls);
+    const isKept = isUnknown(given.settled) && firstHalf?.isIdle && same(olds.spec?.tls, given.spec.tls);
     const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
@@ -83,20 +73,22 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const defaults = early(readPodDefaults(cluster));
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await withLiveMigration(cluster, last);
-    const { operation, plan, holdsServer, ...found } = await previewRollout(ports, requestOf(olds, news), previous);
-    const page = withAccess(pageOf(news, found), last, news.spec);
+    const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
+    const { operation, plan, holdsServer, ...found } = await previewRollout(ports, request, previous);
+    const page = pageOf(joinHalves(firstHalf, found), last, news.spec);
     // In an update, TrustBundle has warned of its own steps before it did them.
-    warnOf(ports.report, news.dryRun ? page : { ...page, steps: found.steps, lockouts: laterLockouts(news, found) });
+    const own = { steps: found.steps, lockouts: page.lockouts?.slice(firstHalf?.lockouts?.length) };
+    warnOf(ports.report, news.dryRun ? page : { ...page, ...own });
     // An update reports its steps one by one, so only a preview prints the plan.
     if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
-    if (news.dryRun && page.cost.restarts > 0) previewed.add(news.resourceUrn);
+    session.previewsRestarts = news.dryRun && page.cost.restarts > 0;
     const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
     const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const workloadUid = (await cluster.workload())?.uid;
-    const inputs = { spec, operation, plan, wholePlan: textsOf(page.steps), cost: page.cost, workloadUid };
+    const inputs = { spec, operation, plan, wholePlan: page.steps.map(recordedText), cost: page.cost, workloadUid };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
-    onlyReconnected.add(placeOf(news));
+    session.onlyReconnects = true;
     const bundle = spec.tls && (await readBundle(cluster));
     return { ...inputs, trustRevision: bundle && trustRevision(bundle) };
   },
@@ -108,20 +100,17 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     }),
   }),
 
-  diff(olds, news) {
-    // Only here are the outputs of the last update known.
-    const last = previewed.delete(news.resourceUrn) ? lastRun(olds) : undefined;
-    if (last) new EngineReport(news.resourceUrn).plan([last]);
-    return differs(olds, news);
-  },
+  diff: differs,
 
-  async apply(ports, olds, news) {
+  recall: (outputs, { previewsRestarts }) => (previewsRestarts ? [lastRun(outputs) ?? []].flat() : []),
+
+  async apply(ports, olds, news, session) {
     const cluster = new Cluster(ports, declaredSpec(news.spec));
     const previous = await withLiveMigration(cluster, olds.spec && declaredSpec(olds.spec));
-    const request = { ...requestOf(olds, news), holder, planned: news.operation };
+    const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
     const { timeline, ...outcome } = await carryOut(ports, request, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
-    const record: LastOperation = { ...outcome, completedAt, __timeline: wholeTimeline(news.owner, timeline) };
+    const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
     const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>
       Promise.all([readPodDefaults(cluster), cluster.workload()]),
     );
@@ -152,7 +141,6 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     settled: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
-    previousOfFirstHalf: trustOf(news)?.previous,
     leaves: typeof leaves === "string" ? {} : leaves,
     formerTls: formerTlsOf(olds),
     formerLeaf: isUnknown(news.formerLeaf) ? "unknown" : (news.formerLeaf ?? undefined),

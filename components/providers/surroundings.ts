@@ -10,9 +10,9 @@ export function withSurroundings<I extends AwaitingInputs>(
 ): Methods<I, ProviderPorts> {
   return {
     ...methods,
-    async check(ports, olds, news) {
+    async check(ports, olds, news, session) {
       const demanded = demandSurroundings(ports, olds, news);
-      const found = early(methods.check(ports, olds, news));
+      const found = early(methods.check(ports, olds, news, session));
       await demanded;
       return found;
     },

@@ -15,9 +15,8 @@ import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { rememberTrust, warnOf } from "./page";
+import { warnOf } from "./plan-text";
 import type { ProviderPorts } from "./ports";
-import { rememberTimeline } from "./timeline";
 
 interface TrustInputs extends AwaitingInputs {
   owner: string;
@@ -44,7 +43,7 @@ interface TrustInputs extends AwaitingInputs {
 export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${trustBundleName(spec)}`,
 
-  async check(ports, olds, news) {
+  async check(ports, olds, news, session) {
     // The row of Rollout reports what is missing.
     if ((await notYet(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
@@ -56,7 +55,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     // An update copies renewed Secrets before it checks Rollout, which then finds no difference any more.
     const lockouts = part.lockouts?.filter(({ kind }) => isDue || kind.startsWith("certificate/"));
     const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
-    rememberTrust(news, isDue ? { ...part, previous: olds.spec } : idle);
+    session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (!news.dryRun) warnOf(ports.report, { steps: isDue ? part.steps : [], lockouts });
     return { plan: isDue ? plan : [], ...found };
@@ -64,9 +63,9 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
 
   diff: differs,
 
-  async apply(ports, olds, news) {
+  async apply(ports, olds, news, session) {
     const outcome = await widenTrust(ports, { ...requestOf(olds, news), holder });
-    rememberTimeline(news.owner, outcome.timeline);
+    session.firstRecord = outcome;
     const configMap = { kind: "ConfigMap", namespace: news.spec.namespace, name: trustBundleName(news.spec) } as const;
     const instance = await markInstance(ports, configMap, olds.instance);
     return { present: true, unfinished: false, ...outcome, instance };

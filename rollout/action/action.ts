@@ -1,11 +1,12 @@
 import type { CodedProblem, ConfigProblem, EtcdSpec, OperationKind } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type Cluster, isOnKubernetes, type Journal, type Observation, type PlanStep } from "../cluster";
+import { type Cluster, isOnKubernetes, type Journal, type Observation } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { HostsPorts, KubePorts, Ports } from "../ports";
-import type { RequestKind, RequestRule, Review } from "../requests";
+import type { RequestKind, Review } from "../requests";
 import type { State, UpdateRequest } from "./state";
 
-/** One thing that an update does. A preview plans it, `pulumi up` runs it, and both tell its steps in the same words. */
+/** One thing that an update does. A preview plans it, `pulumi up` runs it, and both have the same steps. */
 export interface Action<In = void, Out = void, P extends Ports = Ports> {
   /** Whether it needs what only Kubernetes has. Elsewhere it is left out, and its result is undefined. */
   needsKubernetes?: true;
@@ -32,18 +33,17 @@ export interface Operation<Work = unknown, P extends Ports = Ports> extends Acti
   due(update: Update<P>): Promise<Work | undefined>;
   /** Whether `backup.before` takes a snapshot first. */
   risksData?: true;
-  /** The one-time requests that ask for it. */
-  requests?: RequestRule<P>[];
-  /** What speaks against any update of the cluster, whether it is due or not. */
-  guard?(planning: Planning<P>): Promise<CodedProblem[]>;
-  /** Continues first of all, if the workload is gone. `settle` runs the second half of an update to a spec. */
-  resume?(running: Running<P>, settle: (spec: EtcdSpec) => Promise<void>): Promise<void>;
-  /** What it knows about a lost quorum, and what helps. */
-  whyNoQuorum?(observation: Observation<P>): Promise<string | undefined>;
-  /** What every preview says at its end. */
-  remarks?(planning: Planning<P>): Promise<Part>;
   /** For GitOps: the problems if the change asks for it, and applying YAML cannot do it. */
   liveOnly?(from: EtcdSpec, to: EtcdSpec): Iterable<ConfigProblem>;
+}
+
+/** Refuses an update, or adds notes and warnings to its preview, which Pulumi also runs right before each update. */
+export type Check<In = void> = (planning: Planning, input: In) => Promise<Part>;
+
+/** A check of what only Kubernetes has. */
+export function kubeCheck<In = void>(check: (planning: Planning<KubePorts>, input: In) => Promise<Part>): Check<In> {
+  return async (planning, input) =>
+    isOnKubernetes(planning.cluster) ? check(planning as Planning<KubePorts>, input) : {};
 }
 
 /** Their types demand the flag, so that they never meet other ports. */
@@ -106,6 +106,8 @@ export interface Update<P extends Ports = Ports> {
   do<Out>(action: Action<void, Out>): Promise<Out>;
   do<In, Out>(action: Action<In, Out>, input: In): Promise<Out>;
   did(action: AnyAction): boolean;
+  /** Only a preview runs a check, and only once. */
+  check<In = void>(check: Check<In>, input?: In): Promise<void>;
 }
 
 export type AnyAction = Pick<Action<never, unknown>, "run">;

@@ -1,6 +1,7 @@
 import { leafPath } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { FatalError, type KubeCluster, overdue, type PlanStep } from "../cluster";
+import { FatalError, type KubeCluster, overdue } from "../cluster";
+import type { PlanStep } from "../plan";
 import { endangered, type Restart, type Stakes } from "./due";
 import { Evictions, statefulAdvice } from "./evictions";
 import { outdatedPods, stampName, stampText } from "./loaded";
@@ -8,12 +9,7 @@ import { PAUSE_KEY } from "./problems";
 import { type Declared, notRolledOut, readApplications } from "./workloads";
 
 export function restartStep({ application }: { application: Declared }): PlanStep {
-  return {
-    kind: "restart-application",
-    application: application.ref,
-    effect: "none",
-    text: `restart the application ${application.ref}`,
-  };
+  return { kind: "restart-application", application: application.ref };
 }
 
 /** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */

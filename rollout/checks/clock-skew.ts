@@ -1,6 +1,6 @@
 import type { CodedProblem } from "../../config";
 import { platformOf } from "../cluster";
-import { ANY_FAILURE, type Ports, tolerate } from "../ports";
+import type { Ports } from "../ports";
 
 /** A larger difference of the clocks is reported. */
 const TOLERATED_MS = 5 * 60_000;
@@ -27,17 +27,6 @@ export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
 
 function difference(aheadMs: number): string {
   return `${Math.round(Math.abs(aheadMs) / 60_000)} minutes ${aheadMs > 0 ? "ahead of" : "behind"}`;
-}
-
-/** If `run` fails and this machine's clock is wrong, adds that to the error: it may be the cause. */
-export async function withClockSkew<T>(ports: Ports, run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (error) {
-    const skew = await clockSkew(ports).catch(tolerate(...ANY_FAILURE));
-    if (skew && error instanceof Error) error.message += `\n${skew.text}`;
-    throw error;
-  }
 }
 
 /**

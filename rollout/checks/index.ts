@@ -1,7 +1,7 @@
 export { demandAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
-export { clockSkew, lateClockProblem, withClockSkew } from "./clock-skew";
+export { clockSkew, lateClockProblem } from "./clock-skew";
 export { deletedObjects, surroundingsOf } from "./deleted-objects";
 export {
   type ExistingObject,
@@ -10,9 +10,9 @@ export {
   objectsOf,
   type RecordedObjects,
 } from "./existing-objects";
+export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { horizonNote, WARN_MS } from "./horizon";
-export { withMissingPods } from "./missing-pods";
 export { nearOutages } from "./near-outages";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {

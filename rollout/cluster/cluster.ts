@@ -139,11 +139,6 @@ export class Cluster<P extends Ports = Ports> {
     return { namespace: this.spec.namespace, pod: name, uid, host };
   }
 
-  /** Lets the port connect to a member that is starting, so that the first question after its start does not wait for that. */
-  async expect(pod: LivePod): Promise<void> {
-    await this.ports.etcd.expect?.(await this.address(pod), CALL_DEADLINE_MS);
-  }
-
   async address(pod: LivePod): Promise<MemberAddress> {
     const scheme = clientScheme(stageOf(pod.presentAnnotations ?? pod.annotations));
     return {
@@ -173,12 +168,12 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   /** Begins to read the credentials, which saves a round trip if the members turn out to need them. */
-  expectCalls(): void {
+  prefetchCredentials(): void {
     if (this.tls && isOnKubernetes(this)) void early(this.loadCredentials());
   }
 
   /** This cluster, or `other` if that has begun to read the same credentials. */
-  orExpecting(other: Cluster<P>): Cluster<P> {
+  orPrefetched(other: Cluster<P>): Cluster<P> {
     const isSame = this.bundle === other.bundle && secretsShown(this.tls).join() === secretsShown(other.tls).join();
     return isSame && other.credentials ? other : this;
   }

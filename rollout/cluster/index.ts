@@ -6,20 +6,18 @@ export { contains } from "./contains";
 export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";
 export { isBeingDeleted } from "./deletion";
 export { AUTH_PATH, MAKE_SECRET, ROOT, readUser, readVersionedUser, showsCertificates } from "./etcd-user";
-export { withFailureEvent } from "./failure-event";
 export { hasFormerPassword } from "./former-password";
 export { belongsToOtherInstance, instanceOf, markInstance } from "./instances";
-export { Journal, type Record, type RestartRecord, type Timeline } from "./journal";
+export { Journal, type RestartRecord, type Timeline, type UpdateRecord } from "./journal";
 export { withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";
-export { hasKubernetes, type KubeObservation, type Observation, observe, withFirstMember } from "./observe";
+export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
 export { leaseName, platformOf } from "./platform";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
-export { type Effect, needsEveryVoter, type PlanStep, plainText, rollingLabel, textsOf, votersOf } from "./step";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
 export {
   type NamedCluster,
@@ -35,5 +33,5 @@ export {
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
 export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
-export { volumeWords, wordsFor, workloadName } from "./words";
+export { wordsFor, workloadName } from "./words";
 export { dataSize, followingMembers, timeFor } from "./work";

@@ -1,6 +1,14 @@
 import type { OperationKind } from "../../config";
+import {
+  displayText,
+  type PlanStep,
+  type RollingRestart,
+  recordedPass,
+  recordedText,
+  restartingText,
+  rollingLabel,
+} from "../plan";
 import type { Condition, ConditionType, Ports, WorkloadEvent, WorkloadPlace } from "../ports";
-import type { PlanStep } from "./step";
 
 /** The restart of one member. */
 export interface RestartRecord {
@@ -26,8 +34,6 @@ export interface TimedStep {
   result?: string;
 }
 
-type KeptWithStep = Pick<TimedStep, "pass" | "restart" | "result">;
-
 /** When an update did what. */
 export interface Timeline {
   steps: TimedStep[];
@@ -36,7 +42,7 @@ export interface Timeline {
 }
 
 /** The record of an update, as it is in a resource's outputs. */
-export interface Record {
+export interface UpdateRecord {
   /** The steps, in the words of the plan. */
   steps: string[];
   conditions: Condition[];
@@ -54,6 +60,8 @@ export class Journal {
   private readonly conditions: Condition[] = [];
   private readonly restarts: RestartRecord[] = [];
   private readonly timeline: Timeline = { steps: [], leaders: [] };
+  /** The rolling restarts that this half has begun. */
+  private readonly begun: RollingRestart[] = [];
   private readonly started: number;
   /** When the last step ended. */
   private noted: number;
@@ -61,42 +69,47 @@ export class Journal {
   constructor(
     private readonly ports: Pick<Ports, "clock" | "report" | "events">,
     private readonly place: WorkloadPlace,
+    /** The record of the first half of this update. */
+    private readonly earlier?: UpdateRecord,
   ) {
     this.started = ports.clock.monotonic();
     this.noted = this.started;
   }
 
-  note(done: PlanStep | string, detail: string, condition: ConditionType, restart?: RestartRecord): void {
-    const { text: step, pass } = typeof done === "string" ? { text: done, pass: restart?.pass } : done;
-    if (restart) this.restarts.push(restart);
-    this.finish(step, detail, condition, { ...(pass && { pass }), ...(restart && { restart }) });
-    if (restart) this.tell("MemberRestarted", detail ? `${step}: ${detail}` : step);
-  }
-
-  /** Notes a defragmentation. The record keeps its result. */
-  defragmented(step: string, result: string): void {
-    this.finish(step, result, "UpdateDatabase", { result });
-    this.tell("MemberDefragmented", `${step}: ${result}`);
-  }
-
-  private finish(step: string, detail: string, condition: ConditionType, kept: KeptWithStep = {}): void {
+  /** Records a finished step. `detail`: its result, such as `serving again after 3.1 s`. */
+  note(done: PlanStep, condition: ConditionType, detail = "", measured?: Omit<RestartRecord, "pass">): void {
+    const step = recordedText(done);
+    const pass = recordedPass(done);
+    const restart = measured && { ...measured, pass: pass! };
+    const result = done.kind === "defragment" && detail;
     this.steps.push(step);
-    this.time(step, kept);
-    this.ports.report.step({ step, detail, condition });
+    if (restart) this.restarts.push(restart);
+    this.time(step, { ...(pass && { pass }), ...(restart && { restart }), ...(result && { result }) });
+    const isCounted = done.during === "rolling-restart" && done.rolling === this.begun.at(-1);
+    const shown = displayText(done, isCounted ? this.rollingRestarts : undefined);
+    this.ports.report.step({ step, shown, detail, condition });
     this.condition(condition, step);
+    if (restart || result) this.tell(restart ? "MemberRestarted" : "MemberDefragmented", `${step}: ${detail}`);
   }
 
-  /** Called before these members are restarted. */
-  restarting(pass: string, members: string[]): void {
+  /** Shows the user that a step has begun. That is not recorded. */
+  begin(step: PlanStep): void {
+    this.ports.report.progress?.(displayText(step));
+  }
+
+  beginRollingRestart(rolling: RollingRestart, members: string[]): void {
     if (members.length === 0) return;
-    this.ports.report.restarting?.(pass);
+    this.begun.push(rolling);
     const order = members.length > 1 ? ", one at a time" : "";
-    this.tell("RollingRestartStarted", `${pass}: restart ${members.join(", ")}${order}`);
+    this.tell("RollingRestartStarted", `${rollingLabel(rolling)}: restart ${members.join(", ")}${order}`);
   }
 
-  /** Shows the present activity to the user. It is not recorded. */
-  progress(line: string): void {
-    this.ports.report.progress?.(line);
+  beginRestart(member: string, turn: number, of: number): void {
+    this.ports.report.progress?.(restartingText(member, turn, of, Math.max(1, this.rollingRestarts)));
+  }
+
+  private get rollingRestarts(): number {
+    return new Set(this.earlier?.restarts.map(({ pass }) => pass)).size + this.begun.length;
   }
 
   /** Called with the leader each time the members agree on one. */
@@ -118,7 +131,7 @@ export class Journal {
     void this.ports.events?.write(this.place, { type: "Normal", reason, message });
   }
 
-  private time(step: string, kept: KeptWithStep): void {
+  private time(step: string, kept: Pick<TimedStep, "pass" | "restart" | "result">): void {
     const { clock } = this.ports;
     const now = clock.monotonic();
     const durationMs = Math.round(now - this.noted);
@@ -136,9 +149,24 @@ export class Journal {
     else this.conditions[index] = entry;
   }
 
-  record(): Record {
-    const { steps, conditions, restarts, timeline } = this;
-    const durationMs = Math.round(this.ports.clock.monotonic() - this.started);
-    return { steps, conditions, restarts, durationMs, timeline };
+  /** The record of both halves. */
+  record(): UpdateRecord {
+    const { steps, conditions, restarts, timeline, earlier, ports } = this;
+    const [first] = earlier?.timeline.steps ?? [];
+    const durationMs = Math.round(
+      first ? ports.clock.now() - Date.parse(first.startedAt) : ports.clock.monotonic() - this.started,
+    );
+    if (!earlier) return { steps, conditions, restarts, durationMs, timeline };
+    const leaders = [...earlier.timeline.leaders, ...timeline.leaders];
+    return {
+      steps: [...earlier.steps, ...steps],
+      conditions: [...new Map([...earlier.conditions, ...conditions].map((each) => [each.type, each])).values()],
+      restarts: [...earlier.restarts, ...restarts],
+      durationMs,
+      timeline: {
+        steps: [...earlier.timeline.steps, ...timeline.steps],
+        leaders: leaders.filter(({ member }, index) => leaders[index - 1]?.member !== member),
+      },
+    };
   }
 }

@@ -49,7 +49,7 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
   const listed = early(asked.allPods());
   // Members usually run with the Secrets of the spec.
   const likely = asked.withSpec(asked.spec);
-  likely.expectCalls();
+  likely.prefetchCredentials();
   const [workload, release] = await Promise.all([
     readWorkload(asked),
     isOnKubernetes(asked) ? asked.ports.kube.release() : undefined,
@@ -58,7 +58,7 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
   const cluster = asked.asRenderedIn(workload);
   if (!workload) return { cluster, release, pods: [] };
   const all = await listed;
-  const answer = await askMembers(cluster.orExpecting(likely), workload, all);
+  const answer = await askMembers(cluster.orPrefetched(likely), workload, all);
   const size = await readSize(cluster.ports, cluster.spec, workload, answer.members);
   const pods = all.filter(({ ordinal }) => ordinal < size.members).map((pod) => despiteAlarm(pod, answer));
   return {
@@ -75,8 +75,6 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
 type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;
 
 async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<Answer> {
-  // New credentials need new connections, and later questions go to every member.
-  for (const pod of pods) if (pod.ready) void early(cluster.expect(pod));
   try {
     const asked = early(cluster.askAny(pods, (address) => cluster.ports.etcd.status(address, CALL_DEADLINE_MS)));
     const members = await cluster.members(pods);
@@ -126,4 +124,12 @@ export function withFirstMember<P extends Ports>(
   });
   const size = { members: count, pods: count };
   return { ...observation, cluster: cluster.ofSize(count), size, pods, members: [...others, ...own] };
+}
+
+/** The voters that keep clients served, including those of another StatefulSet during a migration. */
+export function votersOf({ cluster, members = [] }: Pick<Observation, "cluster" | "members">): number {
+  const { replicas } = cluster.spec;
+  // The quorum of the others does not help clients of a Service that has a single pod.
+  if (replicas === 1) return 1;
+  return members.filter(({ isLearner }) => !isLearner).length || replicas;
 }

@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
+import { displayText, type PlanStep } from "../plan";
 import type { ConditionType } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Journal } from "./journal";
-import { plainText } from "./step";
 import { followingMembers } from "./work";
 
 /** A change of the members that is done one step at a time. `Seen`: the members at one moment. */
@@ -9,7 +10,7 @@ export interface StepwiseChange<Seen, Step> {
   look(): Promise<Seen>;
   /** The next step; undefined if none is left. */
   next(seen: Seen): Step | undefined;
-  textOf(step: Step): string;
+  planStep(step: Step): PlanStep;
   conditionOf(step: Step): ConditionType;
   /** Whether a step has had its effect. A text: it was done, and this is what is left to wait for. */
   shows(seen: Seen, step: Step): boolean | string;
@@ -40,8 +41,8 @@ async function perform<Seen, Step>(
   change: StepwiseChange<Seen, Step>,
   step: Step,
 ): Promise<void> {
-  const text = change.textOf(step);
-  journal.progress(text);
+  const planned = change.planStep(step);
+  journal.begin(planned);
   const look = async (): Promise<{ done: boolean } | string> => {
     const seen = await change.look();
     const shown = change.shows(seen, step);
@@ -49,14 +50,14 @@ async function perform<Seen, Step>(
     if (shown) return { done: true };
     const next = change.next(seen);
     // Another member leads now, or somebody else has changed the members.
-    if (!next || change.textOf(next) !== text) return { done: false };
+    if (!next || !isDeepStrictEqual(change.planStep(next), planned)) return { done: false };
     return (await change.act(seen, step)) ?? "etcd has accepted the change, and does not show it yet";
   };
   const isDone = await cluster.wait(
     "ETCD_MEMBERSHIP_BLOCKED",
-    `this step: ${plainText(text)}`,
+    `this step: ${displayText(planned)}`,
     look,
     followingMembers(cluster),
   );
-  if (isDone) journal.note(text, "", change.conditionOf(step));
+  if (isDone) journal.note(planned, change.conditionOf(step));
 }

@@ -1,10 +1,8 @@
 import type { EtcdSpec } from "../../config";
+import { type VolumeWords, volumeWords } from "../plan";
 
 /** What messages call the things that differ between Kubernetes and hosts. */
-export interface Words {
-  /** Where a member has its data. */
-  volume: string;
-  volumes: string;
+export interface Words extends VolumeWords {
   /** What runs a member. */
   pod: string;
   /** Commands that show which members run. */
@@ -13,10 +11,6 @@ export interface Words {
   inspection: string;
   recovery: string;
   lostMajority: string;
-}
-
-export function volumeWords(onHosts: boolean): Pick<Words, "volume" | "volumes"> {
-  return onHosts ? { volume: "data directory", volumes: "data directories" } : { volume: "volume", volumes: "volumes" };
 }
 
 const ON_KUBERNETES: Words = {

@@ -1,10 +1,11 @@
 import type { EtcdSpec, LeafSpec, OperationKind } from "../../config";
 import type { Action, UpdateRequest } from "../action";
 import { lowerQuotaProblems } from "../checks";
-import { Cluster, observe, type PlanStep, refuse } from "../cluster";
+import { Cluster, observe, refuse } from "../cluster";
 import { evaluateGate, NO_SPACE } from "../members";
+import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
-import { CLOSE_STEP, closeHosts, hostsToClose } from "./bootstrap";
+import { closeHosts, hostsToClose } from "./bootstrap";
 import { demandData, hasLostMajority } from "./health";
 import { installMembers, installPlan } from "./install";
 import { adoptionSteps, claimHosts } from "./owner";
@@ -45,20 +46,15 @@ export interface HostsWork {
 /** Note for a cluster with members that are not installed. These come first. */
 export const UNFINISHED = "other changes are planned when these members serve";
 
-export const EARLY_STEP: PlanStep = {
-  kind: "install-certificate",
-  effect: "none",
-  mayRestart: true,
-  text: "install the certificates that this update creates, and restart the members that need it",
-};
+export const EARLY_STEP: PlanStep = { kind: "install-certificate", mayRestart: true };
 
 /** Makes the stack the owner of the hosts. */
-export const claim: Action<HostsWork> = {
+export const takeOwnership: Action<HostsWork> = {
   plan: async (_, { request, standing }) => ({ steps: adoptionSteps(request, standing.facts), kind: "none" }),
 
   async run({ journal }, { cluster, request, standing: { facts } }) {
     await claimHosts(cluster.ports.hosts, request, facts);
-    for (const step of adoptionSteps(request, facts)) journal.note(step, "", "UpdateDatabase");
+    for (const step of adoptionSteps(request, facts)) journal.note(step, "UpdateDatabase");
   },
 };
 
@@ -91,10 +87,10 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
     await installMembers(cluster, hosts, standing, { owner: request.owner, running: previous ?? spec, writeTls });
     await restoreFiles(hosts, journal);
     const steps = installPlan(standing);
-    if (start !== "found" && (steps.length > 0 || hasLostMajority(spec, standing))) demandData(spec, standing);
+    if (start !== "bootstrap" && (steps.length > 0 || hasLostMajority(spec, standing))) demandData(spec, standing);
     if (steps.length > 0) {
       await awaitMembers((await observe(cluster)).cluster);
-      for (const step of steps) journal.note(step, "", "UpdateDatabase");
+      for (const step of steps) journal.note(step, "UpdateDatabase");
       // The preview has not come as far as this check.
       await demandRoom(cluster);
     }
@@ -134,13 +130,15 @@ export const close: Action<HostsWork> = {
       facts = await survey();
     }
     await closeHosts(hosts, spec, hostsToClose(spec, facts, true));
-    for (const step of closeSteps(spec, standing)) journal.note(step, "", "UpdateDatabase");
+    for (const step of closeSteps(spec, standing)) journal.note(step, "UpdateDatabase");
   },
 };
 
 /** If members are installed, it is part of their steps. */
 function closeSteps(spec: EtcdSpec, standing: Standing): PlanStep[] {
-  return installPlan(standing).length === 0 && hostsToClose(spec, standing.facts, true).length > 0 ? [CLOSE_STEP] : [];
+  return installPlan(standing).length === 0 && hostsToClose(spec, standing.facts, true).length > 0
+    ? [{ kind: "close-bootstrap" }]
+    : [];
 }
 
 async function demandRoom(cluster: Cluster): Promise<void> {

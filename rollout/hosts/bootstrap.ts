@@ -1,13 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { bootstrapIn, bootstrapText, closedBootstrap, closedMembers } from "../../manifests";
-import type { PlanStep } from "../cluster";
 import type { HostFacts, HostsPort } from "../ports";
-
-export const CLOSE_STEP: PlanStep = {
-  kind: "close-bootstrap",
-  effect: "none",
-  text: "bootstrap: members without data can no longer join",
-};
 
 /**
  * Whether an update has closed it, perhaps for another list of hosts. An install script adds a comment, and a person may have

@@ -23,7 +23,7 @@ import { foldersOf, writeFirstTls } from "./tls";
  * Gives their files to the hosts on which members are about to start, and tells all hosts of the new list. It starts and
  * restarts nothing.
  */
-export const equip: Action<HostsWork> = {
+export const installFiles: Action<HostsWork> = {
   problems: (planning, work) => equipProblems(planning, work),
   plan: async () => ({}),
 

@@ -1,20 +1,14 @@
 import { classify, type OperationKind } from "../../config";
 import type { Planning } from "../action";
 import { lowerQuotaProblems } from "../checks";
-import { type HostsCluster, type PlanStep, refuse } from "../cluster";
+import { type HostsCluster, refuse } from "../cluster";
+import type { PlanStep } from "../plan";
 import { EARLY_STEP, type HostsWork, handOverLeaves, UNFINISHED } from "./actions";
 import { needyHosts } from "./equip";
 import type { Standing } from "./standing";
 
-const FURTHER_STEP: PlanStep = {
-  kind: "further",
-  effect: "none",
-  mayRestart: true,
-  text: "carry out the other changes",
-};
-
 /** Kinds of steps after which the members are as before. */
-const HARMLESS = ["adopt", "decline", "release"];
+const HARMLESS: PlanStep["kind"][] = ["adopt", "decline", "uninstall"];
 
 /**
  * Ends a preview in which members come or go, because the other actions would plan from members that do not exist yet.
@@ -33,7 +27,7 @@ export async function endAfterGathering(planning: Planning, work: HostsWork): Pr
   // An early preview does not know the CAs.
   const known = changes.filter(({ path }) => !(work.isEarly && path.startsWith("tls.trustedCAs")));
   if (templateChanged || known.some(({ path }) => /^(tls|version|maintenance)\b/.test(path)))
-    planning.add({ steps: [FURTHER_STEP], notes: [UNFINISHED] });
+    planning.add({ steps: [{ kind: "further", mayRestart: true }], notes: [UNFINISHED] });
   return kind;
 }
 

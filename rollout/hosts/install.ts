@@ -9,7 +9,8 @@ import {
   stageOf,
   TRUST_REVISION,
 } from "../../manifests";
-import { type Cluster, observe, type PlanStep } from "../cluster";
+import { type Cluster, observe } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { HostFacts, HostsPort } from "../ports";
 import { renderStage } from "../walk";
 import type { Standing } from "./standing";
@@ -23,25 +24,22 @@ export interface Equipment {
   writeTls(): Promise<string | undefined>;
 }
 
-const DISCARD_STEP: PlanStep = { kind: "discard", effect: "replace-data", text: "start an empty cluster" };
-
 function toInstall({ start, facts }: Standing): HostFacts[] {
   return start === "continue" ? facts.filter(({ isInstalled, isForeign }) => !isInstalled && !isForeign) : facts;
 }
 
 /** Whether a new cluster takes the place of one whose disks could come back. */
 function isSuccessor({ start, discards, facts }: Standing): boolean {
-  return start === "found" && (discards || facts.some(({ kept }) => kept));
+  return start === "bootstrap" && (discards || facts.some(({ kept }) => kept));
 }
 
 export function installPlan(standing: Standing): PlanStep[] {
   const { start, discards } = standing;
-  const mayRestart = (start !== "found" || isSuccessor(standing)) && { mayRestart: true as const };
-  const installs = toInstall(standing).map(({ name, hasData }): PlanStep => {
-    const text = `install the member ${name}${hasData ? ", with the data that it has kept" : ""}`;
-    return { kind: "install", member: name, effect: "none", text, ...mayRestart };
-  });
-  return start === "found" && discards ? [DISCARD_STEP, ...installs] : installs;
+  const mayRestart = (start !== "bootstrap" || isSuccessor(standing)) && { mayRestart: true as const };
+  const installs = toInstall(standing).map(
+    ({ name, hasData }): PlanStep => ({ kind: "install", member: name, hasData, ...mayRestart }),
+  );
+  return start === "bootstrap" && discards ? [{ kind: "discard" }, ...installs] : installs;
 }
 
 /** Starts the members of `installPlan`, and does not wait for them. */
@@ -84,11 +82,14 @@ async function installAll(
     ? { ...spec, namespace: `${spec.namespace}-${Math.round(ports.clock.now())}` }
     : spec;
   const rendering = { spec: first, owner, tls: spec.tls, trustRevision: await writeTls() };
-  await hosts.writeBootstrap(names(facts), start === "found" ? openBootstrap(spec, final.peer) : closedBootstrap(spec));
+  await hosts.writeBootstrap(
+    names(facts),
+    start === "bootstrap" ? openBootstrap(spec, final.peer) : closedBootstrap(spec),
+  );
   const startOn = async (stage: Stage, some: HostFacts[]): Promise<void> => {
     if (some.length === 0) return;
     await platform.members.setTemplate(renderStage(rendering, stage, false));
-    if (start === "found") await hosts.forgetKept(names(facts.filter(({ kept }) => kept)));
+    if (start === "bootstrap") await hosts.forgetKept(names(facts.filter(({ kept }) => kept)));
     await hosts.start(names(some));
   };
   // The others know such a member by an http URL. The update then adds TLS as usual.

@@ -1,7 +1,7 @@
 import { type CodedProblem, codedProblem } from "../../config";
 import { NO_OWNER } from "../../manifests";
 import { type Claim, isHandedOver, isOurs } from "../checks";
-import type { PlanStep } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { HostFacts, HostsPort } from "../ports";
 
 /** The other stack that the hosts name. Hosts with data count first: a new machine may have run an old install script. */
@@ -23,7 +23,7 @@ export function ownerProblems(claim: Claim, facts: HostFacts[]): CodedProblem[] 
 
 export function adoptionSteps(claim: Claim, facts: HostFacts[]): PlanStep[] {
   const owner = otherOwner(claim, facts);
-  return owner === undefined ? [] : [{ kind: "adopt", effect: "none", text: `take the cluster over from ${owner}` }];
+  return owner === undefined ? [] : [{ kind: "adopt", owner }];
 }
 
 export function claimHosts(hosts: HostsPort, { owner }: Claim, facts: HostFacts[]): Promise<void> {

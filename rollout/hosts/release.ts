@@ -1,6 +1,7 @@
 import { droppedHosts, type HostSpec, hostChanges } from "../../config";
 import type { Action } from "../action";
-import { FatalError, type PlanStep, untilAnswered } from "../cluster";
+import { FatalError, untilAnswered } from "../cluster";
+import type { PlanStep } from "../plan";
 import { expected } from "../ports";
 import { changeLedger, withUnsettled } from "../requests";
 import type { HostsWork } from "./actions";
@@ -8,7 +9,7 @@ import { isOutOfPlace } from "./equip";
 import { namesOf } from "./health";
 
 /** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
-export const release: Action<HostsWork> = {
+export const uninstallDropped: Action<HostsWork> = {
   plan: async ({ previous }, { cluster }) => ({ steps: droppedHosts(previous, cluster.spec).map(releaseStep) }),
 
   async run({ previous, journal }, { cluster, request }) {
@@ -18,7 +19,7 @@ export const release: Action<HostsWork> = {
       const failure = await releasing
         .then(() => undefined)
         .catch((error) => expected(error, "no-answer", "other").message);
-      journal.note(releaseStep(host), failure ?? "", "UpdateDatabase");
+      journal.note(releaseStep(host), "UpdateDatabase", failure);
       if (failure !== undefined)
         ports.report.warn?.(
           `the former machine of ${host.name} (${host.address}) was not cleaned up: ${failure}. If it comes back, disable its service ${spec.hosts!.service}, and delete its keys in ${spec.hosts!.configDir}/tls`,
@@ -50,6 +51,5 @@ export const settleHosts: Action = {
 };
 
 function releaseStep({ name, address }: HostSpec): PlanStep {
-  const text = `uninstall ${name} on ${address} if that answers, and set its data aside`;
-  return { kind: "release", member: name, effect: "none", text };
+  return { kind: "uninstall", member: name, address };
 }

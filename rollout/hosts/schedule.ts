@@ -1,7 +1,8 @@
 import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { backupFiles, backupUnits, type HostFile } from "../../manifests";
 import type { Action } from "../action";
-import { type HostsCluster, type PlanStep, untilAnswered } from "../cluster";
+import { type HostsCluster, untilAnswered } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { HostFacts } from "../ports";
 import type { HostsWork } from "./actions";
 
@@ -22,7 +23,7 @@ export const schedule: Action<HostsWork> = {
     const install = (name: string): Promise<void> => ports.snapshots.schedule(name, filesOn(spec, name));
     if (names.length > 0)
       await cluster.retry("the timers to be set", () => untilAnswered(cluster, Promise.all(names.map(install))));
-    for (const step of stepsFor(spec, names)) journal.note(step, "", "UpdateDatabase");
+    for (const step of stepsFor(spec, names)) journal.note(step, "UpdateDatabase");
   },
 };
 
@@ -58,8 +59,7 @@ function outdatedHosts(spec: EtcdSpec, facts: HostFacts[]): string[] {
 }
 
 function stepsFor({ backup }: EtcdSpec, names: string[]): PlanStep[] {
-  const text = `backup: ${backup ? "set" : "remove"} the timer on ${names.join(", ")}`;
-  return names.length > 0 ? [{ kind: "schedule", effect: "none", text }] : [];
+  return names.length > 0 ? [{ kind: backup ? "set-timer" : "remove-timer", hosts: names }] : [];
 }
 
 function failureOf({ hosts }: EtcdSpec, { name, schedule: { failure } }: HostFacts): string[] {

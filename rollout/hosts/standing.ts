@@ -31,10 +31,10 @@ export interface HostsClaim extends Claim {
 export interface Standing {
   facts: HostFacts[];
   /**
-   * `found`: all begin without data. `restore`: they have none, and get that of a snapshot. `revive`: all start on data that was
+   * `bootstrap`: all begin without data. `restore`: they have none, and get that of a snapshot. `revive`: all start on data that was
    * kept. `continue`: the cluster is installed.
    */
-  start: "found" | "restore" | "revive" | "continue";
+  start: "bootstrap" | "restore" | "revive" | "continue";
   /** The requests whose values do not count again. */
   used: Request[];
   /** Whether the stack's state has this cluster, and the config does not give it up. */
@@ -72,7 +72,7 @@ export async function readStanding(
   const hasData = facts.some((host) => host.hasData);
   if (!hasData && (isAsked || isPastReturn(ledger.restoring))) return { ...found, discards: false, start: "restore" };
   if (isKnown && !isAsked) refuse(lossProblems(claim, facts));
-  if (!hasData) return { ...found, start: "found" };
+  if (!hasData) return { ...found, start: "bootstrap" };
   // The first member has a new cluster ID, while the others still have their data.
   if (isPastReturn(ledger.restoring)) return { ...found, start: "continue" };
   if (discards) refuse(discardProblems(claim, facts));

@@ -8,7 +8,8 @@ import {
   rootWarnings,
   type TrustChange,
 } from "../certificates";
-import { type Cluster, type Journal, observe, type PlanStep, readBundle, refuse, writeBundle } from "../cluster";
+import { type Cluster, type Journal, observe, readBundle, refuse, writeBundle } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
 import { unadmitted, union, unservableKey } from "../x509";
 
@@ -37,7 +38,7 @@ export async function restoreFiles(hosts: HostsPort, journal: Journal): Promise<
   const lost = await hosts.lostFolders();
   if (lost.length === 0) return;
   await hosts.restoreFolders(lost);
-  for (const step of lost.flatMap(restoreStep)) journal.note(step, "", "CertificateSynced");
+  for (const step of lost.flatMap(restoreStep)) journal.note(step, "CertificateSynced");
 }
 
 /** For members that do not run yet. Returns the revision of the trust bundle. */
@@ -62,7 +63,7 @@ export async function installLeaves(
   if (changed.length === 0) return changed;
   for (const folder of changed) {
     await writeLeaf(cluster, folder, request.leaves[folder]!);
-    journal.note(leafStep(folder), "", "CertificateSynced");
+    journal.note(leafStep(folder), "CertificateSynced");
   }
   await awaitServing((await observe(cluster)).cluster);
   return changed;
@@ -190,11 +191,9 @@ export function foldersOf({ tls }: { tls?: MemberTls | undefined }): string[] {
 }
 
 export function restoreStep({ host, path, source }: LostFolder): PlanStep[] {
-  return source === undefined
-    ? []
-    : [{ kind: "restore-files", effect: "none", text: `restore the files in ${path} on ${host}` }];
+  return source === undefined ? [] : [{ kind: "restore-files", host, path }];
 }
 
 export function leafStep(folder: string): PlanStep {
-  return { kind: "install-certificate", effect: "none", text: `install the certificate ${folder} on every host` };
+  return { kind: "install-certificate", folder };
 }

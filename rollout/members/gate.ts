@@ -5,6 +5,7 @@ import {
   corruptionText,
   early,
   isOnHosts,
+  type Observation,
   ordinalOf,
   readCorruption,
   wordsFor,
@@ -17,8 +18,6 @@ import { expected, type LivePod, type LiveWorkload, type Member, type MemberStat
 export interface Voter {
   id: string;
   pod: LivePod;
-  /** The members that it is connected to, if it was asked for them in the same round trip. */
-  peers?: Promise<string[]> | undefined;
 }
 
 export interface Verdict {
@@ -56,48 +55,26 @@ export const NO_SPACE = "NOSPACE";
  * Ready pods are not sufficient: a Ready member may serve no requests for some seconds.
  *
  * `tolerated`: alarms that do not shut the gate. `removed`: names of further pods that need not be Ready, because they
- * are no members, and of further members that leave.
+ * are no members, and of further members that leave. `seen`: the caller's observation, to judge that same moment.
  */
 export async function evaluateGate(
   cluster: Cluster,
   exempt?: string,
   tolerated: string[] = [],
   removed: string[] = [],
+  seen?: Pick<Observation, "workload" | "pods">,
 ): Promise<Verdict> {
-  const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
-  return judge(cluster, workload, pods, () => checkMembers(cluster, pods, { exempt, tolerated, removed }));
-}
-
-/**
- * The same without exceptions, for pods that have just been read: it takes one round trip less. `withPeers`: so does the check
- * of the connections that follows.
- */
-export async function evaluateGateFor(cluster: Cluster, pods: LivePod[], withPeers = false): Promise<Verdict> {
-  const checked = early(checkMembers(cluster, pods, { exempt: undefined, tolerated: [], removed: [] }));
-  const peers = new Map(withPeers ? pods.map((pod) => [pod, early(cluster.peers(pod))]) : []);
-  const verdict = await judge(cluster, await cluster.workload(), pods, () => checked);
-  return { ...verdict, voters: verdict.voters?.map((voter) => ({ ...voter, peers: peers.get(voter.pod) })) };
-}
-
-async function judge(
-  cluster: Cluster,
-  workload: LiveWorkload | undefined,
-  pods: LivePod[],
-  check: () => Promise<Verdict>,
-): Promise<Verdict> {
-  if (!workload) {
-    return shut([`${workloadName(cluster)} does not exist`]);
-  }
-  if (workload.observedGeneration < workload.generation) {
+  const [workload, pods] = seen ? [seen.workload, seen.pods] : await Promise.all([cluster.workload(), cluster.pods()]);
+  if (!workload) return shut([`${workloadName(cluster)} does not exist`]);
+  if (workload.observedGeneration < workload.generation)
     return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest settings yet`]);
-  }
-  return { ...(await check()), seen: { workload, pods } };
+  return { ...(await checkMembers(cluster, pods, { exempt, tolerated, removed })), seen: { workload, pods } };
 }
 
 async function checkMembers(cluster: Cluster, pods: LivePod[], exceptions: Exceptions): Promise<Verdict> {
   const corruption = await readCorruption(cluster, pods);
   if (corruption) return { ...shut([corruptionText(corruption)]), alarms: [CORRUPT], isLasting: true };
-  const podReasons = checkPods(cluster, pods, [exceptions.exempt, ...exceptions.removed]);
+  const podReasons = unreadyPods(cluster, pods, [exceptions.exempt, ...exceptions.removed]);
   if (podReasons.length > 0) return shut(podReasons);
   try {
     return await checkVoters(cluster, pods, exceptions);
@@ -121,7 +98,7 @@ function shut(reasons: string[]): Verdict {
   return { open: false, reasons, members: [] };
 }
 
-function checkPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefined)[]): string[] {
+export function unreadyPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefined)[]): string[] {
   const reasons: string[] = [];
   for (let ordinal = 0; ordinal < cluster.spec.replicas; ordinal++) {
     const name = memberName(cluster.spec, ordinal);

@@ -1,4 +1,4 @@
-export { evaluateGate, evaluateGateFor, NO_SPACE, type Verdict } from "./gate";
+export { evaluateGate, NO_SPACE, unreadyPods, type Verdict } from "./gate";
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";

@@ -41,7 +41,7 @@ async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | u
   const asked = [...new Set(pairs.flat())].filter(reportsPeers);
   let peers: string[][];
   try {
-    peers = await Promise.all(asked.map((voter) => voter.peers ?? cluster.peers(voter.pod)));
+    peers = await Promise.all(asked.map((voter) => cluster.peers(voter.pod)));
   } catch (error) {
     return `the connections between the members are not known (${expected(error, "no-answer").message})`;
   }

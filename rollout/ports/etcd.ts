@@ -127,8 +127,6 @@ export interface EtcdPort {
    * succeeded), `refused` (the member refused the handshake or the call), `unreachable`.
    */
   probe(member: MemberAddress, deadlineMs: number): Promise<"accepted" | "refused" | "unreachable">;
-  /** A hint that this member will be asked soon. It has no effect on the member, and never fails. */
-  expect?(member: MemberAddress, deadlineMs: number): Promise<void>;
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** As `identity`, with more facts that a member reports even if it refuses every client. */
@@ -192,3 +190,16 @@ export interface EtcdUser {
  * words. `lacksRole`: etcd knows the user, and has accepted its password.
  */
 export type Authentication = { on: boolean; denied?: string; lacksRole?: true };
+
+/** As key and end of a range, this byte means every key (etcd's `etcdctl role grant-permission --prefix ""`). */
+const EVERY_KEY = "\0";
+
+/** The permission for keys with a prefix; the empty prefix means every key. */
+export function prefixRange(prefix: string): Pick<Permission, "key" | "rangeEnd"> {
+  return prefix === "" ? { key: EVERY_KEY, rangeEnd: EVERY_KEY } : { key: prefix, rangeEnd: prefixEnd(prefix) };
+}
+
+/** The first key after all keys with the prefix. The config allows ASCII alone, so the last character has a successor. */
+function prefixEnd(prefix: string): string {
+  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}

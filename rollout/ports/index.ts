@@ -7,7 +7,7 @@ import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPor
 import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
 import type { TlsPort } from "./tls";
 
-export type * from "./etcd";
+export * from "./etcd";
 export * from "./failure";
 export type * from "./hosts";
 export type * from "./platform";
@@ -148,8 +148,10 @@ export interface Condition {
 
 /** One line per step, for the user and for the record. */
 export interface StepReport {
-  /** The same text as in the plan: `pass 1/2: restart etcd-0`. */
+  /** As outputs have it: `pass 1/2: restart etcd-0`. */
   step: string;
+  /** As people read it. Default: the same. */
+  shown?: string;
   /** The result, such as `ready after 3.1 s`. */
   detail?: string;
   condition?: ConditionType;
@@ -157,8 +159,6 @@ export interface StepReport {
 
 export interface ReportPort {
   step(report: StepReport): void;
-  /** A rolling restart begins, whose steps have this label. */
-  restarting?(label: string): void;
   /** Shows the present activity, such as `restarting etcd-1 (2 of 3)`, until the next call. It is not recorded. */
   progress?(line: string): void;
   /** For a line that the user must not miss. */
@@ -226,7 +226,6 @@ export const PLAIN_READS = {
     "storage",
     "authentication",
     "probe",
-    "expect",
     "identity",
     "vitals",
     "peers",

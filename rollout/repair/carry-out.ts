@@ -2,12 +2,13 @@ import { TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
 import { evaluateGate } from "../members";
+import type { RollingRestart } from "../plan";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { whyNotStop } from "../scheduling";
-import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage } from "../walk";
+import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage, rollingStep } from "../walk";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
-import { type Repair, repairOrder, repairRendering, repairStage, repairSteps } from "./find";
+import { type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /**
  * Carries out a repair; see `Repair`. Expects that the trust bundle already has every CA that members are to trust. An
@@ -25,7 +26,7 @@ export async function carryOutRepair(
 
 class RepairWalker {
   private readonly cluster: Cluster;
-  private readonly steps;
+  private readonly rolling: RollingRestart;
 
   constructor(
     private readonly owner: string,
@@ -34,11 +35,11 @@ class RepairWalker {
     private readonly journal: Journal,
   ) {
     this.cluster = observation.cluster;
-    this.steps = repairSteps(observation, repair);
+    this.rolling = repairRestart(observation, repair);
   }
 
   async run(): Promise<void> {
-    this.journal.restarting("repair", this.repair.members);
+    this.journal.beginRollingRestart(this.rolling, this.repair.members);
     const workload = await this.setTemplate();
     for (;;) {
       const pods = await this.allPods();
@@ -75,7 +76,7 @@ class RepairWalker {
     const changes = this.observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hashOf(rendering, stage);
     await this.cluster.platform.members.setTemplate(renderStage(rendering, stage, true));
     const workload = await awaitTemplate(this.cluster);
-    if (changes) this.journal.note(this.steps.of({ kind: "template" }), "", "UpdateEtcdPetSet");
+    if (changes) this.journal.note(rollingStep(this.rolling, { kind: "template" }), "UpdateEtcdPetSet");
     return workload;
   }
 
@@ -114,14 +115,14 @@ class RepairWalker {
     const before = await this.cluster.despiteOutage(() => this.cluster.vitals(pod).catch(tolerate("no-answer")));
     const wasLeader = before?.leads === true;
     if (wasLeader) this.journal.leads(pod.name);
-    this.journal.progress(`repair: restarting ${pod.name} (${members.length - left + 1} of ${members.length})`);
+    this.journal.beginRestart(pod.name, members.length - left + 1, members.length);
     const started = clock.monotonic();
     await this.remove(pod, workload);
     await this.awaitBack(pod, workload.updateRevision, before?.id);
     const durationMs = Math.round(clock.monotonic() - started);
     const detail = `running again after ${(durationMs / 1000).toFixed(1)} s`;
-    const { text } = this.steps.of({ kind: "restart", member: pod.name });
-    this.journal.note(text, detail, "RestartEtcdPods", { member: pod.name, pass: "repair", durationMs, wasLeader });
+    const step = rollingStep(this.rolling, { kind: "restart", member: pod.name });
+    this.journal.note(step, "RestartEtcdPods", detail, { member: pod.name, durationMs, wasLeader });
   }
 
   private async demandVolume({ ordinal }: LivePod): Promise<void> {

@@ -8,10 +8,10 @@ import {
   type KubeCluster,
   type KubeObservation,
   type Observation,
-  type PlanStep,
   readBundle,
   startedBundles,
 } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, isAccepted } from "../x509";
 
@@ -118,18 +118,14 @@ export async function renewMounts(
       { secretName, madeFor: certificateName(cluster.spec, alias), material },
       component,
     );
-    journal.note(renewStep(mount), "", "CertificateSynced");
+    journal.note(renewStep(mount), "CertificateSynced");
   }
   if (found.length > 0) await refreshMounts(cluster, observation.pods);
   cluster.forgetCredentials();
 }
 
 function renewStep({ secretName, from }: ExpiredMount): PlanStep {
-  return {
-    kind: "renew-secret",
-    effect: "none",
-    text: `renew Secret ${secretName}, which members still mount, from ${from}`,
-  };
+  return { kind: "renew-secret", secret: secretName, from: from! };
 }
 
 /**

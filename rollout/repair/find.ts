@@ -12,8 +12,9 @@ import {
 } from "../cluster";
 import { lostMember } from "../data";
 import { evaluateGate } from "../members";
+import type { RollingRestart } from "../plan";
 import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { offeredDefaults, type Rendering, StepWording } from "../walk";
+import { offeredDefaults, type Rendering } from "../walk";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
@@ -196,11 +197,8 @@ export function repairStage(observation: Observation, { members }: Repair): Stag
   return stageOf(pod?.annotations) ?? currentStage(observation);
 }
 
-/** Prefix of a repair's steps. */
-const LABEL = "repair";
-
-export function repairSteps(observation: Observation, repair: Repair): StepWording {
-  return new StepWording(LABEL, repairStage(observation, repair));
+export function repairRestart(observation: Observation, repair: Repair): RollingRestart {
+  return { reason: "repair", number: 1, of: 1, to: repairStage(observation, repair) };
 }
 
 /** The order of the restarts: members that are down first, then from the highest ordinal down, the leader last. */

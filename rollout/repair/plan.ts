@@ -1,7 +1,8 @@
 import { TEMPLATE_HASH } from "../../manifests";
-import { needsEveryVoter, type Observation, type PlanStep, votersOf } from "../cluster";
-import { afterRestarts, hashOf, pauseNote } from "../walk";
-import { majorityOf, type Repair, repairOrder, repairRendering, repairStage, repairSteps } from "./find";
+import { type Observation, votersOf } from "../cluster";
+import { needsEveryVoter, type PlanStep } from "../plan";
+import { afterRestarts, hashOf, pauseNote, rollingStep } from "../walk";
+import { majorityOf, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /** The preview of a repair: its steps, notes, and the cluster afterwards. */
 export async function planRepair(
@@ -9,7 +10,7 @@ export async function planRepair(
   observation: Observation,
   repair: Repair,
 ): Promise<{ steps: PlanStep[]; notes: string[]; after: Observation }> {
-  const steps = repairSteps(observation, repair);
+  const rolling = repairRestart(observation, repair);
   const rendering = repairRendering(owner, observation, repair);
   const { trustRevision } = rendering;
   const stage = repairStage(observation, repair);
@@ -18,13 +19,13 @@ export async function planRepair(
   const order = await repairOrder(observation, repair.members);
   const voters = votersOf(observation);
   const restart = (member: string): PlanStep => ({
-    ...steps.of({ kind: "restart", member }),
+    ...rollingStep(rolling, { kind: "restart", member }),
     voters,
-    purposes: ["repair members that do not trust their own certificates"],
-    ...(repair.pauses && { effect: "pause" }),
+    purposes: [{ kind: "repair" } as const],
+    pauses: repair.pauses,
   });
   return {
-    steps: [...(changes ? [steps.of({ kind: "template" })] : []), ...order.map(restart)],
+    steps: [...(changes ? [rollingStep(rolling, { kind: "template" })] : []), ...order.map(restart)],
     notes: repairNotes(observation, repair, voters),
     after: hash ? afterRestarts(observation, { hash, stage, trustRevision }, repair.members) : observation,
   };

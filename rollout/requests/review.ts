@@ -1,5 +1,5 @@
 import { describeProblem, type RuleAndFix, withoutToken } from "../../config";
-import type { PlanStep } from "../cluster";
+import type { PlanStep } from "../plan";
 import { type Entry, entryFor, type Ledger } from "./ledger";
 import { anew, type Request, requestProblem, requestText, unused } from "./request";
 
@@ -68,5 +68,5 @@ export function skipWarning(request: Request, { entries }: Ledger, reason: strin
 }
 
 export function declineStep(request: Request): PlanStep {
-  return { kind: "decline", effect: "none", text: `record as declined: ${requestText(request)}` };
+  return { kind: "decline", request: requestText(request) };
 }

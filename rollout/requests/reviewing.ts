@@ -120,6 +120,6 @@ export async function recordReview(
   await changeLedger(cluster, (ledger) =>
     declined.reduce(withEntry, withEarlier(withConfigs(ledger, kinds, spec, previous), early)),
   );
-  for (const entry of declined) journal.note(declineStep(entry), entry.declined ?? "", "UpdateDatabase");
+  for (const entry of declined) journal.note(declineStep(entry), "UpdateDatabase", entry.declined);
   if (ends) throw new FatalError("ETCD_REQUEST_DECLINED", warnings.join("\n"));
 }

@@ -1,7 +1,8 @@
 import { certificateName, type LeafSpec } from "../../config";
 import { CERT_MANAGER, fingerprint, renderCertificates } from "../../manifests";
 import { type CertificateObject, notIssued } from "../certificates";
-import { contains, type KubeCluster, type PlanStep } from "../cluster";
+import { contains, type KubeCluster } from "../cluster";
+import type { PlanStep } from "../plan";
 
 /** What changes in a Secret. */
 export type Write = "certificate" | "metadata" | undefined;
@@ -21,7 +22,8 @@ export async function comingWrite(cluster: KubeCluster, leaf: LeafSpec, { steps,
   if (!leaf.issuerRef) return leaves && leaves[alias] !== fingerprint(material.certificate) ? "certificate" : undefined;
   const name = certificateName(cluster.spec, alias);
   const live = (await cluster.get(CERT_MANAGER, "Certificate", name)) as CertificateObject | undefined;
-  if (!live || notIssued(live) || steps.some(({ certificate }) => certificate === name)) return "certificate";
+  if (!live || notIssued(live) || steps.some((step) => step.kind === "reissue" && step.certificate === name))
+    return "certificate";
   const wanted = renderCertificates(cluster.spec).find(({ metadata }) => metadata.name === name)!;
   const [before, after] = [live.spec, wanted.spec] as [Fields, Fields];
   if (!isSame(requested(before), requested(after))) return "certificate";

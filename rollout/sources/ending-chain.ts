@@ -1,6 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import { type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
-import { failedStep, type Journal, type KubeCluster, type PlanStep } from "../cluster";
+import { failedStep, type Journal, type KubeCluster } from "../cluster";
+import type { PlanStep } from "../plan";
 import {
   certificatesOf,
   endOf,
@@ -101,7 +102,7 @@ export class RenewedChains {
   private async ask(leaf: LeafSpec, ending: Ending, journal: Journal): Promise<boolean> {
     // Vault refuses a certificate that would outlive its CA, which must not keep updates from everything else.
     const probe = await issueOnce(this.cluster, { ...leaf, issuerRef: ending.ref }).catch(failedStep);
-    journal.note(askStep(ending), "", "CertificateSynced");
+    journal.note(askStep(ending), "CertificateSynced");
     const obstacle =
       probe instanceof Error ? `issues no certificate: ${probe.message}` : this.whyNoBetter(probe.certificate, ending);
     if (obstacle)
@@ -124,6 +125,5 @@ function expiry({ ca }: Ending): string {
 }
 
 function askStep({ ref, ca }: Ending): PlanStep {
-  const text = `ask ${ref.kind} ${ref.name} whether it has renewed ${inOneLine(ca.subject)}; if so, reissue its certificates`;
-  return { kind: "ask-chain", effect: "none", text };
+  return { kind: "ask-chain", issuer: ref, subject: inOneLine(ca.subject) };
 }

@@ -1,5 +1,6 @@
 import type { CodedProblem, EtcdSpec, IssuerRef } from "../../config";
-import type { Journal, KubeCluster, PlanStep } from "../cluster";
+import type { Journal, KubeCluster } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { Right } from "../ports";
 
 /** The state that the certificates of a cluster are compared with. */

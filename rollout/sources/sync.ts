@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   certificateName,
   certificateOf,
@@ -8,7 +9,8 @@ import {
 } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
 import { awaitCertificates, checkNames, lifetimeFault } from "../certificates";
-import { contains, type Journal, type KubeCluster, type PlanStep, readBundle } from "../cluster";
+import { contains, type Journal, type KubeCluster, readBundle } from "../cluster";
+import type { PlanStep } from "../plan";
 import { certificatesOf, haveSameSigner, oldCaWarnings } from "../x509";
 import { RenewedChains } from "./ending-chain";
 import { peekIssuer } from "./issuer-ca";
@@ -35,7 +37,7 @@ export async function previewCertificates(
     const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
     const next = isDue || (isLeftAlone(previous, certificate) && (await chains.foresee(certificate)));
     if (next === true) steps.push(reissueStep(rendered));
-    else if (next && !steps.some(({ text }) => text === next.text)) steps.push(next);
+    else if (next && !steps.some((step) => isDeepStrictEqual(step, next))) steps.push(next);
   }
   return steps;
 }
@@ -71,7 +73,7 @@ export async function syncCertificates(
   for (const { certificate, rendered } of all.filter((_, index) => edited[index])) {
     await guard.demand(certificate);
     await cluster.ports.kube.apply(rendered);
-    journal.note(restoreStep(rendered), "", "CertificateSynced");
+    journal.note(restoreStep(rendered), "CertificateSynced");
   }
   /** Side by side, once the guard allows all of them. `why`: undefined if a certificate stays. */
   const reissueAll = async (why: (certificate: LeafSpec) => Promise<ReissueCause | undefined>): Promise<void> => {
@@ -80,7 +82,7 @@ export async function syncCertificates(
     await Promise.all(due.map(({ certificate }) => guard.demand(certificate)));
     const ends = await Promise.allSettled(due.map(({ certificate, cause }) => reissue(cluster, certificate, cause)));
     for (const { rendered, cause } of due.filter((_, index) => ends[index]!.status === "fulfilled"))
-      journal.note(reissueStep(rendered), cause.because ?? "", "CertificateSynced");
+      journal.note(reissueStep(rendered), "CertificateSynced", cause.because);
     const failed = ends.find((end) => end.status === "rejected");
     if (failed) throw failed.reason;
   };
@@ -132,11 +134,11 @@ async function warnOfOldCa(cluster: KubeCluster, replaced: Map<LeafSpec, string>
 }
 
 function restoreStep({ metadata }: KubeObject): PlanStep {
-  return { kind: "restore-certificate", effect: "none", text: `restore Certificate ${metadata.name}` };
+  return { kind: "restore-certificate", certificate: metadata.name };
 }
 
 function reissueStep({ metadata }: KubeObject): PlanStep {
-  return { kind: "reissue", certificate: metadata.name, effect: "none", text: `reissue Certificate ${metadata.name}` };
+  return { kind: "reissue", certificate: metadata.name };
 }
 
 function pairs(spec: EtcdSpec): { certificate: LeafSpec; rendered: KubeObject }[] {

@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
 import { certificateOf, classify, describeProblem, type LeafSpec } from "../../config";
 import type { KubeAction, Planning } from "../action";
+import { type Check, kubeCheck } from "../action";
 import {
   declaredWorkloads,
   findObstacles,
@@ -13,41 +15,31 @@ import {
   type Stakes,
   stampOf,
 } from "../applications";
-import { type PlanStep, refuse } from "../cluster";
+import { refuse } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";
 import { accountStep, changeAccount, newPasswords } from "../users";
 import { beyond, type Trust } from "../x509";
 import { lackingSecrets, mendCaFiles } from "./ca-files";
 import { caReaders, judgeCaReaders } from "./ca-readers";
-import { holdServer, replacesServerCa } from "./held-server";
-import { syncLeaves } from "./leaves";
-import { ISSUED_STEP } from "./steps";
+import { copyOldServerCert, replacesServerCa } from "./held-server";
+import { reissueCertificates } from "./leaves";
 
-/** Only in the preview: refuses a change of the CA that a declared application would not survive, before anything changes. */
-export const checkApplications: KubeAction<Trust | undefined> = {
-  needsKubernetes: true,
-  keepsState: true,
-  isPlannedOnce: true,
-  assume: async () => ({}),
-  run: async () => {},
-
-  async plan(planning, settled) {
-    const { cluster, previous } = planning;
-    const found = await findObstacles(cluster, previous);
-    if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
-    const changes = settled
-      ? await replacesServerCa(planning, settled)
-      : classify(previous, cluster.spec).issuerChanged;
-    const readers = await judgeCaReaders(planning, changes ? { settled } : undefined);
-    const obstacles = [...found, ...readers.obstacles];
-    const completes = changes && !cluster.spec.tls?.pauseCAChange;
-    refuse(
-      obstacles.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
-    );
-    return { warnings: [...obstacles.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
-  },
-};
+/** Refuses a change of the CA that a declared application would not survive, before anything changes. */
+export const checkApplications: Check<Trust | undefined> = kubeCheck(async (planning, settled) => {
+  const { cluster, previous } = planning;
+  const found = await findObstacles(cluster, previous);
+  if (found.length === 0 && (await caReaders(planning)).length === 0) return {};
+  const changes = settled ? await replacesServerCa(planning, settled) : classify(previous, cluster.spec).issuerChanged;
+  const readers = await judgeCaReaders(planning, changes ? { settled } : undefined);
+  const obstacles = [...found, ...readers.obstacles];
+  const completes = changes && !cluster.spec.tls?.pauseCAChange;
+  refuse(
+    obstacles.filter(({ cutsOff, isCertain }) => isCertain || (cutsOff && completes)).map(({ problem }) => problem),
+  );
+  return { warnings: [...obstacles.map(({ problem }) => describeProblem(problem)), ...readers.warnings] };
+});
 
 /** Restarts the workloads of `tls.clients[].restart` that have read older files. The input: the CAs that stay. */
 export const restartApplications: KubeAction<Trust | undefined> = {
@@ -59,7 +51,7 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     const steps: PlanStep[] = [];
     for (const restart of restarts.filter(isActedOn)) {
       const passwords = await newPasswords((await planning.live()).observation, restart.application);
-      const sets = passwords.map(accountStep).filter(({ text }) => !steps.some((step) => step.text === text));
+      const sets = passwords.map(accountStep).filter((set) => !steps.some((step) => isDeepStrictEqual(step, set)));
       steps.push(...sets, restartStep(restart));
     }
     const warnings = restarts.flatMap(({ application: { ref }, stuck }) =>
@@ -71,9 +63,11 @@ export const restartApplications: KubeAction<Trust | undefined> = {
   async assume(planning) {
     const { spec } = planning.request;
     const { aliases } = classify(planning.previous, spec);
-    const due = declaredWorkloads(spec).filter(({ alias }) => planning.did(holdServer) || aliases.includes(alias));
+    const due = declaredWorkloads(spec).filter(
+      ({ alias }) => planning.did(copyOldServerCert) || aliases.includes(alias),
+    );
     if (!planning.previous?.tls || due.length === 0) return {};
-    const waits = spec.tls?.issuerRef ? [ISSUED_STEP] : [];
+    const waits: PlanStep[] = spec.tls?.issuerRef ? [{ kind: "await-certificates" }] : [];
     return { steps: [...waits, ...due.map((application) => restartStep({ application }))] };
   },
 
@@ -92,10 +86,10 @@ export const restartApplications: KubeAction<Trust | undefined> = {
     for (const restart of due) {
       for (const change of await newPasswords(observation, restart.application)) {
         await changeAccount(observation, change);
-        journal.note(accountStep(change), "", "CertificateSynced");
+        journal.note(accountStep(change), "CertificateSynced");
       }
       await restartApplication(cluster, restart, stakes);
-      journal.note(restartStep(restart), "", "CertificateSynced");
+      journal.note(restartStep(restart), "CertificateSynced");
       running.forget();
     }
   },
@@ -107,13 +101,14 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
   if (applications.length === 0) return [];
   const [{ observation }, { bundle }] = await Promise.all([planning.live(), planning.look()]);
   const staying = (settled ?? bundle)?.pem ?? "";
-  const steps = planning.partsOf(syncLeaves).flatMap((part) => part.steps ?? []);
+  const steps = planning.partsOf(reissueCertificates).flatMap((part) => part.steps ?? []);
   const writeOf = (leaf: LeafSpec): Promise<Write> => comingWrite(cluster, leaf, { steps, leaves: request.leaves });
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
   const found = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
-  const changesCa = found.changesCa || planning.did(holdServer);
+  const changesCa = found.changesCa || planning.did(copyOldServerCert);
   const stakes: Stakes = { ...found, changesCa, drops: beyond(bundle, settled ?? bundle).length > 0 };
-  const getsNewCa = isReissued && (planning.did(holdServer) || classify(planning.previous, cluster.spec).issuerChanged);
+  const getsNewCa =
+    isReissued && (planning.did(copyOldServerCert) || classify(planning.previous, cluster.spec).issuerChanged);
   const mended = planning.partsOf(mendCaFiles).some(({ steps }) => steps?.length) ? await lackingSecrets(planning) : [];
   const restarts = applications.map(async (application) => {
     const writes = await Promise.all(application.leaves.map(writeOf));

@@ -1,13 +1,14 @@
 import type { EtcdSpec } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
-import { type Action, hasTlsMembers, type Update } from "../action";
+import { type Action, hasTlsMembers, type State, type Update } from "../action";
 import { type ComingLeaves, refreshApplications } from "../certificates";
 import { FatalError, readTrustedCas, writeBundle } from "../cluster";
+import type { PlanStep } from "../plan";
 import { issuerPath, issuersOf, learnCa, settledBundle } from "../sources";
 import type { Trust } from "../x509";
+import { beyond, subjectsIn } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
 import { proveTrust } from "./proof";
-import { askStep, bundleSteps, UNKNOWN_CA } from "./steps";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
 export const learnCas: Action<EtcdSpec, Trust | undefined> = {
@@ -18,7 +19,7 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
     const { trust, warnings } = await foreseeCas(cluster.withSpec(spec), request, previous);
     warnings.push(...(await proveTrust(planning, spec, trust)));
     const mayRestart = trust === undefined && hasTlsMembers((await planning.live()).observation);
-    const steps = issuersOf(spec).map((ref) => ({ ...askStep(ref), mayRestart }));
+    const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer, mayRestart }));
     return { steps, warnings, notes: mayRestart ? [UNKNOWN_CA] : [], result: trust };
   },
 
@@ -33,7 +34,7 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
         if (alias === "server" || alias === "client")
           probes[alias] = { path: issuerPath(spec, ref), material, commonName };
       });
-      running.journal.note(askStep(ref), "", "CertificateSynced");
+      running.journal.note({ kind: "ask-issuer", issuer: ref }, "CertificateSynced");
       return ca;
     });
     if (!trust)
@@ -59,7 +60,7 @@ export const setBundle: Action<Trust> = {
     const steps = bundleSteps(await running.look(), bundle);
     await writeBundle(running.cluster, bundle.pem!);
     if (steps.length > 0) await refreshApplications(running.cluster);
-    for (const step of steps) running.journal.note(step, "", "CertificateSynced");
+    for (const step of steps) running.journal.note(step, "CertificateSynced");
   },
 
   script(script, bundle, { steps = [] }) {
@@ -77,4 +78,22 @@ export const setBundle: Action<Trust> = {
 export async function restoreBundle(update: Update): Promise<void> {
   const { bundle, lacksBundle } = await update.look();
   if (bundle && lacksBundle) await update.do(setBundle, bundle);
+}
+
+/** Note of a preview that cannot see the issuer's CA. */
+const UNKNOWN_CA =
+  "whether the issuer's CA is new is not known until the update asks the issuer; if it is new, the members restart to trust it, and again to drop the old one";
+
+function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust): PlanStep[] {
+  const live = state.lacksBundle ? undefined : state.bundle;
+  const [before, after] = [subjectsIn(live), subjectsIn(bundle)];
+  const added = beyond(bundle, live).map(
+    ({ subject }): PlanStep => ({ kind: "add-ca", subject, isRenewed: before.includes(subject) }),
+  );
+  const dropped = beyond(live, bundle).map((ca, _, gone): PlanStep => {
+    const { subject, validUntil = 0 } = ca;
+    const hasOther = after.includes(subject) || gone.some((other) => other !== ca && other.subject === subject);
+    return { kind: "drop-ca", subject, ...(hasOther && { validUntil }) };
+  });
+  return [...added, ...dropped];
 }

@@ -4,10 +4,10 @@ import type { KubeAction, Running, Update } from "../action";
 import { caFileOf, declaredWorkloads, lackingCas, needsCaFile, readApplications, withCas } from "../applications";
 import { refreshApplications } from "../certificates";
 import { demandSecretRights } from "../checks";
-import { failedStep, type PlanStep } from "../cluster";
+import { failedStep } from "../cluster";
 import type { KubePorts } from "../ports";
 import { chainsTo } from "../x509";
-import { isHeld, serverLeaf } from "./held-server";
+import { serverLeaf, servesOldServerCert } from "./held-server";
 
 /*
  * Many clients take `ca.crt` from the Secret of their certificate. Its source writes only the CA of that certificate there, so
@@ -17,12 +17,6 @@ import { isHeld, serverLeaf } from "./held-server";
 /** Not that of the certificate: the time of its last write tells which pods have read an older one. */
 const MANAGER = "pulumi-etcd-trust";
 
-const MEND_STEP: PlanStep = {
-  kind: "mend-ca-files",
-  effect: "none",
-  text: "add the CA that members serve to ca.crt in the Secrets of clients",
-};
-
 /** Between two updates of one change of the CA, cert-manager may have written such a Secret again. */
 export const mendCaFiles: KubeAction = {
   needsKubernetes: true,
@@ -30,15 +24,15 @@ export const mendCaFiles: KubeAction = {
   assume: async () => ({}),
 
   async plan(planning) {
-    if (!isHeld((await planning.live()).observation)) return {};
+    if (!servesOldServerCert((await planning.live()).observation)) return {};
     if ((await lackingSecrets(planning)).length === 0) return {};
     await demandSecretRights(planning.cluster);
-    return { steps: [MEND_STEP] };
+    return { steps: [{ kind: "mend-ca-files" }] };
   },
 
   async run(running) {
-    if (isHeld((await running.look()).observation) && (await writeCaFiles(running)))
-      running.journal.note(MEND_STEP, "", "CertificateSynced");
+    if (servesOldServerCert((await running.look()).observation) && (await writeCaFiles(running)))
+      running.journal.note({ kind: "mend-ca-files" }, "CertificateSynced");
   },
 };
 
@@ -54,7 +48,7 @@ export const syncCaFiles: KubeAction<void, boolean | undefined> = {
   async run(running) {
     const { cluster, previous } = running;
     const hasClients = declaredWorkloads(cluster.spec).length > 0 || previous?.tls?.pauseCAChange;
-    return (hasClients || isHeld((await running.look()).observation)) && writeCaFiles(running);
+    return (hasClients || servesOldServerCert((await running.look()).observation)) && writeCaFiles(running);
   },
 };
 
@@ -103,7 +97,7 @@ async function findWrites(update: Update<KubePorts>): Promise<Write[]> {
   ]);
   const read = applications.filter(needsCaFile).flatMap(({ leaves }) => leaves.map(({ secretName }) => secretName));
   const writes = clientLeaves(update).map((leaf) => {
-    const isNeeded = isHeld(observation) || read.includes(leaf.secretName);
+    const isNeeded = servesOldServerCert(observation) || read.includes(leaf.secretName);
     return writeOf(update, leaf, { servers, bundle: bundle?.pem ?? "", isNeeded });
   });
   return (await Promise.all(writes)).flat();

@@ -15,7 +15,7 @@ import { type Application, type Obstacle, PAUSE_KEY, readApplications, readsOurF
 import type { KubePorts } from "../ports";
 import { peekCa } from "../sources";
 import { anchorsOf, certificatesBeyond, certificatesOf, type Trust } from "../x509";
-import { isHeld, serverLeaf } from "./held-server";
+import { serverLeaf, servesOldServerCert } from "./held-server";
 
 /** What a preview can tell about declared applications that do not mount the trust bundle. */
 export interface CaReaders {
@@ -108,7 +108,8 @@ async function staleCopy(
       .join();
     if (!old.some((ca) => has(text, ca)) || next.some((ca) => has(text, ca))) continue;
     const rule = `does not use the trust bundle, but ${kind} ${name}, which ${isOfMembers ? "never has both CAs" : "has the members' old CA and lacks the new one"}`;
-    if (isOfMembers) return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: !isHeld(observation) };
+    if (isOfMembers)
+      return { ...obstacleOf(application, rule, mountFirst(planning)), isCertain: !servesOldServerCert(observation) };
     const fix = `${mountFirst(planning)}. Or, while ${PAUSE_KEY} is true, put the output caBundle there and restart the application`;
     return obstacleOf(application, rule, fix);
   }

@@ -1,24 +1,24 @@
 import { type EtcdSpec, heldSecretName } from "../../config";
 import type { KubeAction, Update } from "../action";
-import { FatalError, failedStep, type PlanStep } from "../cluster";
+import { FatalError, failedStep } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { issueOnce } from "../sources";
 import { isAccepted } from "../x509";
-import { isHeld, serverLeaf, writeHeld } from "./held-server";
+import { heldStep, serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 import { formerIssuer, formerLeaves, heldRequest } from "./pause";
 
 /** No member starts without the copy of the old server certificate. If it was deleted, the old CA is asked for another. */
-export const restoreHeld: KubeAction = {
+export const restoreOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({}),
 
   async plan(planning) {
-    const isPlanned = planning.partsOf(restoreHeld).some(({ mends }) => mends);
+    const isPlanned = planning.partsOf(restoreOldServerCert).some(({ mends }) => mends);
     if (isPlanned || !(await isDeleted(planning))) return {};
     const { spec, formerLeaf } = planning.request;
     const hasOldCa = formerLeaf || (await formerLeaves(planning)).length > 0 || (await formerIssuer(planning));
-    return { steps: [restoreStep(spec)], mends: true, warnings: hasOldCa ? [] : [withoutOldCa(spec)] };
+    return { steps: [heldStep("restore-held", spec)], mends: true, warnings: hasOldCa ? [] : [withoutOldCa(spec)] };
   },
 
   async run(running) {
@@ -38,13 +38,13 @@ export const restoreHeld: KubeAction = {
       );
     if (!old) ports.report.warn?.(withoutOldCa(spec));
     await writeHeld(cluster, material);
-    journal.note(restoreStep(spec), "", "CertificateSynced");
+    journal.note(heldStep("restore-held", spec), "CertificateSynced");
   },
 };
 
 async function isDeleted(update: Update): Promise<boolean> {
   const { cluster } = update;
-  if (!cluster.spec.tls || !isHeld((await update.live()).observation)) return false;
+  if (!cluster.spec.tls || !servesOldServerCert((await update.live()).observation)) return false;
   return (await cluster.secret(heldSecretName(cluster.spec))) === undefined;
 }
 
@@ -54,10 +54,6 @@ async function ofOldCa(update: Update<KubePorts>): Promise<SecretMaterial[]> {
   if (!issuerRef) return formerLeaves(update);
   const issued = await issueOnce(cluster, { ...heldRequest(update), issuerRef }).catch(failedStep);
   return issued instanceof Error ? [] : [issued];
-}
-
-function restoreStep(spec: EtcdSpec): PlanStep {
-  return { kind: "renew-held", effect: "none", text: `write Secret ${heldSecretName(spec)} again, which was deleted` };
 }
 
 function withoutOldCa(spec: EtcdSpec): string {

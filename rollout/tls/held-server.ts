@@ -3,7 +3,8 @@ import { holdsServer, type MemberTls } from "../../manifests";
 import type { KubeAction, Update } from "../action";
 import { declaredWorkloads, readApplications, readsOurFiles } from "../applications";
 import { demandSecretRights } from "../checks";
-import { type Cluster, FatalError, isOnKubernetes, type Observation, type PlanStep } from "../cluster";
+import { type Cluster, FatalError, isOnKubernetes, type Observation } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { beyond, chainsTo, type Trust } from "../x509";
 
@@ -12,7 +13,7 @@ import { beyond, chainsTo, type Trust } from "../x509";
  * CA moves them back. In between, the update decides when clients see the new CA.
  */
 
-export function isHeld({ cluster, liveTls }: Observation): boolean {
+export function servesOldServerCert({ cluster, liveTls }: Observation): boolean {
   return holdsServer(cluster.spec, liveTls);
 }
 
@@ -53,46 +54,46 @@ async function hasWaitingClients(update: Update<KubePorts>, settled: Trust): Pro
   return isAsked && replacesServerCa(update, settled);
 }
 
-export const holdServer: KubeAction = {
+export const copyOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
-  assume: async ({ cluster }) => ({ steps: [holdStep(cluster.spec)] }),
+  assume: async ({ cluster }) => ({ steps: [heldStep("hold-server", cluster.spec)] }),
 
   async plan({ cluster }) {
     await demandSecretRights(cluster);
-    return { steps: [holdStep(cluster.spec)] };
+    return { steps: [heldStep("hold-server", cluster.spec)] };
   },
 
   async run(running) {
     const { cluster, liveTls } = (await running.look()).observation;
     await copyToHeld(cluster, liveTls!);
-    running.journal.note(holdStep(cluster.spec), "", "CertificateSynced");
+    running.journal.note(heldStep("hold-server", cluster.spec), "CertificateSynced");
   },
 };
 
 /** Members serve the certificate of the spec as soon as the kubelet brings it. */
-export const releaseServer: KubeAction = {
+export const switchServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
-  plan: async ({ cluster }) => ({ steps: [releaseStep(cluster.spec)] }),
+  plan: async ({ cluster }) => ({ steps: [heldStep("release-server", cluster.spec)] }),
 
   async run({ cluster, journal }) {
     await copyToHeld(cluster, cluster.spec.tls!);
-    journal.note(releaseStep(cluster.spec), "", "CertificateSynced");
+    journal.note(heldStep("release-server", cluster.spec), "CertificateSynced");
   },
 };
 
 /** An interrupted update can leave pods on the copy although the template no longer mounts it. They get renewals through it. */
 export async function refreshReleased(observation: Observation): Promise<void> {
   const { cluster, pods, workload, liveTls } = observation;
-  if (!isOnKubernetes(cluster) || !liveTls || isHeld(observation)) return;
+  if (!isOnKubernetes(cluster) || !liveTls || servesOldServerCert(observation)) return;
   if (pods.every(({ revision }) => revision === workload?.updateRevision)) return;
   if (await cluster.secret(heldSecretName(cluster.spec))) await copyToHeld(cluster, liveTls);
 }
 
 /** Whether members still serve the copy after this update. */
-export async function staysHeld(update: Update): Promise<boolean> {
-  return update.request.spec.tls?.pauseCAChange === true && isHeld((await update.look()).observation);
+export async function keepsOldServerCert(update: Update): Promise<boolean> {
+  return update.request.spec.tls?.pauseCAChange === true && servesOldServerCert((await update.look()).observation);
 }
 
 export function serverLeaf(cluster: Cluster, tls: MemberTls): Promise<SecretMaterial | undefined> {
@@ -114,19 +115,9 @@ export function writeHeld({ platform, spec }: Cluster, material: SecretMaterial)
   return platform.certificates.writeLeaf(spec, leaf, "seed");
 }
 
-function holdStep(spec: EtcdSpec): PlanStep {
-  const text = `copy the old server certificate to Secret ${heldSecretName(spec)}, from which members will serve it`;
-  return { kind: "hold-server", effect: "none", text };
-}
-
-function releaseStep(spec: EtcdSpec): PlanStep {
-  return {
-    kind: "release-server",
-    effect: "none",
-    text: `copy the new server certificate to Secret ${heldSecretName(spec)}`,
-  };
-}
-
-export function dropHeldStep(spec: EtcdSpec): PlanStep {
-  return { kind: "drop-held", effect: "none", text: `delete Secret ${heldSecretName(spec)}` };
+export function heldStep(
+  kind: "hold-server" | "release-server" | "restore-held" | "drop-held",
+  spec: EtcdSpec,
+): PlanStep {
+  return { kind, secret: heldSecretName(spec) };
 }

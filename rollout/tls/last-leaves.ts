@@ -1,14 +1,8 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import { demandSecretRights } from "../checks";
-import {
-  hasKubernetes,
-  isOnKubernetes,
-  type Journal,
-  type KubeCluster,
-  type Observation,
-  type PlanStep,
-} from "../cluster";
+import { hasKubernetes, isOnKubernetes, type Journal, type KubeCluster, type Observation } from "../cluster";
+import type { PlanStep } from "../plan";
 import { findRepair, hasExpired, mountedSecrets } from "../repair";
 import { TemporaryCa } from "../x509";
 
@@ -55,7 +49,7 @@ async function haveCertificates(cluster: KubeCluster, spec: EtcdSpec): Promise<b
 /** The steps of `issueTemporary`. Throws `Refusal` if the user may not write Secrets. */
 export async function temporarySteps(observation: Observation): Promise<PlanStep[]> {
   if (hasKubernetes(observation)) await demandSecretRights(observation.cluster);
-  return [...(await mountedSecrets(observation)).keys()].map(temporaryStep);
+  return [...(await mountedSecrets(observation)).keys()].map((secret) => ({ kind: "issue-temporary", secret }));
 }
 
 /** Writes a certificate of the temporary CA into every Secret that members mount. Pulumi deletes the Secrets later. */
@@ -72,10 +66,6 @@ export async function issueTemporary(
       madeFor: certificateName(spec, alias),
       material,
     });
-    journal.note(temporaryStep(secretName), "", "CertificateSynced");
+    journal.note({ kind: "issue-temporary", secret: secretName }, "CertificateSynced");
   }
-}
-
-function temporaryStep(secretName: string): PlanStep {
-  return { kind: "issue-temporary", effect: "none", text: `issue a temporary certificate for Secret ${secretName}` };
 }

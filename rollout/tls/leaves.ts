@@ -11,25 +11,24 @@ import {
   writePlaceholders,
 } from "../certificates";
 import { demandSecretRights } from "../checks";
-import type { PlanStep } from "../cluster";
 import { guardBootstrap } from "../data";
+import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { currentStage } from "../repair";
 import { deleteProbes, hasProbes, reissueSteps, sourceOf } from "../sources";
 import type { Trust } from "../x509";
-import { dropHeldStep, holdServer, isHeld, refreshReleased, staysHeld } from "./held-server";
-import { DROP_STEP, SERVE_STEP, SWEEP_STEP } from "./steps";
+import { copyOldServerCert, heldStep, keepsOldServerCert, refreshReleased, servesOldServerCert } from "./held-server";
 
 /** Deletes the throwaway certificates that a killed update left behind. */
-export const sweepProbes: KubeAction = {
+export const deleteTestCertificates: KubeAction = {
   needsKubernetes: true,
   isPlannedOnce: true,
   keepsState: true,
-  plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [SWEEP_STEP] : [] }),
+  plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [{ kind: "delete-probes" }] : [] }),
   assume: async () => ({}),
 
   async run({ cluster, journal }) {
-    if (await deleteProbes(cluster)) journal.note(SWEEP_STEP, "", "CertificateSynced");
+    if (await deleteProbes(cluster)) journal.note({ kind: "delete-probes" }, "CertificateSynced");
   },
 };
 
@@ -39,8 +38,8 @@ export const dropSecrets: KubeAction = {
 
   async plan(planning) {
     const { spec } = planning.cluster;
-    const isWritten = planning.did(holdServer) || isHeld((await planning.live()).observation);
-    const coming = isWritten && !(await staysHeld(planning)) ? [heldSecretName(spec)] : [];
+    const isWritten = planning.did(copyOldServerCert) || servesOldServerCert((await planning.live()).observation);
+    const coming = isWritten && !(await keepsOldServerCert(planning)) ? [heldSecretName(spec)] : [];
     return { steps: dropSteps(spec, [...(await toDrop(planning)).map(({ secretName }) => secretName), ...coming]) };
   },
 
@@ -49,24 +48,24 @@ export const dropSecrets: KubeAction = {
     const secrets = await toDrop(running);
     for (const secret of secrets) await releaseSecret(cluster.ports, secret);
     const names = secrets.map(({ secretName }) => secretName);
-    for (const step of dropSteps(cluster.spec, names)) journal.note(step, "", "CertificateSynced");
+    for (const step of dropSteps(cluster.spec, names)) journal.note(step, "CertificateSynced");
   },
 };
 
 async function toDrop(update: Update<KubePorts>): Promise<CertificateSecret[]> {
-  return (await staysHeld(update)) ? [] : unusedSecrets(update.cluster, update.previous);
+  return (await keepsOldServerCert(update)) ? [] : unusedSecrets(update.cluster, update.previous);
 }
 
 function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
   const held = heldSecretName(spec);
   return [
-    ...(names.includes(held) ? [dropHeldStep(spec)] : []),
-    ...(names.some((name) => name !== held) ? [DROP_STEP] : []),
+    ...(names.includes(held) ? [heldStep("drop-held", spec)] : []),
+    ...(names.some((name) => name !== held) ? [{ kind: "delete-secrets" } as const] : []),
   ];
 }
 
 /** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
-export const syncLeaves: KubeAction<Trust | undefined, boolean | undefined> = {
+export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefined> = {
   needsKubernetes: true,
   async plan({ cluster, previous }, settled) {
     const steps = await sourceOf(cluster.spec).preview(cluster, { previous, settled: settled?.pem });
@@ -100,8 +99,8 @@ export const copyLeaves: KubeAction = {
   assume: async (planning) => ({
     steps: movedSecrets((await planning.look()).observation).map(({ from, secretName }) => ({
       kind: "copy-secret",
-      effect: "none",
-      text: `copy Secret ${from} to ${secretName}, unless that exists`,
+      secret: secretName,
+      from,
     })),
   }),
 
@@ -109,8 +108,8 @@ export const copyLeaves: KubeAction = {
 };
 
 /** Waits until every member serves the certificates that are in its Secrets. */
-export const serveLeaves: Action = {
-  plan: async () => ({ steps: [SERVE_STEP], after: { answers: true } }),
+export const awaitNewCertificates: Action = {
+  plan: async () => ({ steps: [{ kind: "await-serving" }], after: { answers: true } }),
 
   async run(running) {
     const { observation } = await running.look();
@@ -118,7 +117,7 @@ export const serveLeaves: Action = {
     await guardBootstrap(observation.cluster, currentStage(observation).peer);
     await refreshReleased(observation);
     await Promise.all([awaitServing(observation.cluster), refreshApplications(running.cluster)]);
-    running.journal.note(SERVE_STEP, "", "CertificateSynced");
+    running.journal.note({ kind: "await-serving" }, "CertificateSynced");
   },
 };
 

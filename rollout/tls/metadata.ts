@@ -1,6 +1,7 @@
 import { type AddedMetadata, type EtcdSpec, secretMetadata, trustBundleName } from "../../config";
 import type { KubeAction, Update } from "../action";
-import { type PlanStep, writeAddedMetadata } from "../cluster";
+import { writeAddedMetadata } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 
 /** An object that this package writes, with the labels and annotations that the config adds to it. */
@@ -26,7 +27,7 @@ export const syncMetadata: KubeAction = {
       // Applying metadata alone would create an empty object.
       if (!target.exists) continue;
       await writeAddedMetadata(cluster.ports.kube, { ...target, namespace: cluster.spec.namespace }, target.added);
-      if (target.hasDrifted) journal.note(restoreStep(target), "", "CertificateSynced");
+      if (target.hasDrifted) journal.note(restoreStep(target), "CertificateSynced");
     }
   },
 };
@@ -63,5 +64,5 @@ async function readTargets({
 }
 
 function restoreStep({ kind, name }: Target): PlanStep {
-  return { kind: "restore-metadata", effect: "none", text: `restore the labels and annotations of ${kind} ${name}` };
+  return { kind: "restore-metadata", object: { kind, name } };
 }

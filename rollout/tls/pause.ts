@@ -7,47 +7,36 @@ import {
   type LeafSpec,
   memberHost,
 } from "../../config";
-import { type Action, hasTlsMembers, type KubeAction, type Update } from "../action";
+import { hasTlsMembers, type KubeAction, type Part, type Planning, type Update } from "../action";
 import { checkMaterial, checkNames } from "../certificates";
-import { failedStep, type PlanStep, Refusal } from "../cluster";
+import { failedStep, Refusal } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { givenFiles, issueOnce } from "../sources";
 import { anchorsOf, beyond, certificatesOf, endOf, firstEnding, mergeTrust, type Trust } from "../x509";
-import { isHeld, serverLeaf, writeHeld } from "./held-server";
+import { serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
 const KEY = "etcd:tls.pauseCAChange";
 
 /** What the trust bundle holds after this update: during a pause, no CA leaves it. */
 export async function keptTrust(update: Update, settled: Trust | undefined): Promise<Trust | undefined> {
   if (!update.request.spec.tls?.pauseCAChange) return settled;
-  await update.do(mentionPause, settled);
+  await update.check(mentionPause, settled);
   const { observation, bundle } = await update.look();
   return settled && hasTlsMembers(observation) ? mergeTrust(bundle, settled) : settled;
 }
 
-const mentionPause: Action<Trust | undefined> = {
-  keepsState: true,
-  run: async () => {},
-
-  async plan(planning, settled) {
-    const { observation, bundle } = await planning.look();
-    const old = beyond(bundle, settled ?? bundle).map(({ subject }) => subject);
-    const warning =
-      old.length > 0 || isHeld(observation)
-        ? `${KEY} pauses the change of the CA: members still trust ${old.join(" and ") || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
-        : `${KEY} is set: a change of the CA pauses as soon as the members trust both CAs`;
-    return { warnings: [warning] };
-  },
-};
-
-const RENEW_STEP: PlanStep = {
-  kind: "renew-held",
-  effect: "none",
-  text: "renew the server certificate with the old CA",
-};
+async function mentionPause(planning: Planning, settled: Trust | undefined): Promise<Part> {
+  const { observation, bundle } = await planning.look();
+  const old = beyond(bundle, settled ?? bundle).map(({ subject }) => subject);
+  const warning =
+    old.length > 0 || servesOldServerCert(observation)
+      ? `${KEY} pauses the change of the CA: members still trust ${old.join(" and ") || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
+      : `${KEY} is set: a change of the CA pauses as soon as the members trust both CAs`;
+  return { warnings: [warning] };
+}
 
 /** Renews the server certificate that members keep during a pause. The result: whether it is new. */
-export const renewHeld: KubeAction<void, boolean | undefined> = {
+export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({ result: false }),
@@ -57,7 +46,8 @@ export const renewHeld: KubeAction<void, boolean | undefined> = {
     if (!renewal) return { result: false };
     const { formerTls, formerLeaf } = planning.request;
     const isComing = formerTls?.ca !== undefined && formerLeaf === "unknown";
-    if (renewal.ready || renewal.issuer || isComing) return { steps: [RENEW_STEP], kind: "reissue", result: true };
+    if (renewal.ready || renewal.issuer || isComing)
+      return { steps: [{ kind: "renew-held" }], kind: "reissue", result: true };
     return { warnings: [notRenewed(planning, renewal)], result: false };
   },
 
@@ -74,7 +64,7 @@ export const renewHeld: KubeAction<void, boolean | undefined> = {
       return false;
     }
     await writeHeld(cluster, material);
-    journal.note(RENEW_STEP, "", "CertificateSynced");
+    journal.note({ kind: "renew-held" }, "CertificateSynced");
     return true;
   },
 };

@@ -119,7 +119,7 @@ const issueLast: Action<Required<LastLeaves>> = {
  * While TLS is being removed, members need leaf certificates that the others accept, until they have been restarted
  * without TLS. Returns the CAs of these certificates if they had to be reissued.
  */
-export async function makeLeavesUsable(update: Update): Promise<Trust | undefined> {
+export async function renewForRemoval(update: Update): Promise<Trust | undefined> {
   const { observation, bundle } = await update.look();
   const last = await lastLeaves(observation, update.previous, bundle?.pem);
   if (!last) return undefined;

@@ -1,6 +1,7 @@
 import { memberName, minorOf } from "../../config";
 import { type Action, type Planned, type Planning, wantedCluster } from "../action";
 import { refuse } from "../cluster";
+import type { VersionStep } from "../plan";
 import {
   awaitAnswer,
   type LiveVersions,
@@ -11,9 +12,7 @@ import {
   restarts,
   settleVersion,
   silenceProblem,
-  type VersionStep,
   versionNotes,
-  versionPlanStep,
   versionProblems,
 } from "../walk";
 import { repairTrust } from "./repair";
@@ -38,7 +37,7 @@ export const beforeVersion: Action<Plan, VersionStep[]> = {
 /** Does those steps, and waits until the cluster speaks the new version. */
 export const afterVersion: Action<VersionStep[]> = {
   keepsState: true,
-  plan: async (_, left) => ({ steps: left.map(versionPlanStep) }),
+  plan: async (_, left) => ({ steps: left }),
   run: async (running, left) =>
     settleVersion(wantedCluster(running.request, await running.look()), left, running.journal),
 };
@@ -57,10 +56,10 @@ async function planPreparation(
   const silence = silenceProblem(spec, live, planning.previous?.version);
   const { before, after } = planVersions(spec, live, restarting);
   if (restarting) refuse([...versionProblems(spec, live), ...(isRepaired ? [] : silence)]);
-  const result = answers ? after.filter(({ kind }) => kind !== "ask") : after;
+  const result = answers ? after.filter(({ kind }) => kind !== "version-ask") : after;
   if (isPrepared) return { result };
   const notes = isRepaired && silence.length > 0 ? [UNKNOWN_VERSION] : versionNotes(spec, live, restarting);
-  return { steps: before.map(versionPlanStep), notes, after: { isPrepared: restarts(plan) }, result };
+  return { steps: before, notes, after: { isPrepared: restarts(plan) }, result };
 }
 
 /** `isNeeded`: whether the members' silence would refuse the update. */

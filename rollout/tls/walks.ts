@@ -2,6 +2,7 @@ import { classify } from "../../config";
 import { finalStage, withHeldServer } from "../../manifests";
 import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
 import { saveFirst } from "../operations/snapshot";
+import { type RollingRestart, rollingLabel } from "../plan";
 import { currentStage } from "../repair";
 import {
   afterWalk,
@@ -17,8 +18,8 @@ import {
 } from "../walk";
 import { beyond, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
-import { restoreHeld } from "./deleted-held";
-import { holdServer, isHeld, mustHold } from "./held-server";
+import { restoreOldServerCert } from "./deleted-held";
+import { copyOldServerCert, mustHold, servesOldServerCert } from "./held-server";
 import { copyLeaves } from "./leaves";
 import { mountsFor, mountsWanted, runsTemplate, trustsAlready } from "./mounts";
 import { withPurposes } from "./purposes";
@@ -54,8 +55,9 @@ const restartMembers: Action<Walk> = {
   },
 
   script(script, { plan, rendering }) {
-    for (const { purpose, to, steps } of plan.passes) {
-      script.begin(purpose ?? (sameStage(to, finalStage(script.from)) ? "restart" : to.peer));
+    for (const { rolling, steps } of plan.passes) {
+      const { reason, to } = rolling;
+      script.begin(reason ? rollingLabel(rolling) : sameStage(to, finalStage(script.from)) ? "restart" : to.peer);
       for (const step of steps) {
         if (step.kind === "template") script.apply({ workload: renderStage(rendering, to, true) });
         else script.tell(step);
@@ -68,7 +70,7 @@ const restartMembers: Action<Walk> = {
  * Members read the trust bundle when they start. They stay on their stage. Members that trust the CAs already are not
  * restarted, unless they have to mount other Secrets before the CA of their certificates is dropped.
  */
-export async function walkOntoBundle(update: Update, bundle: Trust, settled: Trust): Promise<void> {
+export async function rollToTrustBundle(update: Update, bundle: Trust, settled: Trust): Promise<void> {
   const { observation } = await update.look();
   if (!hasTlsMembers(observation)) return;
   const { owner } = update.request;
@@ -76,34 +78,32 @@ export async function walkOntoBundle(update: Update, bundle: Trust, settled: Tru
   const mounts = await mountsFor(observation, bundle);
   const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
   const holds = await update.do(mustHold, settled);
-  const isInPlace = !mustMove && (!holds || (isHeld(observation) && runsTemplate(observation)));
+  const isInPlace = !mustMove && (!holds || (servesOldServerCert(observation) && runsTemplate(observation)));
   if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
-  await update.do(restoreHeld);
-  if (holds && !isHeld(observation)) await update.do(holdServer);
+  await update.do(restoreOldServerCert);
+  if (holds && !servesOldServerCert(observation)) await update.do(copyOldServerCert);
   const tls = mounts.tls && admittingBoth(holds ? withHeldServer(spec, mounts.tls) : mounts.tls, spec);
   const offered = offeredDefaults(observation);
   const rendering = { spec, owner, offered, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
-  const plan = planWalk(observation, rendering, currentStage(observation), { label: "widen" });
+  const plan = planWalk(observation, rendering, currentStage(observation), "trust-new-ca");
   if (plan.steps.length > 0 && mounts.change) await update.do(copyLeaves);
-  await walkEarly(update, { plan, rendering });
+  await rollEarly(update, { plan, rendering });
 }
 
-/** Restarts members that could not mount the Secrets of the spec earlier. Returns whether there are any. */
-export async function walkOntoSecrets(update: Update): Promise<boolean> {
+/** Restarts members that could not mount the Secrets of the spec earlier. */
+export async function rollToNewSecrets(update: Update): Promise<void> {
   const state = await update.look();
   const { observation } = state;
-  if (mountsWanted(observation)) return false;
   const rendering = renderingOf({ ...update.request, spec: observation.cluster.spec }, state, true);
-  const plan = planWalk(observation, rendering, finalStage(update.request.spec), { label: "move" });
-  await walkEarly(update, { plan, rendering });
-  return true;
+  const plan = planWalk(observation, rendering, finalStage(update.request.spec), "mount-new-secrets");
+  await rollEarly(update, { plan, rendering });
 }
 
 /**
  * Restarts members before the last walk, with the etcd release that they run. After a reverted upgrade that is not the release
  * of the spec: the cluster has to be prepared for it before the first restart.
  */
-async function walkEarly(update: Update, { plan, rendering }: Walk): Promise<void> {
+async function rollEarly(update: Update, { plan, rendering }: Walk): Promise<void> {
   if (restarts(plan)) await saveFirst(update);
   const isWanted = rendering.spec.version === update.request.spec.version;
   if (plan.steps.length > 0 && isWanted) await update.do(beforeVersion, plan);
@@ -111,8 +111,8 @@ async function walkEarly(update: Update, { plan, rendering }: Walk): Promise<voi
 }
 
 /** The last walk. `drops`: whether members stop trusting a CA. */
-export async function walkToSpec(update: Update, drops: boolean): Promise<void> {
-  const { plan, rendering } = planFinal(update.request, await update.look(), drops ? { label: "settle" } : {});
+export async function rollToConfig(update: Update, drops: boolean): Promise<void> {
+  const { plan, rendering } = planFinal(update.request, await update.look(), drops ? "drop-old-ca" : undefined);
   if (restarts(plan) && (drops || changesTlsOrVersion(update))) await saveFirst(update);
   const left = await update.do(beforeVersion, plan);
   await update.do(restartMembers, { plan, rendering, isFinal: true });
@@ -126,7 +126,7 @@ function changesTlsOrVersion({ previous, request: { spec } }: Update): boolean {
 }
 
 /** What is left to do until every member runs the template of the spec. */
-export function planFinal(request: UpdateRequest, state: State, options: { label?: string } = {}): Walk {
+export function planFinal(request: UpdateRequest, state: State, reason?: RollingRestart["reason"]): Walk {
   const rendering = renderingOf(request, state);
-  return { rendering, plan: planWalk(state.observation, rendering, finalStage(request.spec), options) };
+  return { rendering, plan: planWalk(state.observation, rendering, finalStage(request.spec), reason) };
 }

@@ -8,9 +8,11 @@ import {
   type State,
   type UpdateRequest,
 } from "../action";
-import { type Cluster, type Journal, lastingProblem, type Observation } from "../cluster";
+import { explainFailure } from "../checks";
+import { Cluster, Journal, lastingProblem, type Observation, Refusal, type UpdateRecord, withLease } from "../cluster";
+import type { KubePorts } from "../ports";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
-import { rulesOf } from "./order";
+import { REQUEST_RULES } from "./order";
 
 /** The update: runs each action, which records its finished steps. */
 export class Execution implements Running {
@@ -52,7 +54,7 @@ export class Execution implements Running {
 
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     const configs = { spec: this.request.spec, previous: this.previous };
-    const review = async () => reviewRequests(rulesOf(this.cluster), (await this.look()).observation, configs, kinds);
+    const review = async () => reviewRequests(REQUEST_RULES, (await this.look()).observation, configs, kinds);
     const others = Object.entries(this.review.due).filter(([kind]) => !kinds.includes(kind as RequestKind));
     // An election must not cost the user a request.
     await lastingProblem(this.cluster.ports.clock, async () => {
@@ -75,7 +77,34 @@ export class Execution implements Running {
     return result;
   }
 
+  async check(): Promise<void> {}
+
   did(action: AnyAction): boolean {
     return this.done.has(action);
+  }
+}
+
+/**
+ * Runs one half of an update on Kubernetes, under the cluster's Lease. A failure becomes an Event
+ * of the workload. A refusal does not: it changes nothing, and may concern a cluster of another stack.
+ */
+export async function execute<T>(
+  ports: KubePorts,
+  request: UpdateRequest & { firstRecord?: UpdateRecord | undefined },
+  previous: EtcdSpec | undefined,
+  run: (execution: Execution) => Promise<T>,
+): Promise<T> {
+  const { spec, holder, firstRecord } = request;
+  try {
+    return await withLease(ports, spec, holder, (guarded) =>
+      run(new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec, firstRecord))),
+    );
+  } catch (error) {
+    await explainFailure(new Cluster(ports, spec), error);
+    const message = (error as Error).message.replaceAll("\n", "; ");
+    // Pulumi may end this process immediately afterwards.
+    if (!(error instanceof Refusal))
+      await ports.events?.write(spec, { type: "Warning", reason: "UpdateFailed", message });
+    throw error;
   }
 }

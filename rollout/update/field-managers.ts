@@ -2,7 +2,7 @@ import type { KubeAction } from "../action";
 import { sharedManagers, shareFields } from "../checks";
 
 /** Comes before the engine or Pulumi writes the workload. It is no step, because it changes no field's value. */
-export const shareWorkload: KubeAction = {
+export const shareFieldOwnership: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   plan: async () => ({}),

@@ -1,6 +1,6 @@
 import type { Part } from "../action";
-import { type PlanStep, textsOf } from "../cluster";
-import type { Lockout } from "./lockout";
+import { type Lockout, type PlanStep, recordedText } from "../plan";
+import { notesWithoutLeader } from "../walk";
 
 /** What a preview has found. */
 export interface Findings {
@@ -33,5 +33,19 @@ export function findingsOf(shown: Part[], all: Part[]): Findings {
 
 /** Adds the plan as readable lines. */
 export function withPlan<const T extends Findings>(found: T): T & { plan: string[] } {
-  return { ...found, plan: textsOf(found.steps) };
+  return { ...found, plan: found.steps.map(recordedText) };
+}
+
+/** The plan of a whole update. The first half looks before anything changes, so its leader and its lockouts count. */
+export function joinHalves(first: Findings | undefined, second: Findings): Findings {
+  if (!first) return second;
+  const { lockouts = [], leaderNote = second.leaderNote } = first;
+  const further = second.lockouts?.filter(({ kind }) => !lockouts.some((each) => each.kind === kind)) ?? [];
+  return {
+    steps: [...first.steps, ...second.steps],
+    notes: [...new Set([...first.notes, ...(first.leaderNote ? notesWithoutLeader(second) : second.notes)])],
+    warnings: [...(first.warnings ?? []), ...(second.warnings ?? [])],
+    lockouts: [...lockouts, ...further],
+    ...(leaderNote && { leaderNote }),
+  };
 }

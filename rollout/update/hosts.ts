@@ -1,40 +1,41 @@
 import { diffSpecs, type EtcdSpec, fixedProblems, type OperationKind, withoutCode } from "../../config";
-import type { Update } from "../action";
+import type { Action, Update } from "../action";
 import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterGathering,
   blameLostData,
   checkHosts,
-  claim,
   close,
   demandAnswers,
   endAfterGathering,
   endingChains,
-  equip,
   type HostsRequest,
   type HostsWork,
   handedProblems,
   handOverLeaves,
   install,
+  installFiles,
   isForming,
   keptOldCa,
   memberTroubles,
   PAUSE_IS_SET,
   proveHanded,
   readStanding,
-  release,
   type Standing,
   schedule,
   settleHosts,
+  takeOwnership,
   toolProblems,
+  uninstallDropped,
   withCas,
   withOldServer,
 } from "../hosts";
 import type { HostsPorts } from "../ports";
+import { DESTRUCTIVE } from "../requests";
 import { anchorsOf, certificatesOf, type Trust } from "../x509";
 import { Execution } from "./execution";
 import { findLockouts } from "./lockout";
-import { gather, widen } from "./order";
+import { beforeCertificates, reconcileHosts } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { type Outcome, outcomeOf, type Preview, previewOf } from "./rollout";
 import { wholeUpdate } from "./whole";
@@ -50,29 +51,63 @@ export interface HostsPreview extends Preview {
 }
 
 /** Brings the members in line with the list of hosts and with the requests. A cluster that does not run yet has none. */
-async function gatherMembers(update: Update, work: HostsWork): Promise<void> {
+async function reconcileMembership(update: Update, work: HostsWork): Promise<void> {
   const { start, facts, isKnown } = work.standing;
-  await update.do(claim, work);
+  await update.do(takeOwnership, work);
   const runs = start === "continue" && !isForming(facts, isKnown) && !facts.some(({ isForeign }) => isForeign);
   if (!runs && start !== "restore") return;
-  await gather(update, () => update.do(equip, work));
-  if (!update.review.ends) await update.do(release, work);
+  if ((await update.reviewRequests(DESTRUCTIVE)).ends) return;
+  await update.do(installFiles, work);
+  await reconcileHosts(update);
+  if (!update.review.ends) await update.do(uninstallDropped, work);
 }
 
 /** The same update as on Kubernetes, and around its halves what controllers and Pulumi do there. */
 async function updateHosts(update: Update, work: HostsWork): Promise<OperationKind> {
   let hasNewLeaves = false;
   const firstHalf = async (): Promise<Trust | undefined> => {
-    const settled = update.request.spec.tls && (await widen(update));
+    const settled = update.request.spec.tls && (await beforeCertificates(update));
     hasNewLeaves = await update.do(handOverLeaves, work);
     return settled;
   };
-  const kind = (await update.do(install, work)) ?? (await wholeUpdate(update, firstHalf));
+  const kind = (await update.do(install, work)) ?? (await update.do(wholeUpdate, { firstHalf }));
   await update.do(close, work);
   await update.do(settleHosts);
   // New certificates of a trusted CA are not in the spec, so the comparison of specs does not find them.
   return hasNewLeaves && (kind === "none" || kind === "template") ? "reissue" : kind;
 }
+
+/** The whole sequence on hosts. */
+async function hostsSequence(update: Update, work: HostsWork): Promise<Result> {
+  await reconcileMembership(update, work);
+  const result = await update.do(updateMembers, work);
+  await update.do(schedule, work);
+  return result;
+}
+
+type Result = Pick<HostsPreview, "operation" | "drift">;
+
+/** An update reads the hosts again once members have come and gone. A preview cannot, and may end here. */
+const updateMembers: Action<HostsWork, Result> = {
+  async plan(planning, work) {
+    const { cluster, standing } = work;
+    const ended = await endAfterGathering(planning, work);
+    const drift = ended || standing.start === "bootstrap" ? [] : await memberTroubles(cluster, standing);
+    planning.add({ warnings: drift, place: "first" });
+    const operation = ended ?? (await updateHosts(planning, work));
+    const hasComparedCas = !ended && planning.did(handOverLeaves);
+    return {
+      warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [PAUSE_IS_SET] : [],
+      result: { operation, drift },
+    };
+  },
+
+  async run(running, work) {
+    const standing = await afterGathering(work.cluster, work.standing);
+    const updating = updateHosts(running, { ...work, standing });
+    return { operation: await updating.catch((error) => blameLostData(work.cluster, standing, error)), drift: [] };
+  },
+};
 
 /** Throws `Refusal` if a fixed key has changed. No host is asked: a changed address may lead to any machine. */
 export function demandSamePlace(spec: EtcdSpec, earlier: EarlierHosts | undefined): void {
@@ -104,25 +139,10 @@ export async function previewHosts(
   if (!isEarly) rehearsal.add({ warnings: endingChains(request, ports.clock.now()) });
   if (!isEarly && standing.start === "continue") rehearsal.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, standing, isEarly };
-  let drift: string[] = [];
-  const play = async (): Promise<OperationKind> => {
-    await gatherMembers(rehearsal, work);
-    let kind = await endAfterGathering(rehearsal, work);
-    const goesOn = kind === undefined;
-    if (kind === undefined) {
-      drift = standing.start === "found" ? [] : await memberTroubles(cluster, standing);
-      rehearsal.add({ warnings: drift, place: "first" });
-      kind = await updateHosts(rehearsal, work);
-    }
-    const hasComparedCas = goesOn && rehearsal.did(handOverLeaves);
-    if (spec.tls?.pauseCAChange && !hasComparedCas) rehearsal.add({ warnings: [PAUSE_IS_SET] });
-    await rehearsal.do(schedule, work);
-    return kind;
-  };
-  const preview = await previewOf(rehearsal, play);
+  const preview = await previewOf(rehearsal, () => hostsSequence(rehearsal, work));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
   const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request), handed));
-  return { ...preview, ...lockouts, drift, discards: standing.discards };
+  return { ...preview, ...lockouts, discards: standing.discards };
 }
 
 /** Undefined as long as the CA does not exist. */
@@ -160,11 +180,8 @@ export async function carryOutHosts(
     );
     await proveHanded(cluster, request, standing.start === "continue");
     const held = await withOldServer(cluster, request);
-    await gatherMembers(execution, { cluster, request: held.request, standing });
-    const work = { cluster, request: held.request, standing: await afterGathering(cluster, standing) };
-    const kind = await updateHosts(execution, work).catch((error) => blameLostData(cluster, work.standing, error));
-    await execution.do(schedule, work);
-    return outcomeOf(execution, kind);
+    const { operation } = await hostsSequence(execution, { cluster, request: held.request, standing });
+    return outcomeOf(execution, operation);
   });
 }
 

@@ -1,6 +1,6 @@
 export { certManagerObjects, settledWorkload } from "./assumed";
-export { type Cost, costLine, costOf, lossWarnings, unforeseenCost } from "./cost";
 export type { Findings } from "./findings";
+export { joinHalves } from "./findings";
 export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
 export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";

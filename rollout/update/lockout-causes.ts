@@ -12,7 +12,7 @@ import { allowedNamesOf, finalStage, stageOf } from "../../manifests";
 import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
-import { isHeld, replacesServerCa } from "../tls";
+import { replacesServerCa, servesOldServerCert } from "../tls";
 import { beyond, certificatesBeyond, certificatesOf, inOneLine, type Trust } from "../x509";
 import { type Cause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
@@ -73,7 +73,10 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
 /** During a pause, members go on with their server certificate. The update that ends it compares the two. */
 async function keepsServer(planning: Planning, trust: ComingTrust): Promise<boolean> {
   if (!planning.request.spec.tls?.pauseCAChange) return false;
-  return isHeld((await planning.live()).observation) || (trust !== undefined && replacesServerCa(planning, trust));
+  return (
+    servesOldServerCert((await planning.live()).observation) ||
+    (trust !== undefined && replacesServerCa(planning, trust))
+  );
 }
 
 /** The spec whose Secrets pods may still use: a pause keeps those from before it. */
@@ -121,9 +124,9 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   if (!trust) return [unknownCa(planning)];
   const [added, dropped] = [beyond(trust, bundle), beyond(bundle, trust)];
   const isIdle = added.length + dropped.length === 0 && !planning.parts.some(({ steps }) => steps?.length);
-  if (isIdle && !isHeld(observation)) return [];
+  if (isIdle && !servesOldServerCert(observation)) return [];
   if (!(await replacesServerCa(planning, trust))) return droppedCas(planning, bundle, trust);
-  if (added.length > 0 || !(isHeld(observation) || previous?.tls?.pauseCAChange)) return [newCa(planning)];
+  if (added.length > 0 || !(servesOldServerCert(observation) || previous?.tls?.pauseCAChange)) return [newCa(planning)];
   return [
     {
       ...newCa(planning),

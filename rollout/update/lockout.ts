@@ -1,20 +1,10 @@
 import type { Planning } from "../action";
 import { readVisibleClients } from "../applications";
 import { isOnKubernetes } from "../cluster";
+import type { Lockout } from "../plan";
 import { type ComingTrust, findCauses, formerSpec } from "./lockout-causes";
 import { type Cause, cannotTell } from "./narrowing/cause";
 import type { Handed } from "./narrowing/certificates";
-
-/** One way in which an update takes access from clients. */
-export interface Lockout {
-  kind: Cause["kind"];
-  /** Those of the namespace that lose access, or may. */
-  workloads: string[];
-  /** Who is affected, in one line. */
-  summary: string;
-  /** Absent if nothing suggests that it will happen. */
-  warning?: string;
-}
 
 const MAX_NAMES = 8;
 

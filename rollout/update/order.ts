@@ -1,169 +1,178 @@
 import { appliesTo, hasTlsMembers, type Operation, type Update } from "../action";
-import type { Cluster } from "../cluster";
 import { prepareFirst } from "../operations/create";
-import { defragment } from "../operations/defragment";
+import { DEFRAGMENT, defragment } from "../operations/defragment";
 import { grow } from "../operations/grow";
 import { join } from "../operations/join";
 import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { addUsersFirst } from "../operations/qualify";
-import { replace } from "../operations/replace";
+import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
-import { restore } from "../operations/restore";
+import { RECOVER, RESTORE, restore } from "../operations/restore";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import {
+  awaitNewCertificates,
   checkApplications,
+  deleteTestCertificates,
   findDistrust,
-  isHeld,
+  keepsOldServerCert,
   keptTrust,
   learnCas,
-  makeLeavesUsable,
   mendCaFiles,
   mendTrust,
   mentionOldCa,
+  mountsWanted,
   mustServe,
-  releaseServer,
+  reissueCertificates,
   renewExpired,
-  renewHeld,
+  renewForRemoval,
+  renewOldServerCert,
   repairTrust,
   restartApplications,
   restoreBundle,
-  restoreHeld,
-  serveLeaves,
+  restoreOldServerCert,
+  rollToConfig,
+  rollToNewSecrets,
+  rollToTrustBundle,
+  servesOldServerCert,
   setBundle,
-  staysHeld,
-  sweepProbes,
+  switchServerCert,
   syncCaFiles,
-  syncLeaves,
-  walkOntoBundle,
-  walkOntoSecrets,
-  walkToSpec,
   withCaFiles,
   withUnknown,
 } from "../tls";
 import { beyond, mergeTrust, type Trust } from "../x509";
-import { shareWorkload } from "./field-managers";
+import { shareFieldOwnership } from "./field-managers";
 
-/** When each operation is asked whether it is due. */
-const ORDER = {
-  /** There must be a cluster, with the right data. */
-  data: [restore],
-  joining: [joinOld],
-  /** No other member may restart while one is down. */
-  members: [scaleBack, replace],
-  /** Hosts come and go before anything else changes: the certificates to come lack the names of those that leave. */
-  hosts: [leave, replace, join],
-  /** A full disk may be why members are not healthy, and no member restarts while the alarm NOSPACE is raised. */
-  beforeRestarts: [grow, defragment],
-  /** New members start on the template that the others have. One may find a smaller claim that was left. */
-  afterRestarts: [resize, move, grow, removeOld],
-} satisfies { [turn: string]: Operation[] };
-
-export const OPERATIONS: Operation[] = [...new Set(Object.values(ORDER).flat())];
-
-export function operationsOf(cluster: Cluster): Operation[] {
-  return OPERATIONS.filter((operation) => appliesTo(cluster, operation));
-}
-
-export function rulesOf(cluster: Cluster): RequestRule[] {
-  return operationsOf(cluster).flatMap(({ requests = [] }) => requests);
-}
-
-/**
- * The first half of an update: every member trusts the CAs of the certificates to come. Pulumi makes the certificates
- * afterwards. Returns what the trust bundle will hold in the end; undefined if a preview cannot know it.
+/*
+ * The order of an update, the same for `pulumi preview`, `pulumi up` and GitOps. It has two halves, between which Pulumi writes
+ * the Certificates. A phase with nothing to do has no steps.
  */
-export async function widen(update: Update): Promise<Trust | undefined> {
+
+/** The first half. Returns the CAs that members trust in the end; undefined if a preview cannot know them. */
+export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
   // Members without TLS are not restarted in this half, so their requests can wait for the next, which knows the last config.
-  const restartsFirst = hasTlsMembers((await update.look()).observation);
-  if (restartsFirst && (await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
-  if (restartsFirst) await update.do(shareWorkload);
-  if (restartsFirst) await operate(update, ORDER.data);
-  await operate(update, ORDER.joining);
-  await update.do(sweepProbes);
+  if (hasTlsMembers((await update.look()).observation)) {
+    if ((await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
+    await update.do(shareFieldOwnership);
+    await operate(update, [restore]);
+    await bringMembersUp(update);
+  } else await operate(update, [joinOld]);
+  return trustNewCa(update);
+}
+
+/** The second half. `renewed`: whether certificates that cert-manager does not make are new. */
+export async function afterCertificates(update: Update, finalCas: Trust | undefined, renewed = false): Promise<void> {
+  const hasNewCertificates = (await issueCertificates(update, finalCas)) || renewed;
+  if ((await prepareData(update, finalCas)) === "stop") return;
+  await bringMembersUp(update);
+  await update.check(checkApplications, finalCas);
+  await prepareRestarts(update, finalCas);
+
+  const keptCas = await keptTrust(update, finalCas);
+  const { observation, bundle } = await update.look();
+  const dropsOldCa = keptCas !== undefined && beyond(bundle, keptCas).length > 0;
+  // Another source of certificates has other Secrets, which members must mount while they still trust both CAs.
+  const needsNewSecrets = dropsOldCa && !mountsWanted(observation);
+  if (needsNewSecrets) await rollToNewSecrets(update);
+  if (update.request.spec.tls)
+    await switchCertificates(
+      update,
+      finalCas,
+      needsNewSecrets || (await mustServe(update, { isNew: hasNewCertificates, drops: dropsOldCa })),
+    );
+  await dropOldCa(update, keptCas);
+  await rollToConfig(update, dropsOldCa);
+  // New members start on the template that the others have by now. One may find a smaller claim that was left.
+  await operate(update, [resize, move, grow, removeOld]);
+}
+
+/** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
+export function reconcileHosts(update: Update): Promise<void> {
+  return operate(update, [restore, leave, replace, join]);
+}
+
+/** There must be a workload, with the right data. `stop`: Pulumi has yet to create it, or a declined request ends the update. */
+async function prepareData(update: Update, finalCas: Trust | undefined): Promise<"go on" | "stop"> {
+  if (!(await hasWorkload(update, finalCas)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return "stop";
+  await update.do(shareFieldOwnership);
+  await update.do(restoreOldServerCert);
+  await operate(update, [restore]);
+  // A new cluster whose restore was cancelled begins again.
+  return (await hasWorkload(update, finalCas)) ? "go on" : "stop";
+}
+
+/** No member may restart while another one is down. */
+async function bringMembersUp(update: Update): Promise<void> {
+  await operate(update, [joinOld]);
   await restoreBundle(update);
-  if (restartsFirst) await operate(update, ORDER.members);
-  const settled = await update.do(learnCas, update.request.spec);
-  await update.do(checkApplications, settled);
+  await operate(update, [scaleBack, replace]);
+}
+
+/** Adds the CAs of the certificates to come to the trust bundle, and restarts the members, which read it only when they start. */
+async function trustNewCa(update: Update): Promise<Trust | undefined> {
+  await update.do(deleteTestCertificates);
+  await restoreBundle(update);
+  const finalCas = await update.do(learnCas, update.request.spec);
+  await update.check(checkApplications, finalCas);
   await update.do(renewExpired, "before certificates");
-  const [found] = await Promise.all([
-    update.do(findDistrust, { wanted: settled, phase: "before certificates" }),
-    update.do(mentionOldCa, settled),
+  const [distrust] = await Promise.all([
+    update.do(findDistrust, { wanted: finalCas, phase: "before certificates" }),
+    update.do(mentionOldCa, finalCas),
   ]);
   const before = await update.look();
   // The trust bundle of a repair has no expired CAs.
-  const known = found?.repair ? { pem: found.repair.bundle } : withUnknown(before.bundle, found);
-  // What members and leaves may still need is kept. A cluster without TLS needs nothing of an older bundle.
-  const bundle = hasTlsMembers(before.observation) ? mergeTrust(known, settled) : settled;
+  const known = distrust?.repair ? { pem: distrust.repair.bundle } : withUnknown(before.bundle, distrust);
+  // What members and certificates may still need is kept. A cluster without TLS needs nothing of an older bundle.
+  const bundle = hasTlsMembers(before.observation) ? mergeTrust(known, finalCas) : finalCas;
   if (bundle) await update.do(setBundle, bundle);
-  // Unusable leaves come first: a member that restarts now could not connect to any other.
-  if (found?.blocked !== undefined) return settled;
-  if (found?.repair) {
-    await update.do(restoreHeld);
-    await update.do(repairTrust, found.repair);
+  // Unusable certificates come first: a member that restarts now could not connect to any other.
+  if (distrust?.blocked !== undefined) return finalCas;
+  if (distrust?.repair) {
+    await update.do(restoreOldServerCert);
+    await update.do(repairTrust, distrust.repair);
   }
   await update.do(mendCaFiles);
   await update.do(addUsersFirst);
-  if (settled && bundle) await walkOntoBundle(update, bundle, settled);
-  return settled;
+  if (finalCas && bundle) await rollToTrustBundle(update, bundle, finalCas);
+  return finalCas;
 }
 
-/**
- * The second half: every member serves its certificates and runs the template of the spec, and CAs that nobody needs
- * any more are dropped. `settled`: what the trust bundle will hold in the end.
- */
-export async function settle(update: Update, settled: Trust | undefined, renewed = false): Promise<void> {
-  await update.do(sweepProbes);
-  const isNew = (await withCaFiles(update, () => update.do(syncLeaves, settled))) || renewed;
-  if (!(await hasWorkload(update, settled)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return;
-  await update.do(shareWorkload);
-  await update.do(restoreHeld);
-  await operate(update, ORDER.data);
-  // A new cluster whose restore was called off begins again.
-  if (!(await hasWorkload(update, settled))) return;
-  await operate(update, ORDER.joining);
-  await restoreBundle(update);
-  await operate(update, ORDER.members);
-  await update.do(checkApplications, settled);
+/** Has cert-manager issue what is due, and waits for it. Returns whether any certificate is new. */
+async function issueCertificates(update: Update, finalCas: Trust | undefined): Promise<boolean | undefined> {
+  await update.do(deleteTestCertificates);
+  return withCaFiles(update, () => update.do(reissueCertificates, finalCas));
+}
+
+/** Removes what would fail the health check: expired or untrusted certificates, a full disk, and the alarm NOSPACE. */
+async function prepareRestarts(update: Update, finalCas: Trust | undefined): Promise<void> {
   await update.do(renewExpired, "after certificates");
-  const last = await makeLeavesUsable(update);
-  await mendTrust(update, settled ?? last);
-  await operate(update, ORDER.beforeRestarts);
-  const kept = await keptTrust(update, settled);
-  const drops = kept !== undefined && beyond((await update.look()).bundle, kept).length > 0;
-  // Members move to the Secrets of the spec as long as both CAs are trusted.
-  const moves = drops && (await walkOntoSecrets(update));
-  if (update.request.spec.tls) {
-    await handOver(update, settled, moves || (await mustServe(update, { isNew, drops })));
-    if (kept) await update.do(setBundle, kept);
-  }
-  await walkToSpec(update, drops);
-  await operate(update, ORDER.afterRestarts);
+  const lastCas = await renewForRemoval(update);
+  await mendTrust(update, finalCas ?? lastCas);
+  await operate(update, [grow, defragment]);
 }
 
-/** Applications read their new files, and members serve their new certificates: in this order if the CA changes. */
-async function handOver(update: Update, settled: Trust | undefined, hasNewLeaves: boolean): Promise<void> {
-  const pauses = await staysHeld(update);
-  const releases = !pauses && isHeld((await update.look()).observation);
-  const isRenewed = pauses && (await update.do(renewHeld));
-  if (!releases && (hasNewLeaves || isRenewed)) await update.do(serveLeaves);
+/** Members serve their new certificates, and applications restart. If the CA changes, the applications come first. */
+async function switchCertificates(update: Update, finalCas: Trust | undefined, areNew: boolean): Promise<void> {
+  const isPaused = await keepsOldServerCert(update);
+  const switchesServer = !isPaused && servesOldServerCert((await update.look()).observation);
+  const isRenewed = isPaused && (await update.do(renewOldServerCert));
+  if (!switchesServer && (areNew || isRenewed)) await update.do(awaitNewCertificates);
   await update.do(syncCaFiles);
-  await update.do(restartApplications, settled);
+  await update.do(restartApplications, finalCas);
   // cert-manager may have renewed a certificate while its application restarted.
-  if (pauses && (await update.do(syncCaFiles))) await update.do(restartApplications, settled);
-  if (!releases) return;
-  await update.do(releaseServer);
-  await update.do(serveLeaves);
+  if (isPaused && (await update.do(syncCaFiles))) await update.do(restartApplications, finalCas);
+  if (!switchesServer) return;
+  await update.do(switchServerCert);
+  await update.do(awaitNewCertificates);
   await update.do(syncCaFiles);
 }
 
-/** Before both halves on hosts: there is one member on each host, with the right data. `prepare`: gives hosts their files. */
-export async function gather(update: Update, prepare: () => Promise<void>): Promise<void> {
-  if ((await update.reviewRequests(DESTRUCTIVE)).ends) return;
-  await prepare();
-  await operate(update, [...ORDER.data, ...ORDER.hosts]);
+/** Takes it out of the trust bundle. Members stop trusting it with the rolling restart that follows. */
+async function dropOldCa(update: Update, keptCas: Trust | undefined): Promise<void> {
+  if (update.request.spec.tls && keptCas) await update.do(setBundle, keptCas);
 }
 
 async function operate(update: Update, operations: Operation[]): Promise<void> {
@@ -176,7 +185,24 @@ async function operate(update: Update, operations: Operation[]): Promise<void> {
 }
 
 /** False if Pulumi creates the workload after this half. */
-async function hasWorkload(update: Update, settled: Trust | undefined): Promise<boolean> {
-  if (!(await update.look()).observation.workload) await update.do(prepareFirst, settled);
+async function hasWorkload(update: Update, finalCas: Trust | undefined): Promise<boolean> {
+  if (!(await update.look()).observation.workload) await update.do(prepareFirst, finalCas);
   return (await update.look()).observation.workload !== undefined;
 }
+
+export const OPERATIONS: Operation[] = [
+  restore,
+  joinOld,
+  scaleBack,
+  replace,
+  leave,
+  join,
+  grow,
+  defragment,
+  resize,
+  move,
+  removeOld,
+];
+
+/** The one-time requests, in the order in which they are judged. */
+export const REQUEST_RULES: RequestRule[] = [RESTORE, RECOVER, REPLACE, DEFRAGMENT];

@@ -1,10 +1,10 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import type { Action, Planned, Script, State } from "../action";
-import { dropHeldStep, holdServer, ISSUED_STEP } from "../tls";
+import { copyOldServerCert, heldStep } from "../tls";
 import { notesWithoutLeader } from "../walk";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
-import { OPERATIONS, settle, widen } from "./order";
+import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { type OutlineStage, Stages } from "./stages";
 
@@ -34,11 +34,11 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   const trustBundle = bundle === undefined ? undefined : renderTrustBundle(from, bundle);
   const stages = new Stages(from, to, { workload, trustBundle, certificates: certManagerObjects(from) });
   const outline = new Outline(assumedState(from, to, workload, bundle), stages, cas.to);
-  const settled = to.tls && (await widen(outline));
+  const settled = to.tls && (await beforeCertificates(outline));
   applyBundleMetadata(stages);
   applyCertificates(stages);
-  await settle(outline, settled);
-  if (outline.did(holdServer)) stages.tell(dropHeldStep(to));
+  await afterCertificates(outline, settled);
+  if (outline.did(copyOldServerCert)) stages.tell(heldStep("drop-held", to));
   // Nobody knows which member leads.
   return { stages: stages.all, notes: notesWithoutLeader(outline.findings) };
 }
@@ -56,6 +56,8 @@ class Outline extends Rehearsal {
   override async live(): Promise<State> {
     return this.assumed;
   }
+
+  override async check(): Promise<void> {}
 
   protected override async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {
     const part = await (action.assume ? action.assume(this, input) : super.plan(action, input));
@@ -86,7 +88,7 @@ function applyCertificates(script: Script): void {
   script.begin("certificates");
   script.apply({ certificates });
   // The members' Secrets must exist before the next template mounts them.
-  if (!script.from.tls) script.tell(ISSUED_STEP);
+  if (!script.from.tls) script.tell({ kind: "await-certificates" });
 }
 
 /** Pulumi writes these Secrets if cert-manager does not. */
@@ -97,6 +99,5 @@ function tellOfSecrets(script: Script): void {
   const names = ownCertificates(tls).flatMap(({ alias, secretName }) => (aliases.includes(alias) ? [secretName] : []));
   if (names.length === 0) return;
   script.begin("certificates");
-  const text = `write the new certificates into the Secrets ${names.join(", ")}`;
-  script.tell({ kind: "write-secrets", effect: "none", text });
+  script.tell({ kind: "write-secrets", secrets: names });
 }

@@ -1,42 +1,37 @@
 import { describeProblem } from "../../config";
-import type { KubeAction } from "../action";
+import { type Check, kubeCheck } from "../action";
 import { admittedMemberPod, checkFormerPolicy, checkPolicy, placementWarnings, tryPods } from "../checks";
-import { early, type KubeCluster, type Observation, type PlanStep, refuse } from "../cluster";
+import { early, type KubeCluster, type Observation, refuse } from "../cluster";
+import { costOf, effectOf, type PlanStep } from "../plan";
 import type { LivePod } from "../ports";
 import { findHindrances, type Stop } from "../scheduling";
-import { costOf } from "./cost";
 
 /** Asks whether Kubernetes would run the pods of the plan so far, and those of the schedule. */
-export const checkPods: KubeAction = {
-  needsKubernetes: true,
-  keepsState: true,
-  run: async () => {},
-
-  async plan(planning) {
-    const { cluster, previous } = planning;
-    const { observation } = await planning.live();
-    const { workload, pods, release } = observation;
-    const steps = planning.shown.flatMap((part) => part.steps ?? []);
-    const grows = cluster.spec.replicas > (workload?.replicas ?? 0);
-    const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
-    const restores = steps.some(({ effect }) => effect === "replace-data");
-    const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
-    if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
-    const makesPods = members !== "none" || restores || steps.some(({ kind }) => kind === "start");
-    const hindered = early(hindranceWarnings(observation, cluster, steps));
-    const warnings = [
-      ...(await checkPolicy(cluster, { makesPods, restores })),
-      ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
-      ...(await hindered),
-    ];
-    if (members === "none") return { warnings };
-    // Members on new volumes go wherever the scheduler puts them.
-    const staying = restores
-      ? []
-      : pods.filter(({ name }) => !steps.some((step) => step.effect === "delete-volume" && step.member === name));
-    return { warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
-  },
-};
+export const checkPods: Check = kubeCheck(async (planning) => {
+  const { cluster, previous } = planning;
+  const { observation } = await planning.live();
+  const { workload, pods, release } = observation;
+  const steps = planning.shown.flatMap((part) => part.steps ?? []);
+  const grows = cluster.spec.replicas > (workload?.replicas ?? 0);
+  const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
+  const restores = steps.some((step) => effectOf(step) === "replace-data");
+  const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
+  if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
+  const makesPods =
+    members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
+  const hindered = early(hindranceWarnings(observation, cluster, steps));
+  const warnings = [
+    ...(await checkPolicy(cluster, { makesPods, restores })),
+    ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
+    ...(await hindered),
+  ];
+  if (members === "none") return { warnings };
+  // Members on new volumes go wherever the scheduler puts them.
+  const staying = restores
+    ? []
+    : pods.filter(({ name }) => !steps.some((step) => effectOf(step) === "delete-volume" && step.member === name));
+  return { warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
+});
 
 /** Throws `Refusal` if a member that the steps stop could not start again. `cluster`: with the spec of the update. */
 async function hindranceWarnings(
@@ -64,10 +59,8 @@ async function hindranceWarnings(
 
 /** How the steps stop a member that is to start again; empty if they do not. */
 function stopOf(pod: LivePod, steps: PlanStep[], replicas: number): Stop[] {
-  const effects = steps
-    .filter(({ member, members }) => (members ?? [member]).includes(pod.name))
-    .map(({ effect }) => effect);
-  if (steps.some(({ effect }) => effect === "replace-data"))
+  const effects = steps.filter(({ member, members }) => (members ?? [member]).includes(pod.name)).map(effectOf);
+  if (steps.some((step) => effectOf(step) === "replace-data"))
     return pod.ordinal < replicas ? [{ pod, keepsVolume: false, isEvicted: false }] : [];
   const keepsVolume = steps.some(({ kind, member }) => kind === "restart" && member === pod.name);
   const isReplaced = effects.includes("delete-volume") && pod.ordinal < replicas;

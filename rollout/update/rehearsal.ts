@@ -3,6 +3,7 @@ import {
   type Action,
   type AnyAction,
   appliesTo,
+  type Check,
   lookAt,
   type Part,
   type Planned,
@@ -14,7 +15,7 @@ import {
 import { type Cluster, type Observation, refuse } from "../cluster";
 import { DESTRUCTIVE, declineStep, NO_REQUESTS, type RequestKind, type Review, reviewRequests } from "../requests";
 import { type Findings, findingsOf } from "./findings";
-import { rulesOf } from "./order";
+import { REQUEST_RULES } from "./order";
 
 interface Entry extends PlannedPart {
   action?: AnyAction | undefined;
@@ -25,6 +26,7 @@ export class Rehearsal implements Planning {
   readonly parts: Entry[] = [];
   review = NO_REQUESTS;
   private readonly reviewed: RequestKind[] = [];
+  private readonly checked = new Set<Check<never>>();
   private first: Promise<State> | undefined;
   /** What the plan so far changes. */
   private state: Partial<State> = {};
@@ -56,12 +58,7 @@ export class Rehearsal implements Planning {
     const open = kinds.filter((kind) => !this.reviewed.includes(kind));
     const { spec, previousOfFirstHalf } = this.request;
     const previous = this.previous ?? (kinds === DESTRUCTIVE ? previousOfFirstHalf : undefined);
-    const found = await reviewRequests(
-      rulesOf(this.cluster),
-      (await this.live()).observation,
-      { spec, previous },
-      open,
-    );
+    const found = await reviewRequests(REQUEST_RULES, (await this.live()).observation, { spec, previous }, open);
     this.reviewed.push(...open);
     this.add({ steps: found.declined.map(declineStep), warnings: found.warnings });
     this.review = { ...found, due: { ...this.review.due, ...found.due } };
@@ -73,6 +70,12 @@ export class Rehearsal implements Planning {
     const { result, ...part } = await this.plan(action, input as In);
     this.add(part, action);
     return result as Out;
+  }
+
+  async check<In>(check: Check<In>, input?: In): Promise<void> {
+    if (this.checked.has(check)) return;
+    this.checked.add(check);
+    this.add(await check(this, input as In));
   }
 
   protected async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {

@@ -1,15 +1,15 @@
 import type { EtcdSpec, OperationKind } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { clockSkew, lateClockProblem, withClockSkew, withMissingPods } from "../checks";
-import { Cluster, early, Journal, type Record, readBundle, refuse, withFailureEvent, withLease } from "../cluster";
+import { clockSkew, explainFailure, lateClockProblem } from "../checks";
+import { Cluster, early, readBundle, refuse, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
-import { SERVE_STEP, staysHeld } from "../tls";
+import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
-import { Execution } from "./execution";
+import { type Execution, execute } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
-import { widen } from "./order";
+import { beforeCertificates } from "./order";
 import { Rehearsal } from "./rehearsal";
 import { wholeUpdate } from "./whole";
 
@@ -18,6 +18,8 @@ export interface RolloutRequest extends UpdateRequest {
   settled?: string;
   /** Whether certificates that cert-manager does not make differ from those of the last update. */
   renewed?: boolean;
+  /** What TrustBundle has done in this update. The outcome includes it. */
+  firstRecord?: UpdateRecord | undefined;
 }
 
 export interface Preview extends Findings {
@@ -28,7 +30,7 @@ export interface Preview extends Findings {
   holdsServer?: true;
 }
 
-export interface Outcome extends Record {
+export interface Outcome extends UpdateRecord {
   operation: OperationKind;
   /** Revision of the trust bundle in the member template; absent on a plain cluster. */
   trustRevision?: string;
@@ -39,7 +41,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   const rehearsal = new Rehearsal(new Cluster(ports, request.spec), request, previous);
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
   const rehearseWidening = async (): Promise<Trust | undefined> => {
-    const settled = request.spec.tls && (await widen(rehearsal));
+    const settled = request.spec.tls && (await beforeCertificates(rehearsal));
     // The preview of TrustBundle shows these steps. Here only the resulting state counts.
     rehearsal.leaveOut();
     return settled;
@@ -49,22 +51,29 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
     lockouts = early(findLockouts(rehearsal, settled));
     return settled;
   };
-  const preview = await previewOf(rehearsal, () => wholeUpdate(rehearsal, firstHalf, request.renewed));
+  const preview = await previewOf(rehearsal, async () => ({
+    operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }),
+  }));
   return { ...preview, ...(await lockouts) };
 }
 
 /** What a rehearsal has found when `play` has ended. */
-export async function previewOf(rehearsal: Rehearsal, play: () => Promise<OperationKind>): Promise<Preview> {
+export async function previewOf<T extends Pick<Preview, "operation">>(
+  rehearsal: Rehearsal,
+  play: () => Promise<T>,
+): Promise<Preview & T> {
   const { ports } = rehearsal.cluster;
   const skew = await clockSkew(ports);
-  const operation = await withClockSkew(ports, play);
+  const result = await play().catch(async (error) => {
+    throw await explainFailure(rehearsal.cluster, error);
+  });
   const preview = withPlan({
     ...rehearsal.findings,
-    operation,
-    ...((await staysHeld(rehearsal)) && { holdsServer: true as const }),
+    ...result,
+    ...((await keepsOldServerCert(rehearsal)) && { holdsServer: true as const }),
   });
   if (!skew) return preview;
-  const issues = operation === "add" || preview.steps.some(({ kind }) => kind === SERVE_STEP.kind);
+  const issues = result.operation === "add" || preview.steps.some(({ kind }) => kind === "await-serving");
   const problem = issues ? lateClockProblem(skew) : undefined;
   refuse(problem ? [problem] : []);
   return { ...preview, notes: [skew.text, ...preview.notes] };
@@ -72,14 +81,11 @@ export async function previewOf(rehearsal: Rehearsal, play: () => Promise<Operat
 
 /** Updates the running members to the spec. If there are none yet, no member is restarted. */
 export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
-  const { spec, holder, settled, renewed } = request;
+  const { settled, renewed } = request;
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
-  const update = async (guarded: KubePorts): Promise<Outcome> => {
-    const execution = new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec));
-    const whole = () => wholeUpdate(execution, firstHalf, renewed);
-    return outcomeOf(execution, await withMissingPods(execution.cluster, whole));
-  };
-  return withFailureEvent(ports, spec, () => withClockSkew(ports, () => withLease(ports, spec, holder, update)));
+  return execute(ports, request, previous, async (execution) =>
+    outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed })),
+  );
 }
 
 export async function outcomeOf({ cluster, journal }: Execution, operation: OperationKind): Promise<Outcome> {

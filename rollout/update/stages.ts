@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { ChangingObjects, Script } from "../action";
-import type { PlanStep } from "../cluster";
+import type { PlanStep } from "../plan";
 
 /** Objects that are applied together, and what is done before and after that. */
 export interface OutlineStage {

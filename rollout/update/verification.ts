@@ -1,6 +1,6 @@
 import { certificateOf, endpointsOf, memberHost, memberName, peerUrl } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
-import { withClockSkew, withMissingPods } from "../checks";
+import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
 import { evaluateGate } from "../members";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
@@ -28,7 +28,9 @@ export interface MembershipFacts {
  * `knocks`: see `inspectMembership`.
  */
 export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
-  return withClockSkew(cluster.ports, () => withMissingPods(cluster, () => awaitVerified(cluster, knocks)));
+  return awaitVerified(cluster, knocks).catch(async (error) => {
+    throw await explainFailure(cluster, error);
+  });
 }
 
 async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {
@@ -70,7 +72,7 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
  */
 export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
   const { spec } = cluster;
-  cluster.expectCalls();
+  cluster.prefetchCredentials();
   const verdict = await evaluateGate(cluster);
   if (!verdict.open) return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
   const { workload, pods } = verdict.seen!;

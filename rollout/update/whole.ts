@@ -1,50 +1,71 @@
 import { classify, type EtcdSpec, type OperationKind } from "../../config";
 import { stageOf } from "../../manifests";
-import {
-  type Action,
-  hasTlsMembers,
-  type KubeAction,
-  lookAt,
-  type Part,
-  type Planning,
-  type Update,
-  type UpdateRequest,
-} from "../action";
-import { checkOwnership, checkPrerequisites, checkReplacement, demandAuthentication, refuseForeign } from "../checks";
-import { type Cluster, FatalError, type Observation, pruneBundle, refuse, textsOf, wordsFor } from "../cluster";
+import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
+import { checkOwnership, checkPrerequisites, checkReplacement, refuseForeign } from "../checks";
+import { type Cluster, FatalError, type Observation, pruneBundle, refuse } from "../cluster";
 import { planFirst } from "../operations/create";
+import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
+import { displayText } from "../plan";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
-import { memberStates, refuseUnhealthy } from "../walk";
-import { mergeTrust, type Trust } from "../x509";
+import { memberStates } from "../walk";
+import type { Trust } from "../x509";
+import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
-import { operationsOf, settle } from "./order";
+import { afterCertificates } from "./order";
 import { checkPods } from "./pods";
-import { warnWithoutQuorum } from "./quorum";
-import { demandQuota } from "./quota";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
 export type FirstHalf = () => Promise<Trust | undefined>;
 
-/** An update from its first check to its last. Returns what it is called. */
-export async function wholeUpdate(update: Update, firstHalf: FirstHalf, renewed = false): Promise<OperationKind> {
-  // Problems of the config alone come first.
-  const { kind } = classify(update.previous, update.request.spec);
-  const start = await update.do(admit, firstHalf);
-  if (start === "planned") return update.do(checkPods).then(() => kind);
-  await update.do(checkMembers);
-  await update.do(syncMetadata);
-  await settle(update, await firstHalf(), renewed);
-  if (start !== "new") {
-    await update.do(confirm);
-    await update.do(dropSecrets);
-  }
-  await update.do(checkPods);
-  return update.do(conclude, { kind, isNew: start === "new" });
+interface Halves {
+  firstHalf: FirstHalf;
+  /** Whether certificates that cert-manager does not make are new. */
+  renewed?: boolean | undefined;
 }
 
+/** An update from its first check to its last. The result: what it is called. */
+export const wholeUpdate: Action<Halves, OperationKind> = {
+  async plan(planning, { firstHalf, renewed }) {
+    const { cluster, previous } = planning;
+    // Problems of the config alone come first.
+    const { kind } = classify(previous, cluster.spec);
+    if ((await planning.do(admit, firstHalf)) === "new") return { ...(await checkPods(planning)), result: kind };
+    for (const check of CHECKS_BEFORE) await planning.check(check);
+    await planning.do(syncMetadata);
+    await afterCertificates(planning, await firstHalf(), renewed);
+    await planning.do(dropSecrets);
+    for (const check of CHECKS_AFTER) await planning.check(check);
+    if (!planning.shown.some((part) => part.steps?.length && part.kind !== "none")) return { result: kind };
+    if (losesUnknownTls((await planning.live()).observation, cluster.spec, previous))
+      return { notes: [unknownTls(cluster.spec)], place: "first", result: "remove" };
+    return { result: kind === "none" ? kindOf(planning.parts) : kind };
+  },
+
+  async run(running, { firstHalf, renewed }) {
+    const { cluster, request, previous, journal } = running;
+    const { spec, planned = "none" } = request;
+    const { kind: changed } = classify(previous, spec);
+    const start = await running.do(admit, firstHalf);
+    await running.do(syncMetadata);
+    await afterCertificates(running, await firstHalf(), renewed);
+    if (start !== "new") {
+      await demandSettled(cluster, request);
+      // Every member runs with the newest revision of the trust bundle now, so the earlier ones can go.
+      if (spec.tls) await pruneBundle(cluster);
+      running.forget();
+      await running.do(dropSecrets);
+      const pause = spec.tls?.pauseCAChange ? ", which pauses changes of the CA" : "";
+      journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
+    }
+    const kind = changed === "none" ? planned : changed;
+    journal.succeeded(kind);
+    return kind;
+  },
+};
+
 /** Checks that the stack may update this workload. The result: whether there is one. If not, a preview has no more to plan. */
-const admit: KubeAction<FirstHalf, "running" | "new" | "planned" | undefined> = {
+const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   needsKubernetes: true,
   keepsState: true,
 
@@ -56,7 +77,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | "planned" | undefined> = 
     const { workload } = observation;
     // With TLS, the preview of the first half has done so.
     if (!request.spec.tls) await warnWithoutQuorum(observation);
-    if (!workload) return { ...(await planFirst(planning)), result: "planned" };
+    if (!workload) return { ...(await planFirst(planning)), result: "new" };
     refuse(checkOwnership(request.spec, request, workload, previous));
     refuse(checkReplacement(request.spec, workload, previous));
     return { result: "running" };
@@ -66,54 +87,12 @@ const admit: KubeAction<FirstHalf, "running" | "new" | "planned" | undefined> = 
     const { cluster, request, previous, journal } = running;
     if (await refuseForeign(cluster, request, previous)) return "running";
     const settleAs = async (spec: EtcdSpec): Promise<void> =>
-      settle(new Execution(cluster.withSpec(spec), { ...request, spec }, undefined, journal), await firstHalf());
-    for (const { resume } of operationsOf(cluster)) await resume?.(running, settleAs);
+      afterCertificates(
+        new Execution(cluster.withSpec(spec), { ...request, spec }, undefined, journal),
+        await firstHalf(),
+      );
+    await resumeMigration(running, settleAs);
     return (await cluster.workload()) ? "running" : "new";
-  },
-};
-
-/** Only in the preview, which Pulumi also runs right before each update. */
-const checkMembers: Action = {
-  keepsState: true,
-  run: async () => {},
-
-  async plan(planning) {
-    const { cluster, previous } = planning;
-    const { observation } = await planning.live();
-    for (const { guard } of operationsOf(cluster)) refuse((await guard?.(planning)) ?? []);
-    await demandAuthentication(observation.cluster, observation.pods);
-    await demandQuota(observation, cluster.spec, previous);
-    return {};
-  },
-};
-
-/** Only when every member runs with the newest revision of the trust bundle, the earlier ones go. */
-const confirm: Action = {
-  plan: async () => ({}),
-
-  async run({ cluster, request }) {
-    await demandSettled(cluster, request);
-    if (request.spec.tls) await pruneBundle(cluster);
-  },
-};
-
-const conclude: Action<{ kind: OperationKind; isNew: boolean }, OperationKind> = {
-  async plan(planning, { kind }) {
-    const { cluster, previous } = planning;
-    await demandHealth(planning);
-    for (const { remarks } of operationsOf(cluster)) if (remarks) planning.add(await remarks(planning));
-    if (!planning.shown.some((part) => part.steps?.length && part.kind !== "none")) return { result: kind };
-    if (losesUnknownTls((await planning.live()).observation, cluster.spec, previous))
-      return { notes: [unknownTls(cluster.spec)], place: "first", result: "remove" };
-    return { result: kind === "none" ? kindOf(planning.parts) : kind };
-  },
-
-  async run({ journal, request: { spec, planned = "none" } }, { kind: changed, isNew }) {
-    const kind = changed === "none" ? planned : changed;
-    const pause = spec.tls?.pauseCAChange ? ", which pauses changes of the CA" : "";
-    if (!isNew) journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
-    journal.succeeded(kind);
-    return kind;
   },
 };
 
@@ -124,33 +103,6 @@ const KINDS: OperationKind[] = ["restore", "scale", "replace", "template"];
 function kindOf(parts: readonly Part[]): OperationKind {
   const kinds: OperationKind[] = parts.flatMap(({ kind = "none" }) => (kind === "none" ? [] : [kind]));
   return KINDS.find((kind) => kinds.includes(kind)) ?? kinds[0] ?? "template";
-}
-
-/** Throws `Refusal` if the plan needs healthy members, and neither finds nor makes them so. */
-async function demandHealth(planning: Planning): Promise<void> {
-  const needing = planning.parts.filter(({ health }) => health);
-  if (needing.length === 0 || planning.parts.some(({ mends }) => mends)) return;
-  const restart = needing.find(({ health }) => health?.restarts);
-  const earlier = needing.slice(0, restart && needing.indexOf(restart)).map(({ health }) => health!);
-  const { observation, bundle } = await planning.live();
-  // The update adds CAs to the trust bundle first. Members may serve certificates of these already.
-  const pem = mergeTrust(bundle, restart && (restart.before.bundle ?? bundle))?.pem;
-  const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
-  const leaving = restart ? undefined : earlier.flatMap((health) => health.leaving ?? []);
-  const tolerated = earlier.flatMap((health) => health.disarms ?? []);
-  await refuseUnhealthy(cluster, leaving, tolerated);
-  if (restart) planning.add({ warnings: waitsInVain(observation, planning.parts) });
-}
-
-/** One member that is down passes the check above, because its restart may mend it. */
-function waitsInVain({ cluster, pods }: Observation, parts: readonly Part[]): string[] {
-  const steps = parts.flatMap((part) => part.steps ?? []);
-  return pods
-    .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
-    .map(
-      ({ name, trouble }) =>
-        `${name} is down (${trouble}), and no other member restarts until it is back. See ${wordsFor(cluster.spec).recovery}`,
-    );
 }
 
 /**
@@ -176,7 +128,9 @@ async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<
     const state = await lookAt(cluster, request);
     const { observation } = state;
     const { steps } = planFinal(request, state).plan;
-    const lines = textsOf([...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)]);
+    const lines = [...steps, ...planSize(observation, request.spec).steps.map(sizePlanStep)].map((step) =>
+      displayText(step),
+    );
     const down = memberStates(observation.cluster.spec, observation).find(({ ready }) => !ready);
     return lines.length > 0 && down ? `${down.name} is not ready` : { done: lines };
   });

@@ -1,27 +1,17 @@
 import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
-import { demandAuthentication, demandRights, withClockSkew, withMissingPods } from "../checks";
-import {
-  Cluster,
-  FatalError,
-  hasKubernetes,
-  Journal,
-  type KubeCluster,
-  type Record,
-  withFailureEvent,
-  withLease,
-} from "../cluster";
+import { demandRights } from "../checks";
+import { Cluster, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
 import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
-import { Execution } from "./execution";
+import { checkMembers, warnWithoutQuorum } from "./checks";
+import { type Execution, execute } from "./execution";
 import { type Findings, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
-import { widen } from "./order";
+import { beforeCertificates } from "./order";
 import { checkPods } from "./pods";
-import { warnWithoutQuorum } from "./quorum";
-import { demandQuota } from "./quota";
 import { Rehearsal } from "./rehearsal";
 
 export interface TrustRequest extends UpdateRequest {
@@ -38,7 +28,7 @@ export interface TrustPreview extends Findings {
   unfinished: boolean;
 }
 
-export interface TrustOutcome extends Record {
+export interface TrustOutcome extends UpdateRecord {
   /** What the trust bundle holds now, PEM: every CA that some member or leaf certificate still needs. */
   caBundle: string;
   revision: string;
@@ -55,10 +45,9 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const rehearsal = new Rehearsal(cluster, request, previous);
   const { observation, bundle } = await rehearsal.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation);
-  await demandAuthentication(observation.cluster, observation.pods);
-  await demandQuota(observation, spec, previous);
-  const settled = await widen(rehearsal);
-  const [lockouts] = await Promise.all([findLockouts(rehearsal, settled), rehearsal.do(checkPods)]);
+  await rehearsal.check(checkMembers);
+  const settled = await beforeCertificates(rehearsal);
+  const [lockouts] = await Promise.all([findLockouts(rehearsal, settled), rehearsal.check(checkPods)]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = findings.steps.length > issuersOf(spec).length;
@@ -84,18 +73,13 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
  * certificate of a new CA may be issued only afterwards.
  */
 export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
-  const { spec, holder } = request;
-  return withFailureEvent(ports, spec, () =>
-    withClockSkew(ports, () => withLease(ports, spec, holder, (guarded) => widenAlone(guarded, request))),
-  );
+  return execute(ports, request, request.previous, runFirstHalf);
 }
 
-async function widenAlone(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
-  const cluster = new Cluster(ports, request.spec);
-  const journal = new Journal(ports, request.spec);
-  await demandGivenSecrets(cluster);
-  const execution = new Execution(cluster, request, request.previous, journal);
-  const settled = (await withMissingPods(cluster, () => widen(execution)))!.pem!;
+async function runFirstHalf(execution: Execution): Promise<TrustOutcome> {
+  const { cluster, request, journal } = execution;
+  await demandGivenSecrets(cluster as KubeCluster);
+  const settled = (await beforeCertificates(execution))!.pem!;
   // Somebody may have deleted it since.
   await restoreBundle(execution);
   const caBundle = (await execution.look()).bundle?.pem;

@@ -18,9 +18,11 @@ import {
   readVersionedUser,
   refuse,
 } from "../cluster";
+import { displayText, recordedText } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
+import { prefixRange } from "../ports";
 import { changeLedger } from "../requests";
-import { type Account, accountSteps, accountStepText, prefixRange, type Wanted } from "./steps";
+import { type Account, accountStep, accountSteps, type Wanted } from "./steps";
 
 /** No account: the state of a cluster that does not exist yet. */
 const NONE: Accounts = { on: false, users: {}, roles: {} };
@@ -65,7 +67,7 @@ export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: Las
   await rememberDeleted(new Cluster(ports, spec), steps);
   for (const step of steps) {
     await change(step);
-    ports.report.step({ step: accountStepText(step) });
+    ports.report.step({ step: recordedText(accountStep(step)), shown: displayText(accountStep(step)) });
   }
   return secrets;
 }

@@ -1,6 +1,6 @@
 export { droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
 export { stillUsedProblems } from "./in-use";
 export { addingSteps, neededAccounts } from "./needed";
-export { accountStep, changeAccount, newPasswords } from "./passwords";
+export { changeAccount, newPasswords } from "./passwords";
 export { restoreAccounts } from "./restored";
-export { accountStepText, qualifiedSteps } from "./steps";
+export { accountStep, qualifiedSteps } from "./steps";

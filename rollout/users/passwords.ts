@@ -1,8 +1,7 @@
 import type { Application } from "../applications";
-import { CALL_DEADLINE_MS, type Observation, type PlanStep } from "../cluster";
+import { CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { type AccountChange, type KubePorts, tolerate } from "../ports";
 import { unlessMissing } from "./needed";
-import { accountStepText } from "./steps";
 
 /**
  * The passwords that the new pods of a workload will read, and that etcd does not have yet. They are set right before its restart,
@@ -29,10 +28,6 @@ export async function newPasswords(
       .catch(tolerate("no-answer")),
   );
   return (await Promise.all(changes)).flatMap((each) => each ?? []);
-}
-
-export function accountStep(change: AccountChange): PlanStep {
-  return { kind: change.kind, effect: "none", text: accountStepText(change) };
 }
 
 export async function changeAccount({ cluster, pods }: Observation<KubePorts>, change: AccountChange): Promise<void> {

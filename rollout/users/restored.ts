@@ -11,9 +11,10 @@ import {
   readUser,
   showsCertificates,
 } from "../cluster";
+import { displayText } from "../plan";
 import type { AccountChange, Accounts, MemberAddress } from "../ports";
 import { wantedAccounts } from "./accounts";
-import { accountSteps, accountStepText, administratorSteps, qualifiedSteps } from "./steps";
+import { accountStep, accountSteps, administratorSteps, qualifiedSteps } from "./steps";
 
 /** What the cluster knows and a snapshot does not. */
 export interface PresentAccounts {
@@ -36,7 +37,7 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
       },
     );
     for (const step of steps) await etcd.changeAccounts(root, step, CALL_DEADLINE_MS);
-    return steps.map(accountStepText);
+    return steps.map((step) => displayText(accountStep(step)));
   });
 }
 

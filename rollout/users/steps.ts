@@ -1,5 +1,6 @@
 import type { QualifiedUser } from "../../config";
 import { ROOT } from "../cluster";
+import type { PlanStep } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, Permission } from "../ports";
 
 /** A user that the config maintains, with a role of the same name. */
@@ -113,56 +114,6 @@ function sameRange(a: Permission, b: Permission): boolean {
   return a.key === b.key && a.rangeEnd === b.rangeEnd;
 }
 
-/** The text of a step, for preview and record. It never has a password. */
-export function accountStepText(step: AccountChange): string {
-  return `users: ${textOf(step)}`;
-}
-
-function textOf(step: AccountChange): string {
-  switch (step.kind) {
-    case "add-role":
-      return `create the role ${step.role}`;
-    case "delete-role":
-      return `delete the role ${step.role}`;
-    case "grant":
-      return `let ${step.role} ${verb(step.permission)} ${rangeText(step.permission)}`;
-    case "revoke":
-      return `no longer let ${step.role} ${verb(step.permission)} ${rangeText(step.permission)}`;
-    case "add-user":
-      return `create the user ${step.user}`;
-    case "set-password":
-      return `set the password of ${step.user}`;
-    case "give-role":
-      return `give ${step.user} the role ${step.role}`;
-    case "delete-user":
-      return `delete the user ${step.user}`;
-    case "enable":
-      return "turn authentication on";
-    case "disable":
-      return "turn authentication off";
-  }
-}
-
-function verb({ access }: Permission): string {
-  return access === "readwrite" ? "read and write" : access;
-}
-
-/** The range `[key, rangeEnd)` in the words of the config. */
-function rangeText({ key, rangeEnd }: Permission): string {
-  if (key === EVERY_KEY && rangeEnd === EVERY_KEY) return "every key";
-  if (rangeEnd === "") return `the key ${key}`;
-  return rangeEnd === prefixEnd(key) ? `keys that begin with ${key}` : `keys from ${key} to ${rangeEnd}`;
-}
-
-/** As key and end of a range, this byte means every key (etcd's `etcdctl role grant-permission --prefix ""`). */
-const EVERY_KEY = "\0";
-
-/** The permission for keys with a prefix; the empty prefix means every key. */
-export function prefixRange(prefix: string): Pick<Permission, "key" | "rangeEnd"> {
-  return prefix === "" ? { key: EVERY_KEY, rangeEnd: EVERY_KEY } : { key: prefix, rangeEnd: prefixEnd(prefix) };
-}
-
-/** The first key after all keys with the prefix. The config allows ASCII alone, so the last character has a successor. */
-function prefixEnd(prefix: string): string {
-  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+export function accountStep(change: AccountChange): PlanStep {
+  return { during: "users", ...change };
 }

@@ -1,5 +1,6 @@
 import type { Scheme } from "../../config";
 import { peerScheme, type Stage } from "../../manifests";
+import type { RestartAction } from "../plan";
 import type { MemberState } from "./member-states";
 import { nextToRestart, toRegisterFirst, transferee } from "./turns";
 
@@ -20,11 +21,6 @@ export interface PassState {
   templateSet: boolean;
 }
 
-export type Action =
-  | { kind: "template" }
-  | { kind: "register-both" | "register-final" | "restart"; member: string }
-  | { kind: "move-leader"; member: string; heir: string };
-
 /**
  * When a step may be done. `immediately`: the step only registers a member under the URL on which it listens, and needs
  * no more than a quorum. The other steps wait until the members are healthy.
@@ -32,7 +28,7 @@ export type Action =
 type When = "immediately" | "before the template" | "in turn";
 
 /** The next step of a pass, and when it may be done. */
-export type NextStep = Action & { when: When };
+export type NextStep = RestartAction & { when: When };
 
 /**
  * The next step of a pass in this state; undefined if the pass is finished. This function alone defines the order of
@@ -49,7 +45,7 @@ export function nextStep(state: PassState, target: PassTarget): NextStep | undef
   const pending = members.filter((member) => !hasTemplate(member, target));
   if (!state.templateSet) {
     const [first] = toRegisterFirst(members, pending, leader, (member) => hasTargetUrl(member, target));
-    const action: Action = first ? { kind: "register-both", member: first.name } : { kind: "template" };
+    const action: RestartAction = first ? { kind: "register-both", member: first.name } : { kind: "template" };
     return { ...action, when: "before the template" };
   }
   const unsettled = members.find((member) => hasTemplate(member, target) && !hasOnlyTargetUrl(member, target));
@@ -58,7 +54,7 @@ export function nextStep(state: PassState, target: PassTarget): NextStep | undef
   return next && { ...turnOf(next, state, target), when: "in turn" };
 }
 
-function turnOf(next: MemberState, { members, leader }: PassState, target: PassTarget): Action {
+function turnOf(next: MemberState, { members, leader }: PassState, target: PassTarget): RestartAction {
   const heir = next.name === leader ? transferee(members, next.name) : undefined;
   if (heir) return { kind: "move-leader", member: next.name, heir: heir.name };
   // If no member is ready, no member can accept the registration.
@@ -68,7 +64,7 @@ function turnOf(next: MemberState, { members, leader }: PassState, target: PassT
 }
 
 /** The state after a step. */
-export function after(state: PassState, step: Action, target: PassTarget): PassState {
+export function after(state: PassState, step: RestartAction, target: PassTarget): PassState {
   switch (step.kind) {
     case "template":
       return { ...state, templateSet: true };
@@ -82,7 +78,7 @@ export function after(state: PassState, step: Action, target: PassTarget): PassS
   }
 }
 
-function done(member: MemberState, { kind }: Action, { to, hash, peerUrl }: PassTarget): MemberState {
+function done(member: MemberState, { kind }: RestartAction, { to, hash, peerUrl }: PassTarget): MemberState {
   const url = (scheme: Scheme) => peerUrl(member.ordinal, scheme);
   if (kind === "register-both") return { ...member, peerUrls: [url("http"), url("https")] };
   if (kind === "register-final") return { ...member, peerUrls: [url(peerScheme(to))] };

@@ -3,11 +3,12 @@ import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { type Journal, type Observation, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
 import { awaitNames } from "../members";
+import type { RollingRestart } from "../plan";
 import { afterRestarts } from "./after-restarts";
 import { memberStates } from "./member-states";
-import { PassWalker } from "./pass";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
 import { hashOf, type Rendering, renderStage } from "./render";
+import { RollingRestarter } from "./rolling-restart";
 import { refuseVersion } from "./version-steps";
 
 /** Plans the walk from the observed state to a stage of a rendering. */
@@ -15,13 +16,12 @@ export function planWalk(
   observation: Observation,
   rendering: Rendering,
   target: Stage,
-  options: { label?: string; leader?: string },
+  reason?: RollingRestart["reason"],
 ): Plan {
-  const { workload } = observation;
+  const { workload, leader } = observation;
   if (!workload) return NO_PLAN;
   const { spec } = rendering;
   const templateHash = workload.templateAnnotations[TEMPLATE_HASH];
-  const leader = options.leader ?? observation.leader;
   return planRollout({
     replicas: spec.replicas,
     voters: votersOf(observation),
@@ -32,7 +32,7 @@ export function planWalk(
     hashOf: (stage) => hashOf(rendering, stage),
     ...(leader && { leader }),
     peerUrl: (ordinal, scheme) => peerUrl(spec, ordinal, scheme),
-    ...(options.label && { label: options.label }),
+    reason,
   });
 }
 
@@ -51,12 +51,13 @@ export async function walk(
   // An earlier update may have ended a moment ago, with every member on both schemes.
   let servesBoth = memberStates(rendering.spec, observation).every(({ stage }) => stage.client === "bridge");
   for (const pass of plan.passes) {
-    const manifest = renderStage(rendering, pass.to, pass.intermediate || !final);
-    await guardBootstrap(observation.cluster, pass.to.peer);
+    const { to } = pass.rolling;
+    const manifest = renderStage(rendering, to, pass.intermediate || !final);
+    await guardBootstrap(observation.cluster, to.peer);
     // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
-    if (servesBoth && pass.to.client !== "bridge") await awaitNames(observation.cluster);
-    await new PassWalker(observation.cluster, pass, manifest, journal).run();
-    servesBoth = pass.to.client === "bridge";
+    if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
+    await new RollingRestarter(observation.cluster, pass, manifest, journal).run();
+    servesBoth = to.client === "bridge";
   }
 }
 
@@ -70,7 +71,7 @@ export function afterWalk(
   if (!last) return observation;
   const template = {
     hash: members?.[0]?.templateHash ?? "",
-    stage: last.to,
+    stage: last.rolling.to,
     trustRevision: rendering.trustRevision,
   };
   const { workload, ...others } = afterRestarts(observation, template);

@@ -1,9 +1,9 @@
-import { peerScheme, type Stage } from "../../manifests";
-import { type Effect, needsEveryVoter, type PlanStep } from "../cluster";
+import type { Stage } from "../../manifests";
+import { needsEveryVoter, type PlanStep, type RestartAction, type RollingRestart, type RollingStep } from "../plan";
 import { allSteps } from "./all-steps";
 import type { MemberState } from "./member-states";
-import { type Action, after, hasOnlyTargetUrl, nextStep, type PassState, type PassTarget } from "./next-step";
-import { stageName, stagesToWalk } from "./stages";
+import { after, hasOnlyTargetUrl, nextStep, type PassState, type PassTarget } from "./next-step";
+import { stagesToWalk } from "./stages";
 
 export interface PlanInput {
   replicas: number;
@@ -19,30 +19,20 @@ export interface PlanInput {
   /** Name of the present leader; absent if the cluster did not answer. */
   leader?: string;
   peerUrl: PassTarget["peerUrl"];
-  /** Purpose of the pass if there is only one, such as `widen`. Default: `pass n/m`. */
-  label?: string;
-}
-
-export interface Step extends PlanStep {
-  kind: Action["kind"];
-  pass: string;
+  /** Why the members restart, if one rolling restart is enough. */
+  reason?: RollingRestart["reason"];
 }
 
 export interface Pass {
-  number: number;
-  /** Prefix of its steps: `pass 1/2`, or the purpose of the only pass. */
-  label: string;
-  /** Absent if the pass only has a number. */
-  purpose?: string;
-  to: Stage;
+  rolling: RollingRestart;
   /** Whether another pass follows. Pulumi then never sees this pass's template. */
   intermediate: boolean;
-  steps: Step[];
+  steps: PlanStep[];
 }
 
 export interface Plan {
   passes: Pass[];
-  steps: Step[];
+  steps: PlanStep[];
   notes: string[];
   /** The one of the notes that names the present leader. */
   leaderNote?: string;
@@ -66,12 +56,16 @@ export function planRollout(input: PlanInput): Plan {
   const passes: Pass[] = [];
   let state: PassResult = input;
   pending.forEach((to, index) => {
-    const purpose = pending.length === 1 ? input.label : undefined;
-    const label = purpose ?? `pass ${index + 1}/${pending.length}`;
-    const rehearsed = rehearse(input, state, to, new StepWording(label, to));
+    const rolling = {
+      to,
+      number: index + 1,
+      of: pending.length,
+      reason: pending.length === 1 ? input.reason : undefined,
+    };
+    const rehearsed = rehearse(input, state, rolling);
     state = rehearsed.result;
     const intermediate = index < pending.length - 1;
-    passes.push({ number: index + 1, label, ...(purpose && { purpose }), to, intermediate, steps: rehearsed.steps });
+    passes.push({ rolling, intermediate, steps: rehearsed.steps });
   });
   const steps = passes.flatMap((pass) => pass.steps);
   return {
@@ -94,12 +88,12 @@ function needsPass(input: PlanInput, to: Stage): boolean {
 
 function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): PassTarget {
   // No pod has a template that is not known yet.
-  return { to, hash: hashOf(to) ?? `not known yet: ${stageName(to)}`, peerUrl };
+  return { to, hash: hashOf(to) ?? `not known yet: ${to.peer} ${to.client}`, peerUrl };
 }
 
 /** Applies the steps of a pass to the state from which it starts. */
-function rehearse(input: PlanInput, { members, leader, templateHash }: PassResult, to: Stage, wording: StepWording) {
-  const target = targetOf(input, to);
+function rehearse(input: PlanInput, { members, leader, templateHash }: PassResult, rolling: RollingRestart) {
+  const target = targetOf(input, rolling.to);
   const from: PassState = { members, leader, templateSet: false };
   const { steps: all, state } = allSteps(
     from,
@@ -108,7 +102,7 @@ function rehearse(input: PlanInput, { members, leader, templateHash }: PassResul
   );
   const steps = all
     .filter(({ kind }) => kind !== "template" || templateHash !== target.hash)
-    .map((each) => ({ ...wording.of(each), voters: input.voters ?? input.replicas }));
+    .map(({ when: _, ...action }) => ({ ...rollingStep(rolling, action), voters: input.voters ?? input.replicas }));
   const result: PassResult = {
     members: state.members,
     templateHash: target.hash,
@@ -117,52 +111,13 @@ function rehearse(input: PlanInput, { members, leader, templateHash }: PassResul
   return { steps, result };
 }
 
-const EFFECTS: Record<Action["kind"], Effect> = {
-  template: "none",
-  "register-both": "none",
-  "register-final": "none",
-  "move-leader": "none",
-  restart: "restart",
-};
-
-/** Makes the steps of a pass. A walk records their text. */
-export class StepWording {
-  constructor(
-    private readonly label: string,
-    private readonly to: Stage,
-  ) {}
-
-  of(step: Action): Step {
-    const member = step.kind === "template" ? {} : { member: step.member };
-    return {
-      kind: step.kind,
-      pass: this.label,
-      ...member,
-      ...(step.kind === "move-leader" && { heir: step.heir }),
-      effect: EFFECTS[step.kind],
-      text: `${this.label}: ${this.text(step)}`,
-    };
-  }
-
-  private text(step: Action): string {
-    switch (step.kind) {
-      case "template":
-        return `set the member template to ${stageName(this.to)}`;
-      case "restart":
-        return `restart ${step.member}`;
-      case "move-leader":
-        return `move leadership from ${step.member} to ${step.heir}`;
-      case "register-both":
-        return `register the peer URLs of ${step.member}: http and https`;
-      case "register-final":
-        return `register the peer URL of ${step.member}: ${peerScheme(this.to)}`;
-    }
-  }
+export function rollingStep(rolling: RollingRestart, action: RestartAction): RollingStep {
+  return { during: "rolling-restart", rolling, ...action };
 }
 
 function notesFor(
   { replicas, voters = replicas, leader }: PlanInput,
-  steps: Step[],
+  steps: PlanStep[],
 ): Pick<Plan, "notes" | "leaderNote"> {
   if (!steps.some((step) => step.kind === "restart")) return { notes: [] };
   const pause = needsEveryVoter(voters) ? [pauseNote(voters)] : [];

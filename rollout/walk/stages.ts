@@ -27,8 +27,3 @@ function between(running: Stage[], target: Stage): Stage {
     running.every((stage) => stage[plane] === target[plane]) ? target[plane] : "bridge";
   return { peer: stageOf("peer"), client: stageOf("client") };
 }
-
-/** The name of a stage in plans: one word if peers and clients are on the same stage, otherwise both. */
-export function stageName(stage: Stage): string {
-  return stage.peer === stage.client ? stage.peer : `${stage.peer} (clients: ${stage.client})`;
-}

@@ -1,6 +1,7 @@
 import { describeProblem, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation, overdue } from "../cluster";
 import { evaluateGate } from "../members";
+import { displayText, type VersionStep } from "../plan";
 import type { Plan } from "./plan";
 import {
   clusterRelease,
@@ -9,9 +10,7 @@ import {
   planVersions,
   readVersions,
   silenceProblem,
-  type VersionStep,
   versionProblems,
-  versionStepText,
 } from "./versions";
 
 /** Whether a plan restarts any member. */
@@ -32,7 +31,7 @@ export async function prepareVersion(
   const live = await awaitVersions(cluster, restarts(plan) ? from : undefined);
   const { before, after } = planVersions(cluster.spec, live, restarts(plan));
   await perform(cluster, before, journal);
-  if (restarts(plan) && live.members.length > 0) await awaitNeighbour(cluster, before.length === 0 ? [live] : []);
+  if (restarts(plan) && live.members.length > 0) await awaitNeighbour(cluster);
   return after;
 }
 
@@ -55,7 +54,7 @@ export async function settleVersion(cluster: Cluster, planned: VersionStep[], jo
 }
 
 async function askVersions(cluster: Cluster): Promise<LiveVersions> {
-  cluster.expectCalls();
+  cluster.prefetchCredentials();
   return readVersions(cluster, await cluster.pods());
 }
 
@@ -82,10 +81,9 @@ function awaitVersions(cluster: Cluster, from: string | undefined): Promise<Live
 
 async function perform(cluster: Cluster, steps: VersionStep[], journal: Journal): Promise<void> {
   for (const step of steps) {
-    const text = versionStepText(step);
-    journal.progress(text);
+    journal.begin(step);
     await carryOut(cluster, step);
-    journal.note(text, "", "UpdateDatabase");
+    journal.note(step, "UpdateDatabase");
   }
 }
 
@@ -98,15 +96,15 @@ export async function refuseVersion({ cluster, pods }: Observation, plan: Plan):
 
 async function carryOut(cluster: Cluster, step: VersionStep): Promise<void> {
   switch (step.kind) {
-    case "cancel":
-      return awaitStep(cluster, versionStepText(step), (live) => cancel(cluster, live));
-    case "downgrade":
-      return awaitStep(cluster, versionStepText(step), (live) => downgrade(cluster, live, step.to));
-    case "snapshot":
-      return awaitStep(cluster, versionStepText(step), snapshot(cluster));
-    case "settle":
-      return awaitStep(cluster, versionStepText(step), (live) => settle(cluster, live, step.to));
-    case "ask":
+    case "version-cancel":
+      return awaitStep(cluster, step, (live) => cancel(cluster, live));
+    case "version-downgrade":
+      return awaitStep(cluster, step, (live) => downgrade(cluster, live, step.to));
+    case "version-snapshot":
+      return awaitStep(cluster, step, snapshot(cluster));
+    case "version-settle":
+      return awaitStep(cluster, step, (live) => settle(cluster, live, step.to));
+    case "version-ask":
       await awaitAnswer(cluster);
   }
 }
@@ -114,13 +112,13 @@ async function carryOut(cluster: Cluster, step: VersionStep): Promise<void> {
 /** Why a step is not finished yet; undefined if it is. */
 type ReasonOf = (live: LiveVersions) => Promise<string | undefined>;
 
-function awaitStep(cluster: Cluster, what: string, reasonOf: ReasonOf): Promise<void> {
+function awaitStep(cluster: Cluster, step: VersionStep, reasonOf: ReasonOf): Promise<void> {
   const look = async () => {
     const live = await askVersions(cluster);
     if (live.silent.length > 0) return `${live.silent.join(", ")} does not answer`;
     return (await reasonOf(live)) ?? { done: undefined };
   };
-  return cluster.wait("ETCD_VERSION_MISMATCH", `this step: ${what}`, look, POLL);
+  return cluster.wait("ETCD_VERSION_MISMATCH", `this step: ${displayText(step)}`, look, POLL);
 }
 
 async function setDowngrade(cluster: Cluster, to: Minor | undefined): Promise<string> {
@@ -174,13 +172,12 @@ async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<
 /**
  * Waits until the cluster's version is at most one minor release away from the target, as members require. After an
  * upgrade, the cluster follows within seconds. Members that do not answer are ignored: the walk may be what fixes them.
- * `known`: answers that are still fresh.
  */
-async function awaitNeighbour(cluster: Cluster, known: LiveVersions[]): Promise<void> {
+async function awaitNeighbour(cluster: Cluster): Promise<void> {
   const target = minorOf(cluster.spec.version);
   const what = `the cluster to speak etcd ${nextMinor(target, -1)} or ${target}`;
   const look = async () => {
-    const now = clusterRelease(known.pop() ?? (await askVersions(cluster)));
+    const now = clusterRelease(await askVersions(cluster));
     return now === undefined || Math.abs(minorsBetween(now, target)) <= 1 ? { done: undefined } : `it speaks ${now}`;
   };
   await cluster.wait("ETCD_VERSION_MISMATCH", what, look, POLL);

@@ -9,7 +9,8 @@ import {
   minorsBetween,
   nextMinor,
 } from "../../config";
-import type { Cluster, Effect, PlanStep } from "../cluster";
+import type { Cluster } from "../cluster";
+import type { VersionStep } from "../plan";
 import { type LivePod, type MemberVersions, tolerate } from "../ports";
 
 /** The versions that the members report, read at one moment. */
@@ -35,42 +36,6 @@ export async function readVersions(cluster: Cluster, pods: LivePod[]): Promise<L
   };
 }
 
-/** A step of a change of version, in addition to the restarts. */
-export type VersionStep =
-  | { kind: "cancel"; to: Minor }
-  | { kind: "downgrade"; to: Minor }
-  | { kind: "snapshot" }
-  | { kind: "settle"; to: Minor }
-  | { kind: "ask" };
-
-const EFFECTS: Record<VersionStep["kind"], Effect> = {
-  cancel: "none",
-  downgrade: "none",
-  snapshot: "none",
-  settle: "none",
-  ask: "none",
-};
-
-export function versionPlanStep(step: VersionStep): PlanStep {
-  return { kind: `version-${step.kind}`, effect: EFFECTS[step.kind], text: versionStepText(step) };
-}
-
-/** The text of a step. A preview prints it, and a walk records it. */
-export function versionStepText(step: VersionStep): string {
-  switch (step.kind) {
-    case "cancel":
-      return `cancel the downgrade to etcd ${step.to}`;
-    case "downgrade":
-      return `enable the downgrade to etcd ${step.to}, and wait until every member has migrated its data`;
-    case "snapshot":
-      return "make every member write a snapshot, so that no member reads entries of etcd 3.5 again";
-    case "settle":
-      return `wait until the cluster speaks etcd ${step.to}`;
-    case "ask":
-      return "ask the members for their etcd version, which none reports now";
-  }
-}
-
 /** Steps before the first restart and after the last one, as far as the members' answers show them. */
 export interface VersionPlan {
   before: VersionStep[];
@@ -80,7 +45,7 @@ export interface VersionPlan {
 const NOTHING: VersionPlan = { before: [], after: [] };
 
 /** An interrupted update may have left a downgrade enabled, which nobody sees while no member answers. */
-const ASK: VersionPlan = { before: [], after: [{ kind: "ask" }] };
+const ASK: VersionPlan = { before: [], after: [{ kind: "version-ask" }] };
 
 /** Plans the steps of a change of version. `restarts`: whether members will be restarted with the spec's version. */
 export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts: boolean): VersionPlan {
@@ -88,13 +53,14 @@ export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts
   const target = minorOf(version);
   const downgrade = downgradeOf(live);
   const before: VersionStep[] = [];
-  if (downgrade !== undefined && downgrade !== target) before.push({ kind: "cancel", to: downgrade });
-  if ((restarts || downgrade === target) && mustDowngrade(live, target)) before.push({ kind: "downgrade", to: target });
-  if (restarts && needsSnapshot(live, target)) before.push({ kind: "snapshot" });
+  if (downgrade !== undefined && downgrade !== target) before.push({ kind: "version-cancel", to: downgrade });
+  if ((restarts || downgrade === target) && mustDowngrade(live, target))
+    before.push({ kind: "version-downgrade", to: target });
+  if (restarts && needsSnapshot(live, target)) before.push({ kind: "version-snapshot" });
   const arrives = restarts || downgrade === target || live.members.every(({ server }) => minorOf(server) === target);
   const differs =
     expectedRelease(live, target) !== target || clusterRelease(live) !== target || downgrade !== undefined;
-  return { before, after: arrives && differs ? [{ kind: "settle", to: target }] : [] };
+  return { before, after: arrives && differs ? [{ kind: "version-settle", to: target }] : [] };
 }
 
 /** The release to which a downgrade is enabled. */
@@ -122,12 +88,11 @@ export function expectedRelease(live: LiveVersions, target: Minor): Minor {
 /**
  * Why a member must not be started with the spec's version now; undefined if it may. While an upgrade is being
  * reverted, every pod may be recreated from the newer template; the cluster version then rises, and older members
- * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version. `seen`: the pods, if
- * they have just been read.
+ * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version.
  */
-export async function startProblem(cluster: Cluster, patientUntil = 0, seen?: LivePod[]): Promise<string | undefined> {
+export async function startProblem(cluster: Cluster, patientUntil = 0): Promise<string | undefined> {
   const target = minorOf(cluster.spec.version);
-  const pods = seen ?? (await cluster.pods());
+  const pods = await cluster.pods();
   const live = await readVersions(cluster, pods);
   if (live.members.length === 0) {
     const hopeless = pods.length > 0 && pods.every(({ trouble }) => trouble !== undefined);

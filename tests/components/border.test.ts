@@ -1,12 +1,11 @@
 import { identity, rollout, trustBundle } from "../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../components/providers/connection";
-import { lastRun, pageOf, rememberTrust } from "../../components/providers/page";
-import { pageLines } from "../../components/providers/plan-text";
+import { lastRun, pageLines, pageOf } from "../../components/providers/plan-text";
+import { Command } from "../../components/providers/session";
 import { toWire } from "../../components/state/wire";
 import { finalStage } from "../../manifests";
 import type { Ports } from "../../rollout";
-import { StepWording } from "../../rollout/walk";
-import type { Action } from "../../rollout/walk/next-step";
+import { joinHalves } from "../../rollout";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 import { override } from "../world/override";
 
@@ -141,7 +140,7 @@ describe("an explicit provider", () => {
     await expect(demandSameCluster(seen("b"), guessed)).rejects.toThrow(WrongGuess);
     const { portsFor } = jest.requireActual("../../components/providers/ports");
     const connection = { ...guessed, kubeconfig: "/there/is/none" };
-    await expect(portsFor({ resourceUrn, connection })).rejects.toThrow(WrongGuess);
+    await expect(portsFor({ resourceUrn, connection }, new Command().sessionOf({}))).rejects.toThrow(WrongGuess);
     const inputs = { ...toWire({ resourceUrn, spec, owner: OWNER, connection }), dryRun: true };
     const failuresAfter = async (error: Error) => {
       ports = { kube: { ping: () => Promise.reject(error) } } as never;
@@ -156,23 +155,26 @@ describe("an explicit provider", () => {
   test("without a kubeconfig is refused if the preview knows all settings", async () => {
     const { portsFor } = jest.requireActual("../../components/providers/ports");
     const connection = { kubeSystem: "a", kubeconfig: "/there/is/none" };
-    await expect(portsFor({ resourceUrn, connection })).rejects.toThrow(/no kubeconfig file at/);
+    await expect(portsFor({ resourceUrn, connection }, new Command().sessionOf({}))).rejects.toThrow(
+      /no kubeconfig file at/,
+    );
   });
 });
 
 describe("the preview", () => {
-  const pass = (label: string, ...actions: Action[]) =>
-    actions.map((action) => new StepWording(label, finalStage(spec)).of(action));
-  const restart = (member: string): Action => ({ kind: "restart", member });
-  const restarting = (label: string, leader: string) => {
+  const restarting = (reason: string, leader: string) => {
+    const rolling = { reason, number: 1, of: 1, to: finalStage(spec) };
     const leaderNote = `${leader} leads now and is restarted last; ...`;
-    return { steps: pass(label, restart("db-0")), notes: [leaderNote], leaderNote };
+    return {
+      steps: [{ during: "rolling-restart", rolling, kind: "restart", member: "db-0" }],
+      notes: [leaderNote],
+      leaderNote,
+    };
   };
 
   test("has the plans of both resources and the cost of both", () => {
-    rememberTrust({ spec }, restarting("widen", "db-0"));
-    const page = pageOf({ spec }, restarting("settle", "db-1"));
-    expect(page.steps.map(({ text }) => text)).toEqual(["widen: restart db-0", "settle: restart db-0"]);
+    const page = pageOf(joinHalves(restarting("trust-new-ca", "db-0"), restarting("drop-old-ca", "db-1")), spec, spec);
+    expect(page.steps.map(({ rolling }) => rolling.reason)).toEqual(["trust-new-ca", "drop-old-ca"]);
     expect(page.cost).toEqual({
       restarts: 2,
       passes: 2,
@@ -183,11 +185,10 @@ describe("the preview", () => {
       cutsOff: { workloads: [], unseenClients: false },
     });
     expect(page.notes).toEqual(["db-0 leads now and is restarted last; ..."]);
-    rememberTrust({ spec }, { steps: [], notes: [] });
   });
 
   test("is empty without changes", () => {
-    expect(pageLines(pageOf({ spec }, { steps: [], notes: [] }), spec, spec)).toEqual([]);
+    expect(pageLines(pageOf({ steps: [], notes: [] }, spec, spec), spec, spec)).toEqual([]);
   });
 
   test("has the duration of the last operation if that had restarts", () => {

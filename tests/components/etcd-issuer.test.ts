@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdIssuer } from "../../components";
 import { issuerSecret } from "../../components/providers/issuer-secret";
+import { Command } from "../../components/providers/session";
 import { parseIssuer } from "../../config";
 import { labels } from "../../manifests/labels";
 
@@ -101,7 +102,12 @@ describe("the check before the objects of an issuer", () => {
     issuer: async () => undefined,
   };
   const check = (kube, olds, news) =>
-    issuerSecret.check({ kube: { ...healthy, ...kube }, report: { warn() {} } }, olds, news);
+    issuerSecret.check(
+      { kube: { ...healthy, ...kube }, report: { warn() {} } },
+      olds,
+      news,
+      new Command().sessionOf({}),
+    );
   const owned = (owner, hasCa = true) => ({
     get: async (_, kind) =>
       kind === "Issuer" || (hasCa && kind === "Certificate")

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { identity } from "../../components/providers/identity";
+import { Command } from "../../components/providers/session";
 import { parseHosts } from "../../config";
 import { installScript } from "../../manifests";
 
 test("only a new stack gets install scripts with a roll call by itself", async () => {
-  const check = (olds) => identity.check(undefined, olds, { stack: "org/project/stack" });
+  const check = (olds) => identity.check(undefined, olds, { stack: "org/project/stack" }, new Command().sessionOf({}));
   const first = await check({});
   expect(first.rollCall).toBe(true);
   expect(await check(first)).toEqual(first);

@@ -3,6 +3,7 @@ import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { EtcdCluster, EtcdIssuer } from "../../components";
 import { issuerSecret } from "../../components/providers/issuer-secret";
 import { routeOf } from "../../components/providers/route";
+import { Command } from "../../components/providers/session";
 import type { State } from "../../components/resources/own-state";
 import { fromWire } from "../../components/state/wire";
 
@@ -51,7 +52,7 @@ const kube = {
 /** The check of a key that the state lacks. */
 function check(state: State, title: string, more = {}): Promise<object> {
   const news = { ...fromWire(keyOf(state, title)!), recorded: undefined, ...more };
-  return issuerSecret.check({ kube, report: { warn() {} } } as never, {}, news as never);
+  return issuerSecret.check({ kube, report: { warn() {} } } as never, {}, news as never, new Command().sessionOf({}));
 }
 
 const issuer = (name: string, generation: number, opts = {}, more = {}): EtcdIssuer =>

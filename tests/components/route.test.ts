@@ -1,9 +1,11 @@
 import { checkRoute, claimPlace } from "../../components/providers/clearance";
-import { pageOf, rememberTrust } from "../../components/providers/page";
-import { isReconnected, noteConnection, withPresentConnection } from "../../components/providers/reconnection";
+import { isReconnected } from "../../components/providers/connection";
 import { replacesObjects, routeOf } from "../../components/providers/route";
+import { Command } from "../../components/providers/session";
 import { renamedText } from "../../components/state/renamed";
 import { tlsSpec } from "../world/specs";
+
+const command = new Command();
 
 const access = (server, token = "t", more = {}) => ({
   kubeconfig: JSON.stringify({
@@ -30,7 +32,7 @@ test.each([
 describe("an update", () => {
   const olds = { route: routeOf(access("a"), { urn: "k", id: "1" }) };
   const check = (last, server, via) =>
-    checkRoute(last, { connection: access(server), via, dryRun: false }, async () => true);
+    checkRoute(last, { connection: access(server), via, dryRun: false }, async () => true, command);
 
   test("stops once after the revert of an address that never answered", async () => {
     const stopped = await check(olds, "a", { urn: "k", id: "3" });
@@ -46,23 +48,25 @@ describe("an update", () => {
 
 test("a removed resource gets the new credentials of its own namespace, and of no other Kubernetes cluster", () => {
   const at = (kubeSystem, namespace, token) => ({ namespace, connection: access("a", token, { kubeSystem }) });
-  for (const news of [at("east", "a", "for a"), at("east", "b", "for b")]) noteConnection(news);
+  for (const news of [at("east", "a", "for a"), at("east", "b", "for b")]) command.noteConnection(news);
   expect(isReconnected(at("east", "a", "old"), at("east", "a", "for a"))).toBe(true);
-  expect(withPresentConnection(at("east", "a", "old"))).toEqual(at("east", "a", "for a"));
-  expect(withPresentConnection(at("west", "a", "old"))).toEqual(at("west", "a", "old"));
+  expect(command.withPresentConnection(at("east", "a", "old"))).toEqual(at("east", "a", "for a"));
+  expect(command.withPresentConnection(at("west", "a", "old"))).toEqual(at("west", "a", "old"));
 });
 
 describe("the same namespace and name in two Kubernetes clusters", () => {
   const at = (kubeSystem, resourceUrn = kubeSystem) => ({ spec: tlsSpec(), connection: { kubeSystem }, resourceUrn });
 
   test("have a plan each", () => {
-    for (const region of ["east", "west"]) rememberTrust(at(region), { steps: [], notes: [region] });
-    expect(pageOf(at("east"), { steps: [], notes: [] }).notes).toEqual(["east"]);
+    for (const region of ["east", "west"]) command.sessionOf(at(region)).firstHalf = { steps: [], notes: [region] };
+    expect(command.sessionOf(at("east")).firstHalf.notes).toEqual(["east"]);
   });
 
   test("are refused if both providers lead to one", () => {
-    for (const region of ["east", "west"]) claimPlace({ server: "proxy" }, tlsSpec(), at(region));
-    expect(() => claimPlace({ server: "direct" }, tlsSpec(), at("east", "third"))).toThrow("same Kubernetes cluster");
+    for (const region of ["east", "west"]) claimPlace({ server: "proxy" }, tlsSpec(), at(region), command);
+    expect(() => claimPlace({ server: "direct" }, tlsSpec(), at("east", "third"), command)).toThrow(
+      "same Kubernetes cluster",
+    );
   });
 });
 

@@ -1,6 +1,7 @@
 import { UNKNOWN } from "../../components/providers/base";
 import { keepVersion } from "../../components/providers/hosts-version";
 import { identity } from "../../components/providers/identity";
+import { Command } from "../../components/providers/session";
 import { newBackupSize, parseSpec } from "../../config";
 import { finalStage, renderWorkload } from "../../manifests";
 import { plainSpec, Scenario } from "../world";
@@ -67,7 +68,7 @@ describe("the defaults of the liveness probe and of the volume for snapshots", (
     const inputs = { ...news, ...identity.unforeseen(olds, news) };
     const { liveness, backupSize } = {
       ...inputs,
-      ...(await faults.run((ports) => identity.check(ports, olds, inputs))),
+      ...(await faults.run((ports) => identity.check(ports, olds, inputs, new Command().sessionOf({})))),
     };
     return [liveness, backupSize];
   }

@@ -8,7 +8,8 @@ const ROOT = join(__dirname, "../..");
 const SELECTS = /^(tolerate|expected|overdue|failedStep|reasonOf|blameLostData|unlessRefused|failWithCode)$/;
 
 /** The names under which the engine has texts for people. */
-const PROSE = /^(message|trouble|reason|silence|denied|detail|refusal|failure|error|errors|log|said|why)$/;
+const PROSE =
+  /^(message|trouble|reason|silence|denied|detail|refusal|failure|error|errors|log|said|why|recordedText|recordedWords|displayText)$/;
 
 /** The functions that may take any error, and why none gets lost there. */
 const EXEMPT: Record<string, string> = {
@@ -83,6 +84,7 @@ test.each([
   ["read().then(use, (error) => error.message)", "swallows"],
   ["Promise.allSettled(reads)", "swallows"],
   ["try { await read() } catch (error) { if (error instanceof FatalError) throw error }", "swallows"],
+  ["displayText(step).startsWith('restart')", "matches prose"],
   ["LOST.test(pod.trouble ?? '')", "matches prose"],
   ["pod.trouble?.includes('not found')", "matches prose"],
 ])("the check finds %s", (code, fault) => {

@@ -14,8 +14,8 @@ import { Cluster } from "../../rollout/cluster/cluster";
 import { Journal } from "../../rollout/cluster/journal";
 import { observe } from "../../rollout/cluster/observe";
 import type { Ports } from "../../rollout/ports";
-import { PassWalker } from "../../rollout/walk/pass";
 import * as plans from "../../rollout/walk/plan";
+import { RollingRestarter } from "../../rollout/walk/rolling-restart";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 
 import { authority } from "../world/leaves";
@@ -50,9 +50,9 @@ async function singlePass(scenario: Scenario, register: boolean): Promise<unknow
     const naive: Ports = register ? ports : { ...ports, etcd: registeringNothing(ports.etcd) };
     const observation = await observe(new Cluster(naive, tls));
     const template = { stage: TLS, trustRevision: trustRevision(ca) };
-    const pass = { number: 1, label: "pass 1/1", to: TLS, intermediate: false, steps: [] };
+    const pass = { rolling: { number: 1, of: 1, to: TLS }, intermediate: false, steps: [] };
     const manifest = renderWorkload(tls, template, { owner: OWNER });
-    await new PassWalker(observation.cluster, pass, manifest, new Journal(naive, tls)).run();
+    await new RollingRestarter(observation.cluster, pass, manifest, new Journal(naive, tls)).run();
   });
 }
 

@@ -93,7 +93,7 @@ describe("the engine with one of its precautions taken out", () => {
     ],
     [
       "no gate",
-      () => ["evaluateGate", "evaluateGateFor"].map((name) => jest.spyOn(gates, name).mockImplementation(openGate)),
+      () => jest.spyOn(gates, "evaluateGate").mockImplementation(openGate),
       drawn(["template"]),
       /is restarted while|was not reached/,
     ],

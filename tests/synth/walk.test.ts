@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
 import { trustRevision } from "../../manifests";
-import { textsOf } from "../../rollout";
+import { recordedText } from "../../rollout/plan";
 import { walkText } from "../../synth/instructions";
 import { planWalk, type WalkStage } from "../../synth/walk";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../world";
@@ -15,7 +15,9 @@ const rotated = tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" },
 const UNPLANNED = /^(wait until every Certificate is Ready|write the new certificates|copy Secret)/;
 
 const stepsOf = (stages: WalkStage[]) =>
-  stages.flatMap(({ before, after }) => textsOf([...before, ...after])).filter((step) => !UNPLANNED.test(step));
+  stages
+    .flatMap(({ before, after }) => [...before, ...after].map(recordedText))
+    .filter((step) => !UNPLANNED.test(step));
 
 /** The lines of a preview that are work for people: applying the objects does the others. */
 const isWork = (line: string) => !/^trust bundle:|^ask |: set the member template/.test(line);
@@ -75,8 +77,8 @@ test.each<[string, EtcdSpec, EtcdSpec, { from?: string; to?: string }, string[]]
 test("the leader is restarted last, after another member has taken over", async () => {
   const { stages } = await planWalk(tlsSpec(), plainSpec(), { from: ca("ca-a"), to: undefined });
   const [bridge] = stages;
-  expect(textsOf(bridge!.before)).toEqual(["pass 1/2: register the peer URLs of db-2: http and https"]);
-  expect(textsOf(bridge!.after).filter((step) => /restart|leader/.test(step))).toEqual([
+  expect(bridge!.before.map(recordedText)).toEqual(["pass 1/2: register the peer URLs of db-2: http and https"]);
+  expect(bridge!.after.map(recordedText).filter((step) => /restart|leader/.test(step))).toEqual([
     "pass 1/2: restart db-2",
     "pass 1/2: restart db-1",
     "pass 1/2: move leadership from db-0 to db-1",

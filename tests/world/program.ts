@@ -9,7 +9,8 @@ import {
   renderCertificates,
   renderWorkload,
 } from "../../manifests";
-import type { Cost, Ports, RestartRecord } from "../../rollout";
+import type { Ports, RestartRecord } from "../../rollout";
+import type { Cost } from "../../rollout/plan/cost";
 import { OwnCa } from "./own-ca";
 import { declareIssuer, dropIssuers } from "./own-issuer";
 import { Deployment, DynamicState } from "./pulumi";
@@ -76,7 +77,6 @@ export interface UpdateResult {
   warnings: string[];
   /** The steps that were recorded, of the trust bundle and of the rollout. */
   recorded: string[];
-  /** Of the rollout alone. */
   outcome: { restarts: RestartRecord[] };
 }
 
@@ -90,8 +90,9 @@ export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<Up
   await dropIssuers(ports, spec, state.issuers, former);
   await update.deleteOthers();
   state.ownCa.forget(spec.tls, former);
-  const recorded = (["trustBundle", "rollout"] as const).flatMap((kind) => update.changed.get(kind)?.steps ?? []);
-  const outcome = { restarts: update.changed.get("rollout")?.restarts ?? [] };
+  const { steps: recorded = [], restarts = [] } =
+    update.changed.get("rollout") ?? update.changed.get("trustBundle") ?? {};
+  const outcome = { restarts };
   return { planned: shown.planned, preview: shown, warnings: update.warnings, recorded, outcome };
 }
 

@@ -22,10 +22,6 @@ export class Channels {
     private readonly port: number,
   ) {}
 
-  has(member: MemberAddress): boolean {
-    return this.#kept.get(keyOf(member))?.isUsable ?? false;
-  }
-
   /** For a call that must not be repeated, and so cannot risk a connection that has died unnoticed. */
   async once<T>(member: MemberAddress, call: MemberCall<T>): Promise<T> {
     const kept = this.#kept.get(keyOf(member));

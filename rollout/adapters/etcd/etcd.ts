@@ -43,9 +43,6 @@ type Run<T> = (client: Etcd3, options: CallOptions) => Promise<T>;
 /** How often a read is tried while the way to the cluster fails. */
 const ATTEMPTS = 3;
 
-/** With a smaller allowance for the distance, a connection is there before anybody would miss it. */
-const FAR_MS = 400;
-
 /**
  * etcd through its gRPC API. Each call goes to the given member only. A change runs once; a read is repeated if its
  * connection is to blame. Deadlines grow with the distance to the cluster. With https
@@ -58,8 +55,6 @@ export class EtcdAdapter implements EtcdPort {
   #channels: Channels;
   #pages: Pages;
   #memory: Memory | undefined;
-  /** Uids of the pods that `expect` dials now. */
-  readonly #expected = new Set<string>();
   readonly #peers = new Map<string, PeerHistory>();
 
   constructor(transport: Transport, options: EtcdAdapterOptions = {}) {
@@ -210,19 +205,6 @@ export class EtcdAdapter implements EtcdPort {
         };
       throw error;
     }
-  }
-
-  /** Opens the missing connections to both ports of the member. A view leaves that to whoever reads ahead. */
-  async expect(member: MemberAddress, deadlineMs: number): Promise<void> {
-    const { uid } = member;
-    if (!uid || this.#memory || this.#expected.has(uid) || (this.#transport.allowanceMs ?? 0) < FAR_MS) return;
-    this.#expected.add(uid);
-    await Promise.allSettled([
-      this.#channels.has(member) ||
-        this.#channels.read(member, this.#asUser(member, "status", deadlineMs, statusVersions)),
-      this.#pages.has(member) || this.#pages.read(member, "/metrics", this.#allowed(deadlineMs)),
-    ]);
-    this.#expected.delete(uid);
   }
 
   /** See `probeMember`. */

@@ -13,10 +13,6 @@ export class Pages {
 
   constructor(private readonly transport: Transport) {}
 
-  has(pod: PodAddress): boolean {
-    return this.#idle.has(keyOf(pod));
-  }
-
   /** @throws EtcdError with code `UNAVAILABLE` */
   async read(pod: PodAddress, path: string, deadlineMs: number): Promise<string> {
     const key = keyOf(pod);

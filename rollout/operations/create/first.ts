@@ -7,8 +7,9 @@ import {
   findTraces,
   wrongContextProblem,
 } from "../../checks";
-import { type KubeObservation, type PlanStep, refuse } from "../../cluster";
+import { type KubeObservation, refuse } from "../../cluster";
 import { checkVolumes, lostClusterProblems } from "../../data";
+import type { PlanStep } from "../../plan";
 import type { KubePorts } from "../../ports";
 import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
 import { oldSetRemarks, planMigration } from "../migrate";

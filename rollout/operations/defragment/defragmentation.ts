@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   bytes,
   CALL_DEADLINE_MS,
@@ -9,9 +10,10 @@ import {
   untilAnswered,
 } from "../../cluster";
 import { evaluateGate, HealthCheck, moveLeader, NO_SPACE } from "../../members";
+import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
-import { type MaintenanceState, type MaintenanceStep, maintenanceStepText, nextMaintenanceStep } from "./next-step";
+import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, type Task } from "./plan";
 import { writeProgress } from "./progress";
 import { readStorage } from "./storage";
@@ -30,7 +32,7 @@ interface Look {
 export class Defragmentation {
   /** The members that are defragmented; absent as long as the history is not compacted. */
   private defragmented: string[] | undefined;
-  private announced: string | undefined;
+  private announced: MaintenanceStep | undefined;
 
   constructor(
     private readonly cluster: Cluster,
@@ -61,9 +63,8 @@ export class Defragmentation {
     if (typeof look === "string") return look;
     const step = nextMaintenanceStep(look.state);
     if (!step) return { done: false };
-    const text = maintenanceStepText(step);
-    if (text !== this.announced) this.journal.progress(text);
-    this.announced = text;
+    if (!isDeepStrictEqual(step, this.announced)) this.journal.begin({ during: "maintenance", ...step });
+    this.announced = step;
     return (await this.perform(step, look)) ?? { done: true };
   }
 
@@ -82,7 +83,6 @@ export class Defragmentation {
 
   /** Returns what there is to wait for; undefined if the step is done. */
   private async perform(step: MaintenanceStep, look: Look): Promise<string | undefined> {
-    const text = maintenanceStepText(step);
     switch (step.kind) {
       case "compact":
         await this.compact(step.keep, look);
@@ -95,13 +95,17 @@ export class Defragmentation {
       case "defragment": {
         const verdict = await look.health.askWithout(step.member);
         if (typeof verdict === "string") return verdict;
-        this.journal.defragmented(text, await this.defragment(step.member, look));
+        this.journal.note(
+          { during: "maintenance", ...step },
+          "UpdateDatabase",
+          await this.defragment(step.member, look),
+        );
         return undefined;
       }
       case "disarm":
         await this.disarm(look);
     }
-    this.journal.note(text, "", "UpdateDatabase");
+    this.journal.note({ during: "maintenance", ...step }, "UpdateDatabase");
     return undefined;
   }
 

@@ -1,5 +1,6 @@
-import { type Operation, wantedCluster } from "../../action";
+import { type Operation, type Part, type Planning, wantedCluster } from "../../action";
 import { NO_SPACE } from "../../members";
+import type { RequestRule } from "../../requests";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planMaintenance } from "./plan";
 import { probeWarnings } from "./probe";
@@ -8,16 +9,14 @@ import { planAbove } from "./threshold";
 
 export { readStorage, storageNotes } from "./storage";
 
+export const DEFRAGMENT: RequestRule = {
+  kind: "defragment",
+  isTooEarly: ({ observation, previous }) => !observation.workload || !previous,
+  caseOf: () => ({ isBegun: false, isCalledFor: false, obstacle: async () => undefined }),
+};
+
 /** Compacts the history and defragments the members, one at a time. */
 export const defragment: Operation<MaintenancePlan> = {
-  requests: [
-    {
-      kind: "defragment",
-      isTooEarly: ({ observation, previous }) => !observation.workload || !previous,
-      caseOf: () => ({ isBegun: false, isCalledFor: false, obstacle: async () => undefined }),
-    },
-  ],
-
   async due(update) {
     const { request, review, previous } = update;
     const { observation } = await update.look();
@@ -37,10 +36,10 @@ export const defragment: Operation<MaintenancePlan> = {
   async run(running, { task }) {
     await new Defragmentation(wantedCluster(running.request, await running.look()), task, running.journal).run();
   },
-
-  async remarks(planning) {
-    if (planning.did(defragment)) return {};
-    const { cluster, pods } = (await planning.live()).observation;
-    return { notes: storageNotes(await readStorage(cluster, pods)), place: "last" };
-  },
 };
+
+export async function mentionFreeSpace(planning: Planning): Promise<Part> {
+  if (planning.did(defragment)) return {};
+  const { cluster, pods } = (await planning.live()).observation;
+  return { notes: storageNotes(await readStorage(cluster, pods)), place: "last" };
+}

@@ -1,4 +1,4 @@
-import type { Effect, PlanStep } from "../../cluster";
+import type { MaintenanceStep } from "../../plan";
 import { type MemberState, nextToRestart, transferee } from "../../walk";
 
 /** The members while they are being defragmented. */
@@ -13,12 +13,6 @@ export interface MaintenanceState {
   /** Whether the alarm NOSPACE is raised. */
   isFull: boolean;
 }
-
-export type MaintenanceStep =
-  | { kind: "compact"; keep: number }
-  | { kind: "move-leader"; member: string; heir: string }
-  | { kind: "defragment"; member: string }
-  | { kind: "disarm" };
 
 /**
  * The next step of the maintenance; undefined if it is finished. This function alone defines the order of the steps. A
@@ -51,36 +45,5 @@ export function afterStep(state: MaintenanceState, step: MaintenanceStep): Maint
       return { ...state, defragmented: [...(state.defragmented ?? []), step.member] };
     case "disarm":
       return { ...state, isFull: false };
-  }
-}
-
-const EFFECTS: Record<MaintenanceStep["kind"], Effect> = {
-  compact: "none",
-  "move-leader": "none",
-  defragment: "unresponsive",
-  disarm: "none",
-};
-
-export function maintenancePlanStep(step: MaintenanceStep, voters: number): PlanStep {
-  return { ...step, voters, effect: EFFECTS[step.kind], text: maintenanceStepText(step) };
-}
-
-/** The text of a step. A preview prints it, and an update records it. */
-export function maintenanceStepText(step: MaintenanceStep): string {
-  return `maintenance: ${textOf(step)}`;
-}
-
-function textOf(step: MaintenanceStep): string {
-  switch (step.kind) {
-    case "compact":
-      return step.keep === 0
-        ? "compact the whole history"
-        : `compact the history, except the last ${step.keep} revisions`;
-    case "move-leader":
-      return `move leadership from ${step.member} to ${step.heir}`;
-    case "defragment":
-      return `defragment ${step.member}`;
-    case "disarm":
-      return "disarm the alarm NOSPACE";
   }
 }

@@ -1,9 +1,10 @@
 import type { EtcdSpec } from "../../../config";
-import { type Cluster, needsEveryVoter, type Observation, type PlanStep, votersOf } from "../../cluster";
+import { type Cluster, type Observation, votersOf } from "../../cluster";
 import { NO_SPACE } from "../../members";
+import { needsEveryVoter, type PlanStep } from "../../plan";
 import { tolerate } from "../../ports";
 import { allSteps, memberStates } from "../../walk";
-import { afterStep, type MaintenanceState, maintenancePlanStep, nextMaintenanceStep } from "./next-step";
+import { afterStep, type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
 
 /** History that is kept for clients that continue a watch after a short interruption. */
@@ -42,7 +43,7 @@ export async function planMaintenance(
   const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);
   if (steps.length === 0) return undefined;
   const voters = votersOf(observation);
-  const planned = steps.map((step) => maintenancePlanStep(step, voters));
+  const planned = steps.map((step): PlanStep => ({ during: "maintenance", ...step, voters }));
   const notes = steps.some(({ kind }) => kind === "defragment") ? [holdNote(voters)] : [];
   return { task, steps: planned, notes, leader: state.leader };
 }

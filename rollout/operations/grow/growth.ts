@@ -1,5 +1,5 @@
 import { type CodedProblem, describeProblem, type EtcdSpec, memberName, problem } from "../../../config";
-import { FatalError, type KubeCluster, type KubeObservation, type PlanStep, templateStorage } from "../../cluster";
+import { FatalError, type KubeCluster, type KubeObservation, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
   type Claim,
@@ -10,6 +10,7 @@ import {
   ownStorage,
   readClaim,
 } from "../../data";
+import type { PlanStep } from "../../plan";
 import { expected } from "../../ports";
 
 /**
@@ -47,12 +48,7 @@ export async function smallVolumes(
 /** The step, for preview and record. */
 export function growthStep(spec: EtcdSpec, ordinals: number[]): PlanStep {
   const names = ordinals.map((ordinal) => memberName(spec, ordinal));
-  return {
-    kind: "grow-volumes",
-    members: names,
-    effect: "none",
-    text: `volumes: grow to ${spec.storage.size}: ${names.join(", ")}`,
-  };
+  return { kind: "grow-volumes", members: names, size: spec.storage.size };
 }
 
 /** Asks the API server whether these volumes can grow: their StorageClass may not allow it, or a quota. */

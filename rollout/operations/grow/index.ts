@@ -27,7 +27,7 @@ export const grow: KubeOperation<number[]> = {
   async run(running, small) {
     const { spec } = running.request;
     await growVolumes((await running.look()).observation.cluster, spec, small);
-    running.journal.note(growthStep(spec, small), "", "UpdateDatabase");
+    running.journal.note(growthStep(spec, small), "UpdateDatabase");
   },
 
   *liveOnly({ storage: before }, { storage, workload }) {

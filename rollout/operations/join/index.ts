@@ -1,7 +1,8 @@
 import { type HostSpec, hostChanges } from "../../../config";
 import type { HostsOperation, Update } from "../../action";
-import type { Observation, PlanStep, Replacement } from "../../cluster";
+import type { Observation, Replacement } from "../../cluster";
 import { memberAt } from "../../members";
+import type { PlanStep } from "../../plan";
 import { isSamePlace, readLedger } from "../../requests";
 import { planReplacements, readState, replaceEach, replacementPlanStep, replacementSteps } from "../replace";
 import { TWO_MEMBERS } from "../resize";

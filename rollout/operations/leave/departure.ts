@@ -8,9 +8,10 @@ import {
   readMembers,
   removeMember,
 } from "../../members";
+import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LivePod, Member } from "../../ports";
 import type { Place } from "../../requests";
-import { type SizeStep, sizePlanStep } from "../resize";
+import { sizePlanStep } from "../resize";
 
 /** A member whose host is not in the config any more. */
 export interface Leaver {
@@ -82,8 +83,8 @@ export class Departure implements StepwiseChange<Look, SizeStep> {
     return nextDeparture(look);
   }
 
-  textOf(step: SizeStep): string {
-    return sizePlanStep(step).text;
+  planStep(step: SizeStep): PlanStep {
+    return sizePlanStep(step);
   }
 
   conditionOf(): ConditionType {

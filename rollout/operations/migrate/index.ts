@@ -1,5 +1,5 @@
 import { problem } from "../../../config";
-import { type KubeOperation, wantedCluster, withNewVolumes } from "../../action";
+import { type Check, type KubeOperation, kubeCheck, wantedCluster, withNewVolumes } from "../../action";
 import { isMigrated, refuse } from "../../cluster";
 import { changeSize, planSize, sizePlanStep } from "../resize";
 import {
@@ -14,8 +14,8 @@ import {
 } from "./migration";
 import { withoutOldMembers } from "./old-members";
 import { OldMembersChange } from "./old-members-change";
-import { oldMembersCause, oldSetRemarks } from "./remarks";
-import { createStopped, resumeMigration } from "./workload";
+import { oldSetRemarks } from "./remarks";
+import { createStopped } from "./workload";
 
 export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
 export { planMigration } from "./migration";
@@ -47,19 +47,6 @@ export const joinOld: KubeOperation<true> = {
     // A preview cannot ask members with TLS before there is a certificate.
     refuse((await awaitJoinable(cluster.withSpec(running.request.spec))).problems);
     await changeSize(running, 1);
-  },
-
-  async guard(planning) {
-    return followProblems((await planning.live()).observation, planning.request.spec, planning.previous);
-  },
-
-  resume: resumeMigration,
-  whyNoQuorum: oldMembersCause,
-
-  async remarks(planning) {
-    const { cluster } = planning;
-    const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
-    return { ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldSetRemarks(cluster)), place: "last" };
   },
 };
 
@@ -97,3 +84,17 @@ export const removeOld: KubeOperation<true> = {
     );
   },
 };
+
+/** Refuses a config that does not fit the old members, as long as they are in the cluster. */
+export const checkOldMembers: Check = kubeCheck(async (planning) => {
+  refuse(await followProblems((await planning.live()).observation, planning.request.spec, planning.previous));
+  return {};
+});
+
+export const mentionOldMembers: Check = kubeCheck(async (planning) => {
+  const { cluster } = planning;
+  const hasEnded = isMigrated((await planning.live()).observation.workload!, cluster.spec);
+  return { ...(hasEnded ? { notes: leftForGoodNotes(cluster.spec) } : await oldSetRemarks(cluster)), place: "last" };
+});
+export { oldMembersCause } from "./remarks";
+export { resumeMigration } from "./workload";

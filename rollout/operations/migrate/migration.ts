@@ -15,11 +15,11 @@ import {
   type KubeObservation,
   oldWorkload,
   ordinalOf,
-  type PlanStep,
   refuse,
   withFirstMember,
 } from "../../cluster";
 import { usedVolumes } from "../../data";
+import type { PlanStep } from "../../plan";
 import { expected, type LivePod, type LiveWorkload, type Member, tolerate } from "../../ports";
 import { learnerProblem, planSize, sizePlanStep } from "../resize";
 import { oldFlag } from "./old-flags";

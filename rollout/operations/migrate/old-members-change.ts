@@ -10,15 +10,9 @@ import {
   scaleOld,
 } from "../../cluster";
 import { HealthCheck, type Members, moveLeader, readMembers, removeMember } from "../../members";
+import type { PlanStep } from "../../plan";
 import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
-import {
-  nextOldMemberStep,
-  type OldMemberStep,
-  type OldMembersState,
-  oldMemberStepText,
-  oldMembers,
-  podsFor,
-} from "./old-members";
+import { nextOldMemberStep, type OldMemberStep, type OldMembersState, oldMembers, podsFor } from "./old-members";
 
 interface Look extends Members {
   /** The other StatefulSet; absent if somebody has deleted it. */
@@ -55,8 +49,8 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     return nextOldMemberStep(state, this.spec);
   }
 
-  textOf(step: OldMemberStep): string {
-    return oldMemberStepText(step);
+  planStep(step: OldMemberStep): PlanStep {
+    return { during: "migrate", ...step };
   }
 
   conditionOf({ kind }: OldMemberStep): ConditionType {

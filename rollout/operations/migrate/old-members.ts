@@ -1,5 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import { type Effect, type KubeObservation, ordinalOf, type PlanStep } from "../../cluster";
+import { type KubeObservation, ordinalOf } from "../../cluster";
+import type { PlanStep } from "../../plan";
 import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../walk";
 
@@ -62,23 +63,10 @@ function afterStep(state: OldMembersState, step: OldMemberStep): OldMembersState
   };
 }
 
-/** The text of a step. A preview prints it, and an update records it. */
-export function oldMemberStepText(step: OldMemberStep): string {
-  return step.kind === "remove"
-    ? `migrate: remove ${step.member} from the cluster`
-    : `migrate: move leadership from ${step.member} to ${step.heir}`;
-}
-
-/** An old member stops after it has left, and keeps its volume. */
-const EFFECTS: Record<OldMemberStep["kind"], Effect> = {
-  "move-leader": "none",
-  remove: "none",
-};
-
 /** All steps until the old members have left. */
 export function planOldMembers(state: OldMembersState, spec: EtcdSpec): PlanStep[] {
   const { steps } = allSteps(state, (at) => nextOldMemberStep(at, spec), afterStep);
-  return steps.map((step) => ({ ...step, effect: EFFECTS[step.kind], text: oldMemberStepText(step) }));
+  return steps.map((step) => ({ during: "migrate", ...step }));
 }
 
 /** The cluster without the old members. */

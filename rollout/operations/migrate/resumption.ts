@@ -1,15 +1,12 @@
 import type { EtcdSpec } from "../../../config";
-import { Cluster, type KubeCluster, ordinalOf, type PlanStep } from "../../cluster";
+import { Cluster, type KubeCluster, ordinalOf } from "../../cluster";
 import { claimNames, PEER_SCHEME } from "../../data";
+import type { PlanStep } from "../../plan";
 import { tolerate } from "../../ports";
 
 /** Recognizes a migration whose workload was deleted while its members were in the cluster. */
 
-export const RESUME_STEP: PlanStep = {
-  kind: "resume",
-  effect: "none",
-  text: "migrate: start the members on their volumes, which have joined before",
-};
+export const RESUME_STEP: PlanStep = { during: "migrate", kind: "resume" };
 
 /** A volume is marked before its member gets a vote, and until it has left. */
 export async function hasVoted(cluster: KubeCluster): Promise<boolean> {

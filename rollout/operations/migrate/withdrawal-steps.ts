@@ -28,9 +28,3 @@ export function nextWithdrawalStep(members: Participant[]): WithdrawalStep | und
   const member = own.find(({ isLearner }) => isLearner) ?? own.find(({ status }) => !status) ?? own[0];
   return member && { kind: "remove", member };
 }
-
-export function withdrawalText(step: WithdrawalStep): string {
-  return step.kind === "remove"
-    ? `give up the migration: remove ${step.member.name} from the cluster`
-    : `give up the migration: move leadership from ${step.member.name} to ${step.heir.name}`;
-}

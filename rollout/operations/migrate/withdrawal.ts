@@ -11,16 +11,10 @@ import {
 } from "../../cluster";
 import { markLeft } from "../../data";
 import { HealthCheck, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
+import type { PlanStep } from "../../plan";
 import { type ConditionType, type LivePod, tolerate } from "../../ports";
 import { hasVoted } from "./resumption";
-import {
-  leaderOf,
-  nextWithdrawalStep,
-  oldVoters,
-  type Participant,
-  type WithdrawalStep,
-  withdrawalText,
-} from "./withdrawal-steps";
+import { leaderOf, nextWithdrawalStep, oldVoters, type Participant, type WithdrawalStep } from "./withdrawal-steps";
 
 /** Longer than an election, or the restart of a member. */
 const PATIENCE_MS = 30_000;
@@ -112,8 +106,9 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     return nextWithdrawalStep(members);
   }
 
-  textOf(step: WithdrawalStep): string {
-    return withdrawalText(step);
+  planStep(step: WithdrawalStep): PlanStep {
+    const named = { during: "give-up-migration", member: step.member.name } as const;
+    return step.kind === "remove" ? { ...named, kind: step.kind } : { ...named, kind: step.kind, heir: step.heir.name };
   }
 
   conditionOf(): ConditionType {

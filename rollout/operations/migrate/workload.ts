@@ -42,5 +42,5 @@ export async function resumeMigration(
     },
   );
   refuse(await followProblems(observation, spec, undefined));
-  journal.note(RESUME_STEP, "", "UpdateEtcdPetSet");
+  journal.note(RESUME_STEP, "UpdateEtcdPetSet");
 }

@@ -18,7 +18,7 @@ export const addUsersFirst: KubeAction = {
   async run(running) {
     for (const change of await dueChanges(running)) {
       await changeAccount((await running.live()).observation, change);
-      running.journal.note(accountStep(change), "", "CertificateSynced");
+      running.journal.note(accountStep(change), "CertificateSynced");
     }
   },
 };

@@ -1,10 +1,10 @@
 import { problem } from "../../../config";
-import { type Operation, type Running, withNewVolumes } from "../../action";
+import { type Check, kubeCheck, type Operation, type Running, withNewVolumes } from "../../action";
 import { spreadNotes } from "../../checks";
-import { isOnKubernetes, type Observation, type Replacement, readReplacement } from "../../cluster";
+import { type Observation, type Replacement, readReplacement } from "../../cluster";
+import { effectOf } from "../../plan";
 import { MemberReplacement } from "./replacement";
 import { dueReplacements, forgetCalledOff, planReplacements } from "./replacement-plan";
-import { REPLACE } from "./request";
 
 export { readState } from "./replacement";
 export { planReplacements, replacementOf } from "./replacement-plan";
@@ -12,7 +12,6 @@ export { replacementPlanStep, replacementSteps } from "./replacement-steps";
 
 /** Replaces the member that the config names, because its data is lost, and finishes an interrupted replacement. */
 export const replace: Operation<{ asked: string | undefined }> = {
-  requests: [REPLACE],
   isPlannedOnce: true,
 
   async due(update) {
@@ -35,12 +34,6 @@ export const replace: Operation<{ asked: string | undefined }> = {
     await replaceEach(running, await running.whileAnswering(find));
   },
 
-  async remarks(planning) {
-    const { cluster, pods } = (await planning.live()).observation;
-    const moves = planning.parts.some(({ steps }) => steps?.some(({ effect }) => effect === "delete-volume"));
-    return moves || !isOnKubernetes(cluster) ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
-  },
-
   *liveOnly({ rollout: before }, { rollout }) {
     if (rollout.replace === undefined || rollout.replace === before.replace) return;
     yield problem(
@@ -59,3 +52,10 @@ export async function replaceEach(running: Running, replacements: Replacement[])
     running.forget();
   }
 }
+
+export const mentionSpread: Check = kubeCheck(async (planning) => {
+  const { cluster, pods } = (await planning.live()).observation;
+  const moves = planning.parts.some(({ steps }) => steps?.some((step) => effectOf(step) === "delete-volume"));
+  return moves ? {} : { notes: await spreadNotes(cluster, pods), place: "last" };
+});
+export { REPLACE } from "./request";

@@ -7,7 +7,6 @@ import {
   namedOrdinal,
   type Observation,
   ordinalOf,
-  type PlanStep,
   Refusal,
   type Replacement,
   readReplacement,
@@ -16,12 +15,13 @@ import {
 } from "../../cluster";
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
 import { memberAt } from "../../members";
+import type { PlanStep, ReplacementStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
 import { readState, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";
-import { proofStep, type ReplacementStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
+import { proofStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
 import { seatOf } from "./seat-of";
 
 /**

@@ -38,7 +38,7 @@ export async function proveReplacement(
   journal: Journal,
 ): Promise<void> {
   const step = proofStep(replacement);
-  journal.progress(step.text);
+  journal.begin(step);
   try {
     // That of an interrupted update may have another class or size.
     await removeProbe(cluster);
@@ -48,7 +48,7 @@ export async function proveReplacement(
     throw new FatalError("ETCD_VOLUME_UNAVAILABLE", await giveUp(cluster, replacement, failedStep(error).message));
   }
   await recordReplacement(cluster, { replacing: { ...replacement, proof: undefined } });
-  journal.note(step, "", "UpdateDatabase");
+  journal.note(step, "UpdateDatabase");
 }
 
 /** Ends a replacement that has not touched its member. */

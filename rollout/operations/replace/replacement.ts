@@ -21,17 +21,12 @@ import {
   readMembers,
   removeMember,
 } from "../../members";
+import type { PlanStep, ReplacementStep } from "../../plan";
 import type { ConditionType } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
 import { healthWithout } from "./health";
 import { recordReplacement } from "./replacement-proof";
-import {
-  nextReplacementStep,
-  proofStep,
-  type ReplacementState,
-  type ReplacementStep,
-  replacementPlanStep,
-} from "./replacement-steps";
+import { nextReplacementStep, proofStep, type ReplacementState, replacementPlanStep } from "./replacement-steps";
 import type { Seat } from "./seat";
 import { seatOf } from "./seat-of";
 
@@ -110,7 +105,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     if (reason === "new") return carryOutSteps(cluster, journal, this);
     if (proof === "dropped") {
       await this.seat.drop?.();
-      journal.note(proofStep(replacement), "", "UpdateDatabase");
+      journal.note(proofStep(replacement), "UpdateDatabase");
       return;
     }
     // Before the first step: afterwards nothing else tells the new member from the former one.
@@ -133,8 +128,8 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
     return step?.kind === "promote" && this.isStarting ? { ...step, kind: "start" } : step;
   }
 
-  textOf(step: ReplacementStep): string {
-    return replacementPlanStep(step, this.cluster.spec, this.replacement).text;
+  planStep(step: ReplacementStep): PlanStep {
+    return replacementPlanStep(step, this.cluster.spec, this.replacement);
   }
 
   conditionOf({ kind }: ReplacementStep): ConditionType {

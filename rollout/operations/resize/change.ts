@@ -21,9 +21,10 @@ import {
   readMembers,
   removeMember,
 } from "../../members";
+import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LiveWorkload } from "../../ports";
 import { awaitTemplate, type Rendering, renderStage, templateHash } from "../../walk";
-import { nextSizeStep, type SizeState, type SizeStep, sizeStepText } from "./next-step";
+import { nextSizeStep, type SizeState, sizePlanStep } from "./next-step";
 
 const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
   add: "UpdateDatabase",
@@ -73,8 +74,8 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     return nextSizeStep(state, { ...this.rendering.spec, replicas: this.target });
   }
 
-  textOf(step: SizeStep): string {
-    return sizeStepText(step);
+  planStep(step: SizeStep): PlanStep {
+    return sizePlanStep(step);
   }
 
   conditionOf({ kind }: SizeStep): ConditionType {

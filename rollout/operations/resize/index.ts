@@ -9,7 +9,7 @@ import { sizePlanStep } from "./next-step";
 import { afterResize, planSize, type SizePlan } from "./plan";
 import { sizeProblems } from "./problems";
 
-export { type SizeStep, sizePlanStep } from "./next-step";
+export { sizePlanStep } from "./next-step";
 export { planSize, TWO_MEMBERS } from "./plan";
 export { learnerProblem } from "./problems";
 export { scaleBack } from "./scale-back";

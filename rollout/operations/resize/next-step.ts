@@ -1,23 +1,12 @@
 import { type EtcdSpec, memberName } from "../../../config";
-import type { Effect, PlanStep, Size } from "../../cluster";
+import type { Size } from "../../cluster";
+import type { PlanStep, SizeStep } from "../../plan";
 
 /** The members while their number is being changed. */
 export interface SizeState extends Size {
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
 }
-
-export type SizeStep =
-  /** Registers a new member as a learner, which has no vote. */
-  | { kind: "add"; member: string }
-  /** Creates the pod of a new member. */
-  | { kind: "start"; member: string }
-  /** Gives a vote to a new member that has caught up. */
-  | { kind: "promote"; member: string }
-  | { kind: "move-leader"; member: string; heir: string }
-  | { kind: "remove"; member: string }
-  /** Deletes the pod of a member that has left. */
-  | { kind: "stop"; member: string };
 
 /**
  * The next step towards the spec's `replicas`; undefined if the members are as many as that. This function alone
@@ -64,40 +53,6 @@ export function afterStep(state: SizeState, step: SizeStep): SizeState {
   }
 }
 
-/** A member starts before it votes, stops after it has left, and keeps its volume. */
-const EFFECTS: Record<SizeStep["kind"], Effect> = {
-  add: "none",
-  start: "none",
-  promote: "none",
-  "move-leader": "none",
-  remove: "none",
-  stop: "none",
-};
-
 export function sizePlanStep(step: SizeStep): PlanStep {
-  return { ...step, effect: EFFECTS[step.kind], text: sizeStepText(step) };
-}
-
-const GROWS: SizeStep["kind"][] = ["add", "start", "promote"];
-
-/** The text of a step. A preview prints it, and an update records it. */
-export function sizeStepText(step: SizeStep): string {
-  return `${GROWS.includes(step.kind) ? "grow" : "shrink"}: ${textOf(step)}`;
-}
-
-function textOf(step: SizeStep): string {
-  switch (step.kind) {
-    case "add":
-      return `add ${step.member} as a learner`;
-    case "start":
-      return `start ${step.member}`;
-    case "promote":
-      return `promote ${step.member} to a voter`;
-    case "move-leader":
-      return `move leadership from ${step.member} to ${step.heir}`;
-    case "remove":
-      return `remove ${step.member} from the cluster`;
-    case "stop":
-      return `delete the pod of ${step.member}`;
-  }
+  return { during: ["add", "start", "promote"].includes(step.kind) ? "scale-up" : "scale-down", ...step };
 }

@@ -1,7 +1,8 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
+import type { SizeStep } from "../../plan";
 import { allSteps } from "../../walk";
-import { afterStep, nextSizeStep, type SizeState, type SizeStep } from "./next-step";
+import { afterStep, nextSizeStep, type SizeState } from "./next-step";
 
 /** How the cluster gets as many members as the spec has. */
 export interface SizePlan {

@@ -1,8 +1,8 @@
 import type { CodedProblem, EtcdSpec } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
 import { nextStorage, roomProblem, usedVolumes } from "../../data";
+import type { SizeStep } from "../../plan";
 import type { Member } from "../../ports";
-import type { SizeStep } from "./next-step";
 
 /** Problems that would stop a change of `replicas` half-way. */
 export async function sizeProblems(

@@ -1,6 +1,7 @@
 import { memberName } from "../../../config";
 import type { KubeOperation } from "../../action";
-import { followingMembers, ordinalOf, type PlanStep } from "../../cluster";
+import { followingMembers, ordinalOf } from "../../cluster";
+import type { PlanStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { scale } from "../restore";
 
@@ -26,8 +27,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
     const ordinals = voters.filter((ordinal) => ordinal >= size.pods).sort();
     if (ordinals.length === 0) return undefined;
     const replicas = Math.max(...ordinals) + 1;
-    const text = `scale the ${workload.kind} back from ${size.pods} to ${replicas} pods, one for each member`;
-    return { replicas, ordinals, step: { kind: "start", effect: "none", text } };
+    return { replicas, ordinals, step: { kind: "scale-back", workload: workload.kind, from: size.pods, to: replicas } };
   },
 
   async plan(planning, { replicas, ordinals, step }) {
@@ -57,6 +57,6 @@ export const scaleBack: KubeOperation<Shortfall> = {
       return missing === undefined ? { done: undefined } : `${memberName(cluster.spec, missing)} is not ready`;
     };
     await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be back", look, followingMembers(cluster));
-    journal.note(step, "", "UpdateEtcdPetSet");
+    journal.note(step, "UpdateEtcdPetSet");
   },
 };

@@ -2,8 +2,6 @@ import { dataSource, isRestore, isSnapshot, problem } from "../../../config";
 import { type Operation, type Part, withNewVolumes } from "../../action";
 import { MOST_MEMBERS, refuse } from "../../cluster";
 import { DESTRUCTIVE, dueSource, readLedger } from "../../requests";
-import { lostDataCause } from "./lost-quorum";
-import { RECOVER, RESTORE } from "./request";
 import { DataRestore } from "./restore";
 import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
@@ -17,7 +15,6 @@ export { scale } from "./restore-workload";
 
 /** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
 export const restore: Operation<{ asked: string | undefined }> = {
-  requests: [RESTORE, RECOVER],
   isPlannedOnce: true,
 
   async due({ review }) {
@@ -62,8 +59,6 @@ export const restore: Operation<{ asked: string | undefined }> = {
     if (next) await running.do(restore, next);
   },
 
-  whyNoQuorum: lostDataCause,
-
   *liveOnly(from, to) {
     if (!isRestore(from, to)) return;
     const source = dataSource(to)!;
@@ -78,3 +73,5 @@ export const restore: Operation<{ asked: string | undefined }> = {
     }
   },
 };
+export { lostDataCause } from "./lost-quorum";
+export { RECOVER, RESTORE } from "./request";

@@ -41,7 +41,7 @@ export async function recordFirstRestore(cluster: KubeCluster, ledger: Ledger, j
   else if (ended) {
     await deleteClaims(cluster, recoveryClaimNames(cluster.spec));
     await changeLedger(cluster, (stored) => ({ ...withCalledOff(stored, dataRequest(ended.token)), restoring }));
-    journal.note(callOffStep(ended), "", "UpdateDatabase");
+    journal.note(callOffStep(ended), "UpdateDatabase");
   }
   return restoring !== undefined;
 }

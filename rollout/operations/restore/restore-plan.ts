@@ -1,7 +1,8 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
 import { PLAIN, stageOf } from "../../../manifests";
-import { type Observation, type PlanStep, refuse, withFirstMember } from "../../cluster";
+import { type Observation, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
+import type { PlanStep } from "../../plan";
 import { dataRequest, declineStep, type Ledger } from "../../requests";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";

@@ -1,29 +1,11 @@
 import { type EtcdSpec, isSnapshot, memberName, withoutToken } from "../../../config";
-import { type Effect, type PlanStep, wordsFor } from "../../cluster";
 import { claimName } from "../../data";
+import type { PlanStep, RestoreStep } from "../../plan";
 import type { Restore } from "../../requests";
 import { isProven, type RestoreState } from "./restore-state";
 import { firstOf } from "./survivors";
 
-const EFFECTS = {
-  verify: "none",
-  compare: "none",
-  save: "none",
-  stop: "pause",
-  "check-unused": "none",
-  "delete-volume": "delete-volume",
-  write: "replace-data",
-  start: "pause",
-  "delete-others": "delete-volume",
-  resume: "pause",
-  "call-off": "none",
-} as const satisfies Record<string, Effect>;
-
-type Kind = keyof typeof EFFECTS;
-
-export interface RestoreStep extends PlanStep {
-  kind: Kind;
-}
+type Kind = RestoreStep["kind"];
 
 /**
  * The steps that are left until the first member serves the data. The others are added afterwards, as after a change of
@@ -31,24 +13,17 @@ export interface RestoreStep extends PlanStep {
  */
 export function restoreSteps(state: RestoreState, spec: EtcdSpec): RestoreStep[] {
   const { restore, goal = restore.token } = state;
-  const pass = passOf(goal);
-  return kindsOf(state, spec).map((kind) => {
-    const members = membersOf(kind, state, spec);
-    // A new cluster has no clients to keep waiting, and no data to lose.
-    const effect = restore.members === 0 ? "none" : EFFECTS[kind];
-    const text = `${pass}: ${textOf(kind, goal, members.join(", "), spec)}`;
-    return { kind, members, pass, effect, text, ...(spec.hosts && { onHosts: true }) };
-  });
+  const shared = { ...sourceFields(goal), isNewCluster: restore.members === 0, onHosts: spec.hosts !== undefined };
+  return kindsOf(state, spec).map((kind) => ({ ...shared, kind, members: membersOf(kind, state, spec) }));
 }
 
 /** The end of a restore whose workload was deleted before it gave up a volume. */
 export function callOffStep({ token }: Restore): PlanStep {
-  const pass = passOf(token);
-  return { kind: "call-off", pass, effect: "none", text: `${pass}: ${textOf("call-off", token, "", {})}` };
+  return { ...sourceFields(token), kind: "call-off", members: [] };
 }
 
-function passOf(goal: string): string {
-  return isSnapshot(goal) ? "restore" : "recover";
+function sourceFields(source: string): Pick<RestoreStep, "during" | "source"> {
+  return { during: isSnapshot(source) ? "restore" : "recover", source };
 }
 
 /**
@@ -96,36 +71,5 @@ function membersOf(
       return [memberName(spec, firstOf(spec, restore))];
     default:
       return [memberName(spec, first)];
-  }
-}
-
-function textOf(kind: Kind, goal: string, members: string, spec: Pick<EtcdSpec, "hosts">): string {
-  const source = withoutToken(goal);
-  const { volume, volumes } = wordsFor(spec);
-  switch (kind) {
-    case "verify":
-      return isSnapshot(goal)
-        ? `verify the snapshot ${source}`
-        : `copy the data of ${source} to another ${volume}, and verify it`;
-    case "compare":
-      return `look for newer data on the ${volumes} of ${members}`;
-    case "save":
-      return "save the present data as another snapshot";
-    case "stop":
-      return "stop all members";
-    case "check-unused":
-      return `check that no client has written to ${members}`;
-    case "delete-volume":
-      return `delete the ${volume} of ${members}`;
-    case "write":
-      return `write ${isSnapshot(goal) ? source : `the copy of the data of ${source}`} to a new ${volume} of ${members}`;
-    case "start":
-      return `start ${members}`;
-    case "delete-others":
-      return `delete the ${volumes} that are left`;
-    case "resume":
-      return "start all members again, with the data that they had";
-    case "call-off":
-      return `call off ${goal}, and delete its trial`;
   }
 }

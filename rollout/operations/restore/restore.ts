@@ -10,6 +10,7 @@ import {
   refuse,
 } from "../../cluster";
 import { claimName, claimNames } from "../../data";
+import { displayText, effectOf, type RestoreStep } from "../../plan";
 import { tolerate } from "../../ports";
 import {
   changeLedger,
@@ -31,7 +32,7 @@ import { Proof } from "./proof";
 import { hasLeader } from "./recovery-problems";
 import { restoreProblems } from "./restore-case";
 import type { RestoreState } from "./restore-state";
-import { type RestoreStep, restoreSteps } from "./restore-steps";
+import { restoreSteps } from "./restore-steps";
 import type { Site } from "./site";
 import { siteOf } from "./site-of";
 import { firstOf } from "./survivors";
@@ -83,9 +84,9 @@ export class DataRestore {
         `the interrupted restore of ${token} is cancelled: the cluster returns to the data that was saved before it, ${saved}`,
       );
     for (const step of restoreSteps(state, spec)) {
-      journal.progress(step.text);
+      journal.begin(step);
       const detail = await this.perform(step).catch((error: Error) => this.fail(step, failedStep(error)));
-      journal.note(step, detail ?? "", step.effect === "pause" ? "RestartEtcdPods" : "UpdateDatabase");
+      journal.note(step, effectOf(step) === "pause" ? "RestartEtcdPods" : "UpdateDatabase", detail);
     }
   }
 
@@ -228,10 +229,13 @@ export class DataRestore {
   }
 
   /** A restore that fails while the members run is over: otherwise a scheduled update would replace their data one day. */
-  private async fail({ text, kind }: RestoreStep, { message }: Error): Promise<never> {
+  private async fail(step: RestoreStep, { message }: Error): Promise<never> {
     const { cluster, restore } = this;
-    if (restore.phase !== undefined || kind === "call-off")
-      throw new FatalError("ETCD_RESTORE_INCOMPLETE", [`${text}: ${message}`, this.wayBack ?? []].flat().join("\n"));
+    if (restore.phase !== undefined || step.kind === "call-off")
+      throw new FatalError(
+        "ETCD_RESTORE_INCOMPLETE",
+        [`${displayText(step)}: ${message}`, this.wayBack ?? []].flat().join("\n"),
+      );
     const request = await this.failedRequest();
     if (request) await changeLedger(cluster, (ledger) => withEntry(ledger, { ...request, declined: message }));
     await this.undoTrial();

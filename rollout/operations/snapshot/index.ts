@@ -1,5 +1,5 @@
 import type { Action, Update } from "../../action";
-import type { PlanStep } from "../../cluster";
+import type { PlanStep } from "../../plan";
 import { hasSnapshot, takeSnapshot } from "./take";
 
 export { awaitJob, HeldUp, readJob, removeJob, runJob } from "./job";
@@ -7,7 +7,7 @@ export { failureOf } from "./job-outcome";
 export { type Exit, isRunning, lastExit, ownPods } from "./job-pods";
 export { keepData } from "./take";
 
-const STEP: PlanStep = { kind: "take-snapshot", effect: "none", text: "take a snapshot before the first restart" };
+const STEP: PlanStep = { kind: "take-snapshot" };
 
 const snapshot: Action = {
   plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
@@ -17,7 +17,7 @@ const snapshot: Action = {
 
   async run(running) {
     const { observation } = await running.look();
-    if (await takeSnapshot(observation, running.request.spec)) running.journal.note(STEP, "", "UpdateDatabase");
+    if (await takeSnapshot(observation, running.request.spec)) running.journal.note(STEP, "UpdateDatabase");
   },
 };
 

@@ -1,6 +1,6 @@
 import { renderBackup, renderWriteJob } from "../../../manifests";
 import { KubeError } from "../../../rollout/adapters/kubernetes/error";
-import { withMissingPods } from "../../../rollout/checks/missing-pods";
+import { explainFailure } from "../../../rollout/checks/explain";
 import { Cluster, DeadlineError } from "../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
 import { override } from "../../world/override";
@@ -141,13 +141,15 @@ test.each([
   });
   const kube = {
     workload: async () => ({ uid: "ours", replicas: 3 }),
+    ping: async () => undefined,
     pods: async () => Array(count).fill({}),
     list: async () => [event("newer", "2026-02"), event("older", "2026-01"), event("foreign", "2026-03", "theirs")],
   };
-  const failing = withMissingPods(new Cluster({ kube }, plainSpec()), () =>
-    Promise.reject(new DeadlineError("ETCD_MEMBER_NOT_READY", "waited")),
+  const failing = explainFailure(
+    new Cluster({ kube }, plainSpec()),
+    new DeadlineError("ETCD_MEMBER_NOT_READY", "waited"),
   );
-  await expect(failing.catch(({ message }) => message)).resolves.toBe(expected);
+  await expect(failing.then(({ message }) => message)).resolves.toBe(expected);
 });
 
 test("a preview names a member that is down and that the rest of a pass would wait for", async () => {

@@ -31,7 +31,7 @@ describe("a stack that knows its cluster", () => {
     const discardData = advised(await refusal(facts));
     expect(await refusal(facts, { discardData, discarded: discardData })).toContain("no host has data");
     const found = await standing(facts, { discardData });
-    expect(found).toMatchObject({ start: "found", discards: true });
+    expect(found).toMatchObject({ start: "bootstrap", discards: true });
     expect(installPlan(found).map(({ kind }) => kind === "install")).toEqual([false, true, true, true]);
   });
 

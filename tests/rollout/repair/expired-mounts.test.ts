@@ -148,7 +148,11 @@ describe("if no leaf exists that members accept, an expired placeholder gets one
     const due = ["server", "peer", "client"].map(renewals);
     expect(await steps(scenario, tlsSpec(), "after certificates")).toMatchObject({
       found: true,
-      steps: due.map((text) => ({ text })),
+      steps: ["server", "peer", "client"].map((alias) => ({
+        kind: "renew-secret",
+        secret: `db-${alias}-own-cert`,
+        from: `db-${alias}-cert`,
+      })),
     });
     expect(await renew(scenario, tlsSpec(), "after certificates")).toEqual(due);
     expect(secrets.get("db-peer-own-cert")?.certificate).toBe(secrets.get("db-peer-cert")?.certificate);

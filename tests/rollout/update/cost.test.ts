@@ -1,7 +1,7 @@
 import "../../world/quick";
 import type { EtcdSpec } from "../../../config";
-import type { Cost } from "../../../rollout";
-import { replace as replacing } from "../../../rollout/operations/replace";
+import type { Cost } from "../../../rollout/plan/cost";
+import { CHECKS_AFTER } from "../../../rollout/update/checks";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../../world";
 import { authority } from "../../world/leaves";
 import { type PreviewResult, preview } from "../../world/program";
@@ -109,8 +109,8 @@ describe.each([
 
   test("a planner's warning is printed once although there is nothing to do", async () => {
     const scenario = await Scenario.settled(specOf());
-    jest.spyOn(replacing, "remarks").mockResolvedValue({ warnings: ["not done"] });
-    const { preview, warnings } = await scenario.once(specOf());
+    CHECKS_AFTER.push(async () => ({ warnings: ["not done"] }));
+    const { preview, warnings } = await scenario.once(specOf()).finally(() => CHECKS_AFTER.pop());
     expect(preview.changed).toEqual([]);
     for (const each of [preview.warnings, warnings]) expect(each.filter((line) => line === "not done")).toHaveLength(1);
   });

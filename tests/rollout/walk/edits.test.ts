@@ -69,7 +69,7 @@ test.each([
     return previewRollout({ ...ports, kube: { ...ports.kube, apply } }, { ...request(scenario), spec }, tls);
   });
   expect(steps.filter(({ kind }) => kind === "restart").map(({ purposes }) => purposes)).toEqual(
-    Array(restarts).fill([expect.stringContaining("admission policy")]),
+    Array(restarts).fill([{ kind: "admission", workload: "StatefulSet" }]),
   );
 });
 

@@ -1,4 +1,5 @@
 import { BRIDGE, PLAIN, type Stage, TLS } from "../../../manifests";
+import { recordedText } from "../../../rollout/plan";
 import type { MemberState } from "../../../rollout/walk/member-states";
 import { type PlanInput, planRollout } from "../../../rollout/walk/plan";
 import { nextToRestart, transferee } from "../../../rollout/walk/turns";
@@ -28,7 +29,7 @@ function plan(pods: MemberState[], target: Stage, more: Partial<PlanInput> = {})
 
 /** Steps in short: `1 restart db-2`. */
 const short = (pods: MemberState[], target: Stage, more: Partial<PlanInput> = {}) =>
-  plan(pods, target, more).passes.flatMap(({ number, steps }) =>
+  plan(pods, target, more).passes.flatMap(({ rolling: { number }, steps }) =>
     steps.map(({ kind, member }) => [number, kind, member].filter(Boolean).join(" ")),
   );
 
@@ -49,7 +50,7 @@ const FIRST_TO_TLS = (pass: number, ordinal: number) => [
 
 test("clients that use TLS already are never served plaintext while peers get TLS", () => {
   const { passes } = plan(three({ peer: "plain", client: "tls" }), TLS);
-  expect(passes.map(({ to }) => to)).toEqual([{ peer: "bridge", client: "tls" }, TLS]);
+  expect(passes.map(({ rolling }) => rolling.to)).toEqual([{ peer: "bridge", client: "tls" }, TLS]);
 });
 
 test.each<[string, string[], string[]]>([
@@ -178,7 +179,7 @@ test.each<[string, string[], string[]]>([
 
 test("a learner never becomes leader, and is restarted like a follower", () => {
   const pods = three(PLAIN).map((each) => ({ ...each, voter: each.ordinal !== 1 }));
-  const steps = plan(pods, BRIDGE).steps.map(({ text }) => text);
+  const steps = plan(pods, BRIDGE).steps.map(recordedText);
   expect(steps).toContain("pass 1/1: move leadership from db-0 to db-2");
   expect(steps).toContain("pass 1/1: restart db-1");
 });
@@ -195,7 +196,7 @@ test("if the cluster did not answer, the registered URLs follow from the stages"
 });
 
 test("every pass except the last is marked as intermediate", () => {
-  expect(plan(three(PLAIN), TLS).passes.map(({ to, intermediate }) => [to.peer, intermediate])).toEqual([
+  expect(plan(three(PLAIN), TLS).passes.map(({ rolling, intermediate }) => [rolling.to.peer, intermediate])).toEqual([
     ["bridge", true],
     ["tls", false],
   ]);

@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { carryOut, type Ports, previewRollout, previewTrust, widenTrust } from "../../../rollout";
+import { recordedText } from "../../../rollout/plan";
 import type { MemberVersions } from "../../../rollout/ports";
 import {
   type LiveVersions,
@@ -7,7 +8,6 @@ import {
   silenceProblem,
   versionNotes,
   versionProblems,
-  versionStepText,
 } from "../../../rollout/walk/versions";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 
@@ -62,7 +62,7 @@ describe("a version is refused for", () => {
 describe("steps in addition to restarts:", () => {
   const steps = (spec: EtcdSpec, members: LiveVersions, restarts = true) => {
     const { before, after } = planVersions(spec, members, restarts);
-    return [...before, ...after].map(versionStepText);
+    return [...before, ...after].map(recordedText);
   };
   const CANCEL = (to: string) => `cancel the downgrade to etcd ${to}`;
   const DOWN = (to: string) => `enable the downgrade to etcd ${to}, and wait until every member has migrated its data`;

@@ -29,8 +29,7 @@ export function recordedBetween(before: Records, after: Records): Recorded {
     const part = after[type];
     return part?.steps && !isDeepStrictEqual(part.conditions, before[type]?.conditions) ? [part] : [];
   });
-  return {
-    steps: parts.flatMap((part) => part.steps),
-    restarts: parts.flatMap((part) => part.restarts),
-  };
+  // That of Rollout includes that of TrustBundle.
+  const { steps = [], restarts = [] } = parts.at(-1) ?? {};
+  return { steps, restarts };
 }

@@ -1,7 +1,8 @@
 import { Etcd3 } from "etcd3";
 import { EtcdAdapter } from "../../../../rollout/adapters";
 import type { AccountChange, EtcdUser, MemberAddress } from "../../../../rollout/ports";
-import { accountSteps, prefixRange } from "../../../../rollout/users/steps";
+import { prefixRange } from "../../../../rollout/ports/etcd";
+import { accountSteps } from "../../../../rollout/users/steps";
 import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers } from "./etcd-process";
 import { loopback } from "./plain-members";
 

@@ -51,26 +51,6 @@ describeWithEtcd("connections to a member", () => {
     expect(opened).toHaveLength(3);
   });
 
-  test("a member that is expected is dialled once, and only from a distance", async () => {
-    await etcd.expect(pod, 5000);
-    expect(opened).toHaveLength(0);
-    transport.allowanceMs = 1600;
-    transport.before = async () => {
-      throw new TransportError("nothing listens yet");
-    };
-    await etcd.expect(pod, 5000);
-    // The other port's attempt ends a moment later.
-    await sleep(200);
-    transport.before = async () => {};
-    await Promise.all([etcd.expect(pod, 5000), etcd.expect(pod, 5000)]);
-    await Promise.all([etcd.status(pod, 5000), etcd.identity(pod, 5000)]);
-    await etcd.expect(pod, 5000);
-    expect(opened).toHaveLength(2);
-    // Other credentials need another handshake, but the metrics port has none.
-    await etcd.expect({ ...pod, credentials: { caBundle: "other" } }, 5000);
-    expect(opened).toHaveLength(3);
-  });
-
   test.each([
     ["breaks", (socket) => socket.destroy()],
     ["drops all answers", (socket) => socket.unpipe().resume()],

@@ -1,9 +1,9 @@
 import {
   afterStep,
   type MaintenanceState,
-  maintenanceStepText,
   nextMaintenanceStep,
 } from "../../../../rollout/operations/defragment/next-step";
+import { recordedText } from "../../../../rollout/plan";
 import { allSteps } from "../../../../rollout/walk";
 
 const members = (count: number) =>
@@ -12,7 +12,7 @@ const members = (count: number) =>
 function planned(state: Partial<MaintenanceState>): string[] {
   const from: MaintenanceState = { members: members(3), leader: "db-1", keep: 1000, isFull: false, ...state };
   const { steps } = allSteps(from, nextMaintenanceStep, afterStep);
-  return steps.map((step) => maintenanceStepText(step).replace("maintenance: ", ""));
+  return steps.map((step) => recordedText({ during: "maintenance", ...step }).replace("maintenance: ", ""));
 }
 
 const COMPACT = "compact the history, except the last 1000 revisions";

@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../../../config";
 import { previewRollout } from "../../../../rollout";
-import { replacementSteps, replacementStepText } from "../../../../rollout/operations/replace/replacement-steps";
+import { replacementSteps } from "../../../../rollout/operations/replace/replacement-steps";
+import { recordedText } from "../../../../rollout/plan";
 import { EngineKilled, OWNER, plainSpec, Scenario } from "../../../world";
 
 const asking = (replace: string, more: Record<string, unknown> = {}, replicas = 3) =>
@@ -42,7 +43,7 @@ test.each([
   ["voter", "new", []],
 ] as const)("with the entry %s and its %s volume, these steps are left", (entry, volume, left) => {
   const state = { member: "db-1", entry, volume };
-  expect(replacementSteps(state).map(replacementStepText)).toEqual(left);
+  expect(replacementSteps(state).map((step) => recordedText({ during: "replace", ...step }))).toEqual(left);
 });
 
 test("the preview shows how the member is replaced, and each value replaces it once", async () => {

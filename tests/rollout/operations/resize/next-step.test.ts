@@ -1,11 +1,12 @@
-import { sizeStepText } from "../../../../rollout/operations/resize/next-step";
+import { sizePlanStep } from "../../../../rollout/operations/resize/next-step";
 import { planSize } from "../../../../rollout/operations/resize/plan";
+import { recordedText } from "../../../../rollout/plan";
 import { plainSpec } from "../../../world";
 
 type Size = Parameters<typeof planSize>[0]["size"];
 
 const planned = (size: Size, target: number, leader = "db-0") =>
-  planSize({ size, leader }, plainSpec(target)).steps.map(sizeStepText);
+  planSize({ size, leader }, plainSpec(target)).steps.map(sizePlanStep).map(recordedText);
 
 const grown = (name: string) => [
   `grow: add ${name} as a learner`,

@@ -1,7 +1,8 @@
 import { parseHosts } from "../../../../config";
 import { Cluster } from "../../../../rollout/cluster";
+import { recordedText } from "../../../../rollout/plan";
+import { prefixRange } from "../../../../rollout/ports/etcd";
 import { restoreAccounts } from "../../../../rollout/users";
-import { accountStepText, prefixRange } from "../../../../rollout/users/steps";
 import { plainSpec, Scenario, tlsSpec } from "../../../world";
 import { foreignContent } from "../../../world/data/content";
 import { TrialEtcd } from "../../../world/trial";
@@ -49,5 +50,5 @@ test.each([
   [{ key: "a", rangeEnd: "m" }, "keys from a to m"],
 ])("a permission on %j is shown as %s", (range, text) => {
   const step = { kind: "grant", role: "app", permission: { access: "read", ...range } };
-  expect(accountStepText(step)).toContain(text);
+  expect(recordedText({ during: "users", ...step })).toContain(text);
 });

@@ -1,16 +1,16 @@
 import { type Cluster, DeadlineError, isOnKubernetes, type KubeCluster } from "../cluster";
 import { ANY_FAILURE, tolerate } from "../ports";
+import { clockSkew } from "./clock-skew";
 
-/** If `run` has waited in vain and a member has no pod, adds the controller's reason to the error. */
-export async function withMissingPods<T>(cluster: Cluster, run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (error) {
-    if (!(error instanceof DeadlineError) || !isOnKubernetes(cluster)) throw error;
-    const reason = await failedCreate(cluster).catch(tolerate(...ANY_FAILURE));
-    if (reason) error.message += `\nKubernetes cannot create the pod: ${reason}`;
-    throw error;
-  }
+/** Adds to an error what may be its cause: a pod that Kubernetes cannot create, or a wrong clock. */
+export async function explainFailure(cluster: Cluster, error: unknown): Promise<unknown> {
+  if (!(error instanceof Error)) return error;
+  const hasWaited = error instanceof DeadlineError && isOnKubernetes(cluster);
+  const reason = hasWaited && (await failedCreate(cluster).catch(tolerate(...ANY_FAILURE)));
+  if (reason) error.message += `\nKubernetes cannot create the pod: ${reason}`;
+  const skew = await clockSkew(cluster.ports).catch(tolerate(...ANY_FAILURE));
+  if (skew) error.message += `\n${skew.text}`;
+  return error;
 }
 
 async function failedCreate(cluster: KubeCluster): Promise<string | undefined> {

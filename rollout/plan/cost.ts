@@ -1,5 +1,6 @@
-import { type Effect, needsEveryVoter, type PlanStep, volumeWords } from "../cluster";
-import type { Lockout } from "./lockout";
+import { displayText } from "./display";
+import { recordedPass, volumeWords } from "./recorded";
+import type { PlanStep, RestoreStep } from "./step";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
@@ -19,6 +20,53 @@ export interface Cost {
   cutsOff: { workloads: string[]; unseenClients: boolean };
 }
 
+/** One way in which an update takes access from clients. */
+export interface Lockout {
+  kind: string;
+  /** Those of the namespace that lose access, or may. */
+  workloads: string[];
+  /** Who is affected, in one line. */
+  summary: string;
+  /** Absent if nothing suggests that it will happen. */
+  warning?: string;
+}
+
+/**
+ * What a step does to clients and data.
+ *
+ * - `restart`: a member stops and starts again, or a new one takes its place.
+ * - `unresponsive`: a member runs, but holds its requests.
+ * - `pause`: members stop, and the cluster accepts no writes meanwhile, whatever its size.
+ * - `delete-volume`: members lose their volumes.
+ * - `replace-data`: the cluster continues with other data.
+ */
+export type Effect = "none" | "restart" | "unresponsive" | "pause" | "delete-volume" | "replace-data";
+
+const RESTORE_EFFECTS: Partial<Record<RestoreStep["kind"], Effect>> = {
+  stop: "pause",
+  start: "pause",
+  resume: "pause",
+  write: "replace-data",
+  "delete-volume": "delete-volume",
+  "delete-others": "delete-volume",
+};
+
+/** Scaling has none: a member starts before it votes, stops after it has left, and keeps its volume. */
+export function effectOf(step: PlanStep): Effect {
+  if (step.during === "restore" || step.during === "recover")
+    return step.isNewCluster ? "none" : (RESTORE_EFFECTS[step.kind] ?? "none");
+  if (step.kind === "restart") return step.pauses ? "pause" : "restart";
+  if (step.during === "replace" && step.kind === "start") return "restart";
+  if (step.during === "replace" && step.kind === "delete-volume") return "delete-volume";
+  if (step.kind === "defragment") return "unresponsive";
+  return step.kind === "discard" ? "replace-data" : "none";
+}
+
+/** Whether writes pause as soon as one of so many voters is away. */
+export function needsEveryVoter(voters: number): boolean {
+  return voters <= 2;
+}
+
 /** Effects on data count as restarts, too: a check that knows only `restarts` must stop them. */
 const CONSEQUENCES: Record<Effect, { restarts: boolean; pauses: "never" | "without a quorum" | "always" }> = {
   none: { restarts: false, pauses: "never" },
@@ -35,10 +83,10 @@ export function unforeseenCost(running: boolean): Cost {
 }
 
 export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
-  const restarting = steps.filter((step) => CONSEQUENCES[step.effect].restarts && membersOf(step).length > 0);
+  const restarting = steps.filter((step) => CONSEQUENCES[effectOf(step)].restarts && membersOf(step).length > 0);
   return {
     restarts: countMembers(restarting),
-    passes: new Set(restarting.map(({ pass }) => pass)).size,
+    passes: new Set(restarting.map(recordedPass)).size,
     pausesWrites: steps.some(pauses),
     mayBeMore: steps.some(({ mayRestart }) => mayRestart),
     deletedVolumes: countMembers(having(steps, "delete-volume")),
@@ -72,7 +120,7 @@ export function lossWarnings(steps: PlanStep[]): string[] {
   const when = isCopied ? ", after a test restore has succeeded" : "";
   return [
     ...having(steps, "replace-data").map(
-      ({ text }) => `this update replaces the data of the cluster, which loses all newer writes (${text})`,
+      (step) => `this update replaces the data of the cluster, which loses all newer writes (${displayText(step)})`,
     ),
     ...(members.length > 0 ? [`this update deletes the ${volumes} of ${members.join(", ")}${when}`] : []),
   ];
@@ -84,22 +132,25 @@ function areOnHosts(steps: PlanStep[]): boolean {
 
 function writesText(steps: PlanStep[], locksOut: boolean): string {
   if (steps.some(stopsCluster)) return "reads and writes pause until a member serves again";
-  const reasons = steps.filter(pauses).map(({ effect }) => (effect === "unresponsive" ? "holds requests" : "restarts"));
+  const reasons = steps
+    .filter(pauses)
+    .map((step) => (effectOf(step) === "unresponsive" ? "holds requests" : "restarts"));
   if (reasons.length === 0) return `reads and writes go on${locksOut ? " for clients with access" : ""}`;
   return `writes pause while a member ${[...new Set(reasons)].join(" or ")}`;
 }
 
-function pauses({ effect, voters }: PlanStep): boolean {
-  const when = CONSEQUENCES[effect].pauses;
+function pauses(step: PlanStep): boolean {
+  const { voters } = step;
+  const when = CONSEQUENCES[effectOf(step)].pauses;
   return when === "always" || (when === "without a quorum" && voters !== undefined && needsEveryVoter(voters));
 }
 
-function stopsCluster({ effect, members }: PlanStep): boolean {
-  return effect === "replace-data" || (effect === "pause" && members !== undefined);
+function stopsCluster(step: PlanStep): boolean {
+  return effectOf(step) === "replace-data" || (effectOf(step) === "pause" && step.members !== undefined);
 }
 
 function having(steps: PlanStep[], effect: Effect): PlanStep[] {
-  return steps.filter((step) => step.effect === effect);
+  return steps.filter((step) => effectOf(step) === effect);
 }
 
 /** A step that names nobody must not be free of cost. */
@@ -109,7 +160,7 @@ function membersOf({ member = "a member", members = [member] }: PlanStep): strin
 
 /** A member that is stopped, loses its volume and starts again in one pass counts once. */
 function countMembers(steps: PlanStep[]): number {
-  return new Set(steps.flatMap((step) => membersOf(step).map((member) => `${step.pass}/${member}`))).size;
+  return new Set(steps.flatMap((step) => membersOf(step).map((member) => `${recordedPass(step)}/${member}`))).size;
 }
 
 function counted(count: number, one: string, several: string): string[] {

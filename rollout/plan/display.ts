@@ -1,0 +1,122 @@
+import { isDeepStrictEqual } from "node:util";
+import { type PlaneStage, peerScheme, type Stage } from "../../manifests";
+import { labelOf, recordedWords } from "./recorded";
+import type { PlanStep, Purpose, RollingStep } from "./step";
+
+/*
+ * The steps in the words of the guides, for previews, progress and errors. These may change with any release.
+ */
+
+/** `count`: the number of its rolling restart within the update. */
+export function displayText(step: PlanStep, count?: number): string {
+  const label = displayLabel(step, count);
+  return label ? `${label}: ${displayWords(step)}` : displayWords(step);
+}
+
+function displayLabel(step: PlanStep, count: number | undefined): string | undefined {
+  if (step.during === "rolling-restart") return count ? `rolling restart ${count}` : undefined;
+  if (step.during === "scale-up") return "scale up";
+  return step.during === "scale-down" ? "scale down" : labelOf(step);
+}
+
+/** To reword a step, give it a case here. */
+function displayWords(step: PlanStep): string {
+  switch (step.kind) {
+    case "template":
+      return "prepare the members' new settings";
+    case "call-off":
+      return `cancel the request for ${step.source}, and delete its test copy`;
+    default:
+      return recordedWords(step);
+  }
+}
+
+/** A member's restart has begun. */
+export function restartingText(member: string, turn: number, of: number, count: number): string {
+  return `rolling restart ${count}: restarting ${member} (${turn} of ${of})`;
+}
+
+/** The steps of a preview. A rolling restart takes a title, and a line for the order of its members. */
+export function stepLines(steps: PlanStep[]): string[] {
+  const all = rollingRestartsIn(steps);
+  const purposesOf = (group: RollingStep[]): Purpose[] => group.find((step) => step.purposes)?.purposes ?? [];
+  return steps.flatMap((step) => {
+    const index = all.findIndex((group) => group.some((each) => each === step));
+    const group = all[index];
+    if (!group) return displayText(step);
+    if (step !== group[0]) return [];
+    const achieved = all.slice(0, index).flatMap(purposesOf);
+    const purposes = purposesOf(group).filter((purpose) => !achieved.some((each) => isDeepStrictEqual(each, purpose)));
+    const title = purposes.map(purposeText).join("; ") || "members get the remaining settings of the config";
+    return [`Rolling restart ${index + 1} of ${all.length}: ${title}`, ...orderLines(group).map((line) => `  ${line}`)];
+  });
+}
+
+/** The steps of each. If an interrupted update has left only a registration, that is no rolling restart. */
+export function rollingRestartsIn(steps: PlanStep[]): RollingStep[][] {
+  const own = steps.filter((step) => step.during === "rolling-restart");
+  const restarting = new Set(own.flatMap(({ kind, rolling }) => (kind === "restart" ? rolling : [])));
+  return [...restarting].map((rolling) => own.filter((step) => step.rolling === rolling));
+}
+
+function orderLines(group: (RollingStep & PlanStep)[]): string[] {
+  const membersOf = (kind: RollingStep["kind"]): string[] =>
+    group.flatMap((step) => (step.kind === kind ? step.member! : []));
+  const moves = group.filter((step) => step.kind === "move-leader");
+  const turns = membersOf("restart").map((member, index, all) => {
+    const heir = moves.find((step) => step.member === member)?.heir;
+    const then = index > 0 && index === all.length - 1 ? "then " : "";
+    return `${then}${member}${heir ? ` (the leader; hands over to ${heir})` : ""}`;
+  });
+  const urls = isDeepStrictEqual(membersOf("register-final"), membersOf("restart"))
+    ? [`the peer URL of each changes to ${peerScheme(group[0]!.rolling.to)}`]
+    : group.filter(({ kind }) => kind === "register-final").map((step) => displayText(step));
+  return [turns.join(", "), ...urls];
+}
+
+const ACCEPTED: Record<PlaneStage, string> = {
+  plain: "only plaintext",
+  bridge: "both plaintext and TLS",
+  tls: "only TLS",
+};
+
+function stagePurpose({ peer, client }: Stage): string {
+  return `members accept ${ACCEPTED[peer]}${peer === client ? "" : ` from peers, and ${ACCEPTED[client]} from clients`}`;
+}
+
+function purposeText(purpose: Purpose): string {
+  switch (purpose.kind) {
+    case "stage":
+      return stagePurpose(purpose.to);
+    case "trust-new-ca":
+      return "members trust both the old and the new CA";
+    case "admit-names":
+      return "members admit more client names";
+    case "prepare":
+      return "members prepare for their new certificates";
+    case "mount-new-secrets":
+      return "members mount the new Secrets";
+    case "drop-old-ca":
+      return "members stop trusting the old CA";
+    case "load-bundle":
+      return "members load the current trust bundle";
+    case "repair":
+      return "repair members that do not trust their own certificates";
+    case "version":
+      return `members run etcd ${purpose.to}`;
+    case "image":
+      return `members run the image ${purpose.to} instead of ${purpose.from}`;
+    case "keys":
+      return `apply the change of ${purpose.keys.join(", ")}`;
+    case "config":
+      return "members get the settings of the config";
+    case "admission":
+      return `members get what an admission policy now changes in the ${purpose.workload}`;
+    case "undo-edit":
+      return `undo an edit of the ${purpose.workload}`;
+    case "take-over":
+      return "members move to the units of this stack";
+    case "finish":
+      return "finish a rolling restart that an earlier update or another tool has begun";
+  }
+}

@@ -1,0 +1,150 @@
+import type { EtcdSpec, IssuerRef, Minor } from "../../config";
+import type { Stage } from "../../manifests";
+import type { AccountChange } from "../ports";
+
+/** One step of an update. It has no text: display.ts has the words for people, and recorded.ts those of outputs and Events. */
+export type PlanStep = Affects &
+  (
+    | RollingStep
+    | MembershipStep
+    | RestoreStep
+    | ({ during: "maintenance" } & MaintenanceStep)
+    | ({ during: "users" } & AccountChange)
+    | SingleStep
+  );
+
+interface Affects {
+  member?: string;
+  /** Instead of `member`, if the step concerns several. */
+  members?: string[];
+  /** Number of voters at this step, if the member is one of them while it is away. */
+  voters?: number;
+  /** Whether the result of the step may call for restarts that are not in the plan. */
+  mayRestart?: boolean;
+  /** Whether its volumes are data directories. */
+  onHosts?: boolean;
+}
+
+export type MoveLeader = { kind: "move-leader"; member: string; heir: string };
+
+/** One restart of every member, one at a time. */
+export interface RollingRestart {
+  /** Absent if it only brings the members to the config. */
+  reason?: "trust-new-ca" | "mount-new-secrets" | "drop-old-ca" | "repair" | undefined;
+  /** Adding or removing TLS takes two in a row. */
+  number: number;
+  of: number;
+  to: Stage;
+}
+
+export type RestartAction =
+  | { kind: "template" }
+  | { kind: "register-both" | "register-final" | "restart"; member: string }
+  | MoveLeader;
+
+export type RollingStep = RestartAction & {
+  during: "rolling-restart";
+  rolling: RollingRestart;
+  purposes?: Purpose[];
+  /** Whether the other members cannot serve meanwhile, as in some repairs. */
+  pauses?: boolean;
+};
+
+/** What the restart of a member achieves. */
+export type Purpose =
+  | { kind: "stage"; to: Stage }
+  | { kind: "version"; to: string }
+  | { kind: "image"; from: string; to: string }
+  | { kind: "keys"; keys: string[] }
+  | { kind: "admission" | "undo-edit"; workload: string }
+  | { kind: NonNullable<RollingRestart["reason"]> }
+  | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" };
+
+/** A new member is added as a learner, started, and promoted when it has caught up. One that leaves is removed, and then stopped. */
+export type SizeStep = { kind: "add" | "start" | "promote" | "remove" | "stop"; member: string } | MoveLeader;
+
+export type ReplacementStep =
+  | { kind: "disarm" | "remove" | "delete-volume" | "add" | "start" | "promote"; member: string }
+  | { kind: "create-volume"; member: string; storage: EtcdSpec["storage"] }
+  | MoveLeader;
+
+export type MembershipStep = { during: "scale-up" | "scale-down" | "replace" | "migrate" | "give-up-migration" } & (
+  | SizeStep
+  | ReplacementStep
+  | { kind: "prove-volume" | "drop-probe"; member: string }
+  | { kind: "resume" }
+);
+
+export interface RestoreStep {
+  during: "restore" | "recover";
+  kind:
+    | "verify"
+    | "compare"
+    | "save"
+    | "stop"
+    | "check-unused"
+    | "delete-volume"
+    | "write"
+    | "start"
+    | "delete-others"
+    | "resume"
+    | "call-off";
+  /** The snapshot or member, as the config names it. */
+  source: string;
+  members: string[];
+  /** A new cluster has no clients to keep waiting, and no data to lose. */
+  isNewCluster?: boolean;
+}
+
+export type MaintenanceStep =
+  | { kind: "compact"; keep: number }
+  | { kind: "defragment"; member: string }
+  | { kind: "disarm" }
+  | MoveLeader;
+
+/** A step that is no part of a longer sequence. */
+export type SingleStep = { during?: undefined } & (
+  | TlsStep
+  | VersionStep
+  | HostStep
+  | { kind: "take-snapshot" }
+  | { kind: "decline"; request: string }
+  | { kind: "grow-volumes"; members: string[]; size: string }
+  | { kind: "scale-back"; workload: string; from: number; to: number }
+);
+
+export type VersionStep =
+  | { kind: "version-cancel" | "version-downgrade" | "version-settle"; to: Minor }
+  | { kind: "version-snapshot" | "version-ask" };
+
+type TlsStep =
+  | { kind: "ask-issuer"; issuer: IssuerRef }
+  | { kind: "ask-chain"; issuer: IssuerRef; subject: string }
+  /** A renewed CA has the subject of the old one, so these say which certificate is meant. */
+  | { kind: "add-ca"; subject: string; isRenewed: boolean }
+  | { kind: "drop-ca"; subject: string; validUntil?: number | undefined }
+  | { kind: "reissue" | "restore-certificate"; certificate: string }
+  | { kind: "hold-server" | "release-server" | "restore-held" | "drop-held" | "issue-temporary"; secret: string }
+  | { kind: "copy-secret" | "renew-secret"; secret: string; from: string }
+  | { kind: "write-secrets"; secrets: string[] }
+  | { kind: "restore-metadata"; object: { kind: string; name: string } }
+  | { kind: "restart-application"; application: string }
+  | {
+      kind:
+        | "await-certificates"
+        | "await-serving"
+        | "renew-held"
+        | "mend-ca-files"
+        | "delete-probes"
+        | "delete-secrets";
+    };
+
+type HostStep =
+  | { kind: "adopt"; owner: string }
+  | { kind: "install"; member: string; hasData: boolean }
+  | { kind: "uninstall"; member: string; address: string }
+  /** Without a folder: those that the update creates. */
+  | { kind: "install-certificate"; folder?: string }
+  | { kind: "restore-files"; host: string; path: string }
+  | { kind: "set-timer" | "remove-timer"; hosts: string[] }
+  | { kind: "discard" | "close-bootstrap" | "further" };

@@ -1,0 +1,76 @@
+import type { EtcdSpec } from "../../config";
+import type { Check, Part, Planning } from "../action";
+import { demandAuthentication, lowerQuotaProblems } from "../checks";
+import { type KubeObservation, type Observation, refuse, wordsFor } from "../cluster";
+import { mentionFreeSpace } from "../operations/defragment";
+import { checkOldMembers, mentionOldMembers, oldMembersCause } from "../operations/migrate";
+import { mentionSpread } from "../operations/replace";
+import { lostDataCause } from "../operations/restore";
+import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
+import { refuseUnhealthy } from "../walk";
+import { mergeTrust } from "../x509";
+import { REQUEST_RULES } from "./order";
+import { checkPods } from "./pods";
+
+/** The checks of the cluster as it is, before anything is planned. */
+export const CHECKS_BEFORE: Check[] = [checkOldMembers, checkMembers];
+
+/** The checks of the whole plan, and what every preview says at its end. */
+export const CHECKS_AFTER: Check[] = [checkPods, checkHealth, mentionOldMembers, mentionSpread, mentionFreeSpace];
+
+export async function checkMembers(planning: Planning): Promise<Part> {
+  const { observation } = await planning.live();
+  await demandAuthentication(observation.cluster, observation.pods);
+  await demandQuota(observation, planning.cluster.spec, planning.previous);
+  return {};
+}
+
+/**
+ * Throws `Refusal` if the data does not fit a lowered quota. Both halves of an update restart members with the new flags, and
+ * Pulumi checks each half right before it, also without a preview.
+ */
+async function demandQuota(observation: Observation, spec: EtcdSpec, previous?: EtcdSpec): Promise<void> {
+  const problems = await lowerQuotaProblems(observation, spec, previous);
+  if (problems.length === 0) return;
+  // A restore brings other data, and its trial judges the size of that.
+  const review = await reviewRequests(REQUEST_RULES, observation, { spec, previous }, DESTRUCTIVE);
+  if (dueSource(review) === undefined && review.ledger.restoring?.phase === undefined) refuse(problems);
+}
+
+/** Throws `Refusal` if the plan needs healthy members, and neither finds nor makes them so. */
+async function checkHealth(planning: Planning): Promise<Part> {
+  const needing = planning.parts.filter(({ health }) => health);
+  if (needing.length === 0 || planning.parts.some(({ mends }) => mends)) return {};
+  const restart = needing.find(({ health }) => health?.restarts);
+  const earlier = needing.slice(0, restart && needing.indexOf(restart)).map(({ health }) => health!);
+  const { observation, bundle } = await planning.live();
+  // The update adds CAs to the trust bundle first. Members may serve certificates of these already.
+  const pem = mergeTrust(bundle, restart && (restart.before.bundle ?? bundle))?.pem;
+  const cluster = pem === undefined ? observation.cluster : observation.cluster.trusting(pem);
+  const leaving = restart ? undefined : earlier.flatMap((health) => health.leaving ?? []);
+  const tolerated = earlier.flatMap((health) => health.disarms ?? []);
+  await refuseUnhealthy(cluster, leaving, tolerated);
+  return restart ? { warnings: unreadyMemberWarnings(observation, planning.parts) } : {};
+}
+
+/** One member that is down passes the check above, because its restart may bring it back. */
+function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly Part[]): string[] {
+  const steps = parts.flatMap((part) => part.steps ?? []);
+  return pods
+    .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
+    .map(
+      ({ name, trouble }) =>
+        `${name} is down (${trouble}), and no other member restarts until it is back. See ${wordsFor(cluster.spec).recovery}`,
+    );
+}
+
+/** Tells at once, because a refusal ends the preview before its warnings are printed. */
+export async function warnWithoutQuorum(observation: KubeObservation): Promise<void> {
+  const { cluster, workload, pods, members, blamed } = observation;
+  const { spec, ports } = cluster;
+  const ready = pods.filter((pod) => pod.ready).length;
+  if (!workload?.replicas || members || blamed || 2 * ready > spec.replicas) return;
+  const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
+  const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);
+  ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || "See docs/recovery.md#etcd_no_answer"}`);
+}

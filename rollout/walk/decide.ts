@@ -1,0 +1,49 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Verdict } from "../members";
+import type { RestartAction } from "../plan";
+import type { LivePod, LiveWorkload, Member } from "../ports";
+import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
+
+/** The members at one moment. */
+export interface Snapshot {
+  workload: LiveWorkload | undefined;
+  pods: LivePod[];
+  members: Member[];
+  /** Why the member list could not be read, although some members are ready. */
+  silence?: string | undefined;
+  state: PassState;
+  /** The only member that is down, if a restart may bring it back. */
+  down: string | undefined;
+  /** The health of all others. */
+  health: Verdict;
+}
+
+export type Wait =
+  | { for: "health" | "member-list" | "member-down" | "next-observation" }
+  | { for: "registration"; step: RestartAction };
+
+export type Decision = { do: RestartAction } | { wait: Wait } | { isComplete: true };
+
+/** What a rolling restart does at this moment. `last`: the step before. */
+export function decide(seen: Snapshot, target: PassTarget, last: RestartAction | undefined): Decision {
+  const next = nextStep(seen.state, target);
+  if (!next) return seen.silence ? { wait: { for: "member-list" } } : { isComplete: true };
+  const { when, ...step } = next;
+  const wait = when === "immediately" ? undefined : waitForHealth(seen, next);
+  if (wait) return { wait };
+  // A member list that lags behind would otherwise have the registration repeated for ever.
+  const registers = step.kind === "register-both" || step.kind === "register-final";
+  return registers && isDeepStrictEqual(step, last) ? { wait: { for: "registration", step } } : { do: step };
+}
+
+function waitForHealth({ state, down, health, silence }: Snapshot, step: NextStep): Wait | undefined {
+  // While a member is down, nothing may change, unless the step may bring that member back.
+  const mayHelp = step.when === "before the template" || (step.kind !== "template" && step.member === down);
+  if (down !== undefined && !mayHelp) return { for: "member-down" };
+  if (!health.open) return { for: "health" };
+  if (silence) return { for: "member-list" };
+  // With no member ready, the step leaves out a registration, which is possible if somebody has answered.
+  return health.members.length > 0 && !state.members.some(({ ready }) => ready)
+    ? { for: "next-observation" }
+    : undefined;
+}

@@ -1,0 +1,190 @@
+import { peerUrl, type Scheme } from "../../config";
+import { type KubeObject, peerScheme } from "../../manifests";
+import { CALL_DEADLINE_MS, type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
+import { fixedByRestart } from "../data";
+import { awaitWayBack, evaluateGate, HealthCheck, moveLeader, unreadyPods } from "../members";
+import { displayText, type MoveLeader, type RestartAction } from "../plan";
+import { expected, type LiveWorkload } from "../ports";
+import { type Decision, decide, type Snapshot, type Wait } from "./decide";
+import { memberStates } from "./member-states";
+import type { PassTarget } from "./next-step";
+import type { Pass } from "./plan";
+import { rollingStep } from "./plan";
+import { templateHash } from "./render";
+import { awaitNewPod, evictMember } from "./restart";
+import { awaitTemplate } from "./template";
+import { SILENT_MS } from "./version-steps";
+import { startProblem } from "./versions";
+
+/** A step, and the observation on which it was decided. */
+interface Turn {
+  step: RestartAction;
+  seen: Snapshot;
+  health: HealthCheck;
+}
+
+/** Carries out one rolling restart: observes the members, decides, does one step, and repeats this until no step is left. */
+export class RollingRestarter {
+  private readonly target: PassTarget;
+  /** The workload with the new template; absent until that is set. */
+  private workload: LiveWorkload | undefined;
+  private last: RestartAction | undefined;
+  /** The member from which the leadership was moved last. */
+  private formerLeader: string | undefined;
+  /** The member whose new pod is ready. Its restart is complete when the whole cluster is healthy. */
+  private restarted: { member: string; startedAt: number } | undefined;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly plan: Pass,
+    private readonly manifest: KubeObject,
+    private readonly journal: Journal,
+  ) {
+    const urlOf = (ordinal: number, scheme: Scheme): string => peerUrl(cluster.spec, ordinal, scheme);
+    this.target = { to: plan.rolling.to, hash: templateHash(manifest)!, peerUrl: urlOf };
+  }
+
+  async run(): Promise<void> {
+    const { cluster, plan } = this;
+    this.journal.beginRollingRestart(
+      plan.rolling,
+      plan.steps.flatMap((step) => (step.kind === "restart" ? step.member : [])),
+    );
+    for (;;) {
+      const turn = await cluster.wait(
+        "ETCD_QUORUM_AT_RISK",
+        "the cluster to be healthy",
+        () => this.nextTurn(),
+        followingMembers(cluster),
+      );
+      if (!turn) return;
+      await this.perform(turn);
+      this.last = turn.step;
+    }
+  }
+
+  private async nextTurn(): Promise<{ done: Turn | undefined } | string> {
+    const health = new HealthCheck(this.cluster);
+    const seen = await this.observe(health);
+    if (seen.health.open) this.journal.leads(seen.health.leader);
+    if (seen.health.open && !seen.down) this.completeRestart();
+    const decision: Decision = this.restarted
+      ? { wait: { for: seen.down ? "member-down" : "health" } }
+      : decide(seen, this.target, this.last);
+    if ("wait" in decision) return this.explain(decision.wait, seen);
+    if ("isComplete" in decision) return { done: undefined };
+    const step = decision.do;
+    const connected = step.kind === "restart" && step.member !== seen.down && (await health.askWithout(step.member));
+    return typeof connected === "string" ? connected : { done: { step, seen, health } };
+  }
+
+  private async observe(check: HealthCheck): Promise<Snapshot> {
+    const { cluster } = this;
+    const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+    const listed = early(cluster.members(pods));
+    const down = await fixedByRestart(
+      cluster,
+      memberStates(cluster.spec, { pods }).filter(({ ready }) => !ready),
+    );
+    const health = await evaluateGate(cluster, down, [], [], { workload, pods });
+    check.keep(health, down);
+    const answer = await listed.catch((error) => expected(error, "no-answer"));
+    const members = answer instanceof Error ? undefined : answer;
+    const silence = answer instanceof Error && pods.some(({ ready }) => ready) ? answer.message : undefined;
+    const states = memberStates(cluster.spec, { workload, pods, members });
+    const state = { members: states, leader: health.leader, templateSet: this.workload !== undefined };
+    return { workload, pods, members: members ?? [], silence, state, down, health };
+  }
+
+  private explain(wait: Wait, { health, pods, silence }: Snapshot): string {
+    switch (wait.for) {
+      case "health":
+        return health.reasons.join("; ");
+      case "member-down":
+        return (health.isLasting ? health.reasons : unreadyPods(this.cluster, pods, [])).join("; ");
+      case "member-list":
+        return silence!;
+      case "next-observation":
+        return "the members have just become ready";
+      case "registration":
+        return `the member list does not show it yet: ${displayText(rollingStep(this.plan.rolling, wait.step))}`;
+    }
+  }
+
+  private perform({ step, seen, health }: Turn): Promise<void> {
+    if (step.kind === "template") return this.setTemplate(seen);
+    if (step.kind === "move-leader") return this.moveLeader(step, health);
+    return step.kind === "restart" ? this.restart(step.member, seen, health) : this.register(step, seen);
+  }
+
+  /** No pod restarts because of it, since the update strategy is OnDelete. */
+  private async setTemplate({ workload: before }: Snapshot): Promise<void> {
+    const { cluster, plan } = this;
+    const patientUntil = cluster.ports.clock.monotonic() + SILENT_MS;
+    await cluster.wait("ETCD_VERSION_MISMATCH", "the members to accept the new etcd version", async () => {
+      return (await startProblem(cluster, patientUntil)) ?? { done: undefined };
+    });
+    await cluster.platform.members.setTemplate(this.manifest);
+    this.workload = await awaitTemplate(cluster);
+    const { generation, updateRevision } = this.workload;
+    if (plan.steps.some(({ kind }) => kind === "template") || before?.generation !== generation)
+      this.journal.note(
+        rollingStep(plan.rolling, { kind: "template" }),
+        "UpdateEtcdPetSet",
+        `revision ${updateRevision}`,
+      );
+  }
+
+  /** Registers the member's peer URLs. The call is repeated until it succeeds, because a raft proposal can be dropped. */
+  private async register(step: RestartAction & { member: string }, seen: Snapshot): Promise<void> {
+    const { cluster, target } = this;
+    const { ordinal } = seen.state.members.find(({ name }) => name === step.member)!;
+    const member = seen.members.find(({ name }) => name === step.member)!;
+    const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(target.to)];
+    const urls = schemes.map((scheme) => target.peerUrl(ordinal, scheme));
+    await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the peer URLs of ${step.member} to be registered`, async () => ({
+      done: await cluster.askAny(await cluster.pods(), (address) =>
+        cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
+      ),
+    }));
+    this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
+  }
+
+  private async moveLeader(step: MoveLeader, health: HealthCheck): Promise<void> {
+    const { member, heir } = step;
+    await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
+      const after = (await moveLeader(health, step)) ?? (await health.ask());
+      health.forget();
+      if (typeof after === "string") return after;
+      this.journal.leads(after.leader);
+      return after.leader === member ? `${member} still leads` : { done: undefined };
+    });
+    this.formerLeader = member;
+    this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
+  }
+
+  private async restart(member: string, { pods, health: before }: Snapshot, health: HealthCheck): Promise<void> {
+    const { spec, ports } = this.cluster;
+    const workload = this.workload!;
+    if (before.leader === member && spec.replicas > 1)
+      throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} leads, and no other ready voter can take over`);
+    await awaitWayBack(this.cluster, before, member);
+    const updated = pods.filter(({ revision }) => revision === workload.updateRevision);
+    this.journal.beginRestart(member, updated.length + 1, spec.replicas);
+    const startedAt = ports.clock.monotonic();
+    const pod = pods.find(({ name }) => name === member);
+    if (pod && !pod.terminating && (await evictMember(health, pod, workload)) === "leads") return;
+    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to);
+    this.restarted = { member, startedAt };
+  }
+
+  private completeRestart(): void {
+    if (!this.restarted) return;
+    const { member, startedAt } = this.restarted;
+    const durationMs = Math.round(this.cluster.ports.clock.monotonic() - startedAt);
+    const step = rollingStep(this.plan.rolling, { kind: "restart", member });
+    const detail = `serving again after ${(durationMs / 1000).toFixed(1)} s`;
+    this.journal.note(step, "RestartEtcdPods", detail, { member, durationMs, wasLeader: this.formerLeader === member });
+    this.restarted = undefined;
+  }
+}

@@ -38,24 +38,12 @@ export {
   sharedManagers,
   shareFields,
   surroundingsOf,
-  type TrustOutputs,
   trustOutputs,
 } from "./checks";
-export type { KubeCluster, RestartRecord, Timeline } from "./cluster";
-export {
-  Cluster,
-  codeOf,
-  DeadlineError,
-  early,
-  leaseName,
-  markInstance,
-  Refusal,
-  readBundle,
-  type UpdateRecord,
-} from "./cluster";
+export type { KubeCluster, RestartRecord } from "./cluster";
+export { Cluster, codeOf, DeadlineError, early, markInstance, Refusal, readBundle, type UpdateRecord } from "./cluster";
 export {
   bootstrapDrift,
-  checkVolumes,
   claimDrift,
   closeBootstrap,
   deployedBackupSize,
@@ -89,9 +77,7 @@ export {
   type Findings,
   inspectMembership,
   joinHalves,
-  type MembershipFacts,
   type Outcome,
-  type OutlineStage,
   outlineUpdate,
   type Preview,
   previewHosts,
@@ -100,8 +86,6 @@ export {
   type RolloutRequest,
   readAhead,
   settledWorkload,
-  type TrustOutcome,
-  type TrustPreview,
   type TrustRequest,
   verifyMembership,
   widenTrust,
@@ -114,13 +98,4 @@ export {
   settleAccounts,
   stillUsedProblems,
 } from "./users";
-export {
-  deployedVersion,
-  notesWithoutLeader,
-  type Pass,
-  type Plan,
-  type PlanInput,
-  planRollout,
-  readPodDefaults,
-  reportedVersion,
-} from "./walk";
+export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./walk";

@@ -1,7 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { certificateName, certificateOf, type LeafAlias, ownCertificates } from "../../config";
+import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates, withCode } from "../../config";
+import type { KubeObject } from "../../manifests";
 import { fingerprint, renderCertificates } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
+import { runError } from "../arguments/run-error";
 import { OwnCa } from "../certificates/own-ca";
 import { declareOwnIssuer } from "../issuer/issuer";
 import {
@@ -14,8 +16,10 @@ import {
 } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
 import { Part } from "../resources/parts";
+import { issuedFor } from "../state/issued-for";
+import { same } from "../state/same";
 import { forcedIfContested } from "./forced";
-import { onlyTrusted } from "./only-trusted";
+import { onlyIf } from "./only-if";
 import { declareFormerSource, type FormerSource } from "./pause";
 
 /** The resources that must exist before Rollout, and its inputs from them. */
@@ -118,4 +122,22 @@ function secretArgs(cluster: ClusterArgs, alias: LeafAlias) {
     secretName: cluster.from((spec) => certificateOf(spec.tls, alias)!.secretName),
     certificateName: cluster.from((spec) => certificateName(spec, alias)),
   };
+}
+
+/**
+ * Fails the program if TrustBundle did not run for this spec, as with `pulumi up --target` or `--exclude`. Otherwise
+ * the issuer might sign with a CA that no member trusts.
+ */
+function onlyTrusted(certificate: KubeObject, trusted: pulumi.Output<EtcdSpec>, spec: EtcdSpec): KubeObject {
+  return onlyIf(certificate, "secretName", trusted, (found) => demandTrusted(found, spec, certificate.metadata.name));
+}
+
+export function demandTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
+  if (same(issuedFor(trusted), issuedFor(spec))) return;
+  throw runError(
+    withCode(
+      "ETCD_PARTIAL_UPDATE",
+      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude`,
+    ),
+  );
 }

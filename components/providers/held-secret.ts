@@ -1,4 +1,4 @@
-import { type CertificateSecret, claimSecret, markInstance, releaseSecret } from "../../rollout";
+import { type CertificateSecret, claimSecret, markInstance, releaseIssuedSecret, releaseSecret } from "../../rollout";
 import type { CommonInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { Session } from "./session";
@@ -36,3 +36,9 @@ export function secretMethods<I extends HeldSecret>({
     }),
   };
 }
+
+/**
+ * Stands for a Secret that cert-manager writes. The Certificate depends on this resource, so the Secret is deleted
+ * after the Certificate.
+ */
+export const certificateSecret = secretMethods({ delete: releaseIssuedSecret });

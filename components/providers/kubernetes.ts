@@ -1,7 +1,11 @@
+import { CodedError, headlessServiceName } from "../../config";
+import { renderServices } from "../../manifests";
+import { Cluster, deletedObjects, demandRightContext, early, tolerate } from "../../rollout";
 import { authentication } from "./authentication";
+import type { AwaitingInputs, Methods } from "./base";
 import { type CommonInputs, provider } from "./base";
-import { certificateSecret } from "./certificate-secret";
 import { copiedSecret } from "./copied-secret";
+import { certificateSecret } from "./held-secret";
 import { identity } from "./identity";
 import { issuerSecret } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
@@ -10,7 +14,6 @@ import { migration } from "./migration";
 import type { ProviderPorts } from "./ports";
 import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
-import { withSurroundings } from "./surroundings";
 import { trustBundle } from "./trust-bundle";
 
 /** The providers of a cluster on Kubernetes. `open`: opens the ports for a resource. */
@@ -31,4 +34,35 @@ export function kubernetesProviders(
     membership: provider(open, membership, command),
     authentication: provider(open, authentication, command),
   };
+}
+
+/** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */
+function withSurroundings<I extends AwaitingInputs>(methods: Methods<I, ProviderPorts>): Methods<I, ProviderPorts> {
+  return {
+    ...methods,
+    async check(ports, olds, news, session) {
+      const demanded = demandSurroundings(ports, olds, news);
+      const found = early(methods.check(ports, olds, news, session));
+      await demanded;
+      return found;
+    },
+  };
+}
+
+/** The cluster of the state is here, and restarted members would find each other. */
+async function demandSurroundings(
+  ports: ProviderPorts,
+  { spec }: Partial<AwaitingInputs>,
+  { dryRun }: AwaitingInputs,
+): Promise<void> {
+  if (!spec) return;
+  // A preview cannot tell whether Pulumi is about to create the Service again.
+  const needed = dryRun
+    ? []
+    : renderServices(spec).filter(({ metadata }) => metadata.name === headlessServiceName(spec));
+  const [, missing] = await Promise.all([
+    demandRightContext(new Cluster(ports, spec)),
+    deletedObjects(ports, needed).catch(tolerate("forbidden")),
+  ]);
+  if (missing?.length) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
 }

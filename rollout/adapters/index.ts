@@ -1,14 +1,12 @@
 import type * as hosts from "./hosts";
 
-export { EtcdAdapter, type EtcdAdapterOptions, EtcdError, nodeTls } from "./etcd";
-export type { ApiClientOptions } from "./kubernetes";
+export { EtcdAdapter, EtcdError, nodeTls } from "./etcd";
 export {
   activeCluster,
   type ClusterAccess,
   isAbsent,
   KubeAdapter,
   KubeError,
-  type KubeErrorReason,
   loadKubeConfig,
   PodForward,
   WorkloadEvents,

@@ -3,7 +3,7 @@ export { findRestart, isActedOn, type Restart, readStakes, type Stakes } from ".
 export { readLoaded } from "./expiry";
 export { stampOf } from "./loaded";
 export { findObstacles, type Obstacle, PAUSE_KEY } from "./problems";
-export { isFinished, type PodSpec, type References, referencesOf, workloadOf } from "./references";
+export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
 export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {
@@ -12,7 +12,6 @@ export {
   declaredWorkloads,
   needsCaFile,
   readApplications,
-  readPods,
   readsOurFiles,
   restartRights,
   whyNotRolling,

@@ -41,4 +41,4 @@ export {
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
 export { deletedWorkloadNote, demandRightContext, findTraces, isGone, wrongContextProblem } from "./traces";
-export { readTerms, type TrustOutputs, trustOutputs } from "./trust-horizon";
+export { readTerms, trustOutputs } from "./trust-horizon";

@@ -8,7 +8,7 @@ export { isBeingDeleted } from "./deletion";
 export { AUTH_PATH, MAKE_SECRET, ROOT, readUser, readVersionedUser, showsCertificates } from "./etcd-user";
 export { hasFormerPassword } from "./former-password";
 export { belongsToOtherInstance, instanceOf, markInstance } from "./instances";
-export { Journal, type RestartRecord, type Timeline, type UpdateRecord } from "./journal";
+export { Journal, type RestartRecord, type UpdateRecord } from "./journal";
 export { withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";

@@ -1,20 +1,31 @@
 import {
   CLUSTER_RESOURCE_NAMESPACE,
+  type CodedProblem,
   containsCertificate,
   type EtcdSpec,
   type IssuerRef,
   isBlank,
   type LeafAlias,
   type LeafSpec,
+  leafPath,
   orFault,
   ownCertificates,
   readCas,
 } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
+import { namesAdvice } from "../certificates";
 import { early, FatalError, type KubeCluster, refuse } from "../cluster";
 import { expected, type KubePorts, type SecretMaterial } from "../ports";
-import { type ChainTerms, certificatesOf, chainFault, chainsTo, purposesOf } from "../x509";
-import { forbiddenNames } from "./permitted-names";
+import {
+  type ChainTerms,
+  certificatesOf,
+  chainFault,
+  chainsTo,
+  inOneLine,
+  purposesOf,
+  readProfile,
+  refusedName,
+} from "../x509";
 import { proveRequests } from "./prove-requests";
 
 /**
@@ -167,4 +178,29 @@ export async function caSecretOf(
   const issuer = await ports.kube.get(CERT_MANAGER, ref.kind, clusterWide ? undefined : namespace, ref.name);
   const name = (issuer?.spec as { ca?: { secretName?: string } } | undefined)?.ca?.secretName;
   return name ? { namespace: clusterWide ? CLUSTER_RESOURCE_NAMESPACE : namespace, name } : undefined;
+}
+
+/**
+ * The first name of these certificates that the name constraints of an issuer's CAs forbid. `signed`: the issuer's own
+ * certificate, or one that it has signed.
+ */
+function forbiddenNames(spec: EtcdSpec, ref: IssuerRef, leaves: LeafSpec[], signed: SecretMaterial): CodedProblem[] {
+  const anchors = certificatesOf(signed.ca ?? "").filter((ca) => chainsTo(signed.certificate, ca.toString()));
+  const cas = [...certificatesOf(signed.certificate), ...anchors.slice(0, 1)];
+  for (const { alias, dnsNames: dns, ipAddresses: ips, uris, emailAddresses: emails } of leaves) {
+    for (const ca of cas) {
+      const why = refusedName({ dns, ips, uris, emails }, readProfile(ca));
+      if (!why) continue;
+      const rule = `cannot come from ${ref.kind} ${ref.name}, whose CA ${inOneLine(ca.subject)} has name constraints: ${why}`;
+      return [
+        {
+          code: "ETCD_CERTIFICATE_UNUSABLE",
+          path: `etcd:${leafPath(alias)}`,
+          rule,
+          fix: `To use this CA, ${namesAdvice(spec)}`,
+        },
+      ];
+    }
+  }
+  return [];
 }

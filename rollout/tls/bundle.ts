@@ -1,14 +1,20 @@
 import type { EtcdSpec } from "../../config";
+import { certificateOf } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import { type Action, hasTlsMembers, type State, type Update } from "../action";
-import { type ComingLeaves, refreshApplications } from "../certificates";
-import { FatalError, readTrustedCas, writeBundle } from "../cluster";
+import {
+  type ComingLeaves,
+  connectionProblems,
+  refreshApplications,
+  rootWarnings,
+  type TrustChange,
+} from "../certificates";
+import { FatalError, isOnKubernetes, type KubeCluster, readTrustedCas, refuse, writeBundle } from "../cluster";
 import type { PlanStep } from "../plan";
-import { issuerPath, issuersOf, learnCa, settledBundle } from "../sources";
+import { issuerPath, issuersOf, learnCa, readGiven, settledBundle } from "../sources";
 import type { Trust } from "../x509";
 import { beyond, subjectsIn } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
-import { proveTrust } from "./proof";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
 export const learnCas: Action<EtcdSpec, Trust | undefined> = {
@@ -96,4 +102,38 @@ function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust
     return { kind: "drop-ca", subject, ...(hasOther && { validUntil }) };
   });
   return [...added, ...dropped];
+}
+
+/**
+ * Throws `Refusal` if the engine could not connect to the members on the way to these CAs. Returns warnings about other
+ * clients. `probes`: what the issuers have signed on trial.
+ */
+async function proveTrust(
+  update: Update,
+  spec: EtcdSpec,
+  trust: Trust | undefined,
+  probes: ComingLeaves = {},
+): Promise<string[]> {
+  const cluster = update.cluster.withSpec(spec);
+  // The certificates of hosts are arguments, which are tried before the update begins.
+  if (!trust?.pem || !isOnKubernetes(cluster)) return [];
+  const [{ observation, bundle }, given] = await Promise.all([update.live(), givenLeaves(cluster)]);
+  const served = hasTlsMembers(observation) && certificateOf(observation.liveTls, "server");
+  const change: TrustChange = {
+    casPath: "etcd:tls.trustedCAs",
+    settled: trust.pem,
+    leaves: { ...given, ...probes },
+    live: served && bundle?.pem ? { bundle: bundle.pem, server: () => cluster.secret(served.secretName) } : undefined,
+  };
+  refuse(await connectionProblems(cluster.ports.tls, change));
+  return rootWarnings(change, trust.server);
+}
+
+async function givenLeaves(cluster: KubeCluster): Promise<ComingLeaves> {
+  const aliases = (["server", "client"] as const).filter((alias) => cluster.spec.tls?.secrets?.[alias]);
+  const read = aliases.map(async (alias) => [
+    alias,
+    { path: `etcd:tls.secrets.${alias}`, material: await readGiven(cluster, alias) },
+  ]);
+  return Object.fromEntries(await Promise.all(read));
 }

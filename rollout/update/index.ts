@@ -5,6 +5,5 @@ export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from 
 export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
-export type { OutlineStage } from "./stages";
-export { inspectMembership, type MembershipFacts, verifyMembership } from "./verification";
-export { previewTrust, type TrustOutcome, type TrustPreview, type TrustRequest, widenTrust } from "./widen";
+export { inspectMembership, verifyMembership } from "./verification";
+export { previewTrust, type TrustRequest, widenTrust } from "./widen";

@@ -1,12 +1,12 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
-import type { Action, Planned, Script, State } from "../action";
+import type { Action, ChangingObjects, Planned, Script, State } from "../action";
+import type { PlanStep } from "../plan";
 import { copyOldServerCert, heldStep } from "../tls";
 import { notesWithoutLeader } from "../walk";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
 import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
 import { Rehearsal } from "./rehearsal";
-import { type OutlineStage, Stages } from "./stages";
 
 /** The update of a cluster that nobody asks: its members run the spec `from`, and are healthy. */
 export interface OutlineRequest {
@@ -100,4 +100,45 @@ function tellOfSecrets(script: Script): void {
   if (names.length === 0) return;
   script.begin("certificates");
   script.tell({ kind: "write-secrets", secrets: names });
+}
+
+/** Objects that are applied together, and what is done before and after that. */
+export interface OutlineStage {
+  name: string;
+  before: PlanStep[];
+  objects: ChangingObjects;
+  after: PlanStep[];
+}
+
+/** Sorts objects and work for people into stages. */
+class Stages implements Script {
+  readonly all: OutlineStage[] = [];
+  /** Number of stages whose objects were applied. */
+  private applied = 0;
+
+  constructor(
+    readonly from: EtcdSpec,
+    readonly to: EtcdSpec,
+    public objects: ChangingObjects,
+  ) {}
+
+  /** The present stage is renamed if nothing was done since its objects changed. */
+  begin(name: string): void {
+    const last = this.all.at(-1);
+    if (last && last.after.length === 0) last.name = name;
+    else this.all.push({ name, before: [], objects: this.objects, after: [] });
+  }
+
+  apply(changed: Partial<ChangingObjects>): void {
+    this.objects = { ...this.objects, ...changed };
+    this.begin(this.all.at(-1)!.name);
+    this.all.at(-1)!.objects = this.objects;
+    this.applied = this.all.length;
+  }
+
+  tell(step: PlanStep): void {
+    if (this.all.length === 0) this.begin("prepare");
+    const { before, after } = this.all.at(-1)!;
+    (this.applied === this.all.length ? after : before).push(step);
+  }
 }

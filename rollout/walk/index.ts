@@ -4,7 +4,7 @@ export { detectEdits } from "./edits";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { afterWalk, planWalk, walk } from "./passes";
-export { notesWithoutLeader, type Pass, type Plan, type PlanInput, pauseNote, planRollout, rollingStep } from "./plan";
+export { notesWithoutLeader, type Pass, type Plan, pauseNote, rollingStep } from "./plan";
 export { offeredDefaults, readPodDefaults } from "./pod-defaults";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { hasImage, imageOf, runningRelease } from "./running-release";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { demandTrusted } from "../../components/cluster/only-trusted";
+import { demandTrusted } from "../../components/cluster/certificates";
 import { demandWalked } from "../../components/cluster/workload";
 import { fromWire, toWire } from "../../components/state/wire";
 import { type EtcdSpec, parseSpec } from "../../config";

@@ -1,4 +1,4 @@
-import { renewalNotice } from "../../components/certificates/renewal";
+import { renewalNotice } from "../../components/certificates/own-ca";
 
 const notice = (now: string) =>
   renewalNotice(

@@ -1,5 +1,5 @@
 export { EtcdError } from "./error";
-export { EtcdAdapter, type EtcdAdapterOptions } from "./etcd";
+export { EtcdAdapter } from "./etcd";
 export { type HttpAnswer, tryGet } from "./http";
 export { decodeAs } from "./messages";
 export { handshake } from "./tls-handshake";

@@ -5,7 +5,6 @@ import type { Memory } from "../memory";
 import { SystemClock } from "../system-clock";
 import { HostsAdapter } from "./hosts";
 
-export { HostError } from "./host-error";
 export { HostsAdapter } from "./hosts";
 
 /** The engine's ports to the hosts of a spec. `close` closes the SSH connections. With `memory` they must only read. */

@@ -10,7 +10,6 @@ import { within } from "../within";
 import { describeFailure } from "./failure";
 import { HostError } from "./host-error";
 import { expectedKey } from "./host-key";
-import { Slots } from "./slots";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
@@ -328,4 +327,24 @@ export class Ssh {
 
 function isBusy(error: Error): boolean {
   return (error as Error & { reason?: number }).reason === TOO_MANY;
+}
+
+/** Lets only so many tasks run at the same time. The others wait for their turn, in their order. */
+class Slots {
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(private free: number) {}
+
+  async run<T>(task: () => Promise<T>): Promise<T> {
+    if (this.free > 0) this.free -= 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await task();
+    } finally {
+      // The next task takes the place over.
+      const next = this.#waiting.shift();
+      if (next) next();
+      else this.free += 1;
+    }
+  }
 }

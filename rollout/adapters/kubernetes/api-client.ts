@@ -4,7 +4,6 @@ import type { ApiServer } from "./api-server";
 import type { Answer } from "./connections";
 import { KubeError, reasonOfStatus } from "./error";
 import { describeNetworkError, isTransient } from "./network-error";
-import { redact } from "./redact";
 
 export interface ApiRequest {
   method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -185,4 +184,22 @@ function serverStatus(text: string): { message: string; reason?: string | undefi
 /** 0.2 s, 0.4 s and so on up to 3 s, each randomly shortened so that clients do not retry at the same moment. */
 function backoff(attempt: number): number {
   return Math.min(3_000, 200 * 2 ** attempt) * (0.75 + Math.random() / 4);
+}
+
+/**
+ * Removes the content of a Secret from an error message about it. Some errors of the API server quote the part of the
+ * request that it could not decode.
+ */
+function redact(message: string, body: object | undefined): string {
+  const secret = body as { kind?: string; data?: unknown; stringData?: unknown } | undefined;
+  if (secret?.kind !== "Secret") return message;
+  const cut = message.replace(/,? ?(error found in|bigger context).*$/s, "");
+  // Longest first: a value may be part of another value.
+  const values = [...leaves(secret.data), ...leaves(secret.stringData)].sort((a, b) => b.length - a.length);
+  return values.reduce((text, value) => text.replaceAll(value, "[secret]"), cut);
+}
+
+function leaves(value: unknown): string[] {
+  if (value === null || value === undefined || value === "") return [];
+  return typeof value === "object" ? Object.values(value).flatMap(leaves) : [String(value)];
 }

@@ -1,12 +1,21 @@
-import type { KubeAction } from "../../action";
-import { writeBundle } from "../../cluster";
-import { beginBootstrap } from "../../data";
-import { EVERY_REQUEST } from "../../requests";
+import { memberName } from "../../../config";
+import type { KubeAction, Part, Planning } from "../../action";
+import {
+  checkRestoreSource,
+  deletedWorkloadNote,
+  demandAuthentication,
+  findTraces,
+  wrongContextProblem,
+} from "../../checks";
+import { type KubeObservation, refuse, writeBundle } from "../../cluster";
+import { beginBootstrap, checkVolumes, lostClusterProblems } from "../../data";
+import type { PlanStep } from "../../plan";
+import type { KubePorts } from "../../ports";
+import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
 import type { Trust } from "../../x509";
-import { createStopped } from "../migrate";
-import { recordFirstRestore } from "../restore";
-
-export { planFirst } from "./first";
+import { createStopped, oldSetRemarks, planMigration } from "../migrate";
+import { planSize, sizePlanStep } from "../resize";
+import { callOffStep, firstRestore, planRestore, recordFirstRestore } from "../restore";
 
 /**
  * Makes what the first members need before there is a workload. A cluster whose data comes from elsewhere gets its
@@ -25,3 +34,44 @@ export const prepareFirst: KubeAction<Trust | undefined> = {
     if ((await recordFirstRestore(cluster, ledger, journal)) || cluster.spec.migrate) await createStopped(running);
   },
 };
+
+/**
+ * The preview of a cluster without a workload: it is new, or somebody deleted that. There are no steps before Pulumi creates
+ * it, unless the cluster gets its data from elsewhere.
+ */
+export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
+  const { previous } = planning;
+  const { observation } = await planning.live();
+  const { cluster } = observation;
+  const { spec } = cluster;
+  const traces = previous ? await findTraces(cluster) : undefined;
+  refuse(traces ? wrongContextProblem(spec, traces) : []);
+  const review = await planning.reviewRequests(EVERY_REQUEST);
+  const restoring = await firstRestore(cluster, review.ledger);
+  if (!restoring) refuse(await checkVolumes(cluster));
+  if (!restoring && previous && !spec.migrate) refuse(await lostClusterProblems(cluster));
+  await demandAuthentication(cluster, []);
+  const asked = restoring?.phase === undefined ? restoring?.token : dueSource(review);
+  const plan = spec.migrate
+    ? await planMigration(cluster)
+    : await planData(observation, { ...review.ledger, restoring }, asked);
+  const notes = [...(traces ? deletedWorkloadNote(spec, traces) : []), ...plan.notes];
+  const old = await oldSetRemarks(cluster);
+  const ended = restoring ? undefined : review.ledger.restoring;
+  const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
+  return { steps, notes: [...notes, ...old.notes], warnings: old.warnings };
+}
+
+async function planData(
+  observation: KubeObservation,
+  ledger: Ledger,
+  asked: string | undefined,
+): Promise<{ steps: PlanStep[]; notes: string[] }> {
+  const { cluster } = observation;
+  const plan = await planRestore(observation, cluster.spec, ledger, asked);
+  if (!plan) return { steps: [], notes: [] };
+  refuse(await checkRestoreSource(cluster));
+  const { steps, notes, members } = plan;
+  const restored = { size: { members, pods: members }, leader: memberName(cluster.spec, 0) };
+  return { steps: [...steps, ...planSize(restored, cluster.spec).steps.map(sizePlanStep)], notes };
+}

@@ -2,10 +2,8 @@ import { type Operation, type Part, type Planning, wantedCluster } from "../../a
 import { NO_SPACE } from "../../members";
 import type { RequestRule } from "../../requests";
 import { Defragmentation } from "./defragmentation";
-import { type MaintenancePlan, planMaintenance } from "./plan";
-import { probeWarnings } from "./probe";
-import { readStorage, storageNotes } from "./storage";
-import { planAbove } from "./threshold";
+import { type MaintenancePlan, planAbove, planMaintenance } from "./plan";
+import { probeWarnings, readStorage, storageNotes } from "./storage";
 
 export { readStorage, storageNotes } from "./storage";
 

@@ -1,5 +1,5 @@
 import { isMigrated, type KubeCluster, type KubeObservation, oldWorkload } from "../../cluster";
-import { chartWarnings } from "./chart";
+import type { LiveWorkload } from "../../ports";
 import { oldSettings } from "./old-settings";
 
 /** What a preview says of the other StatefulSet as long as its members are in the cluster. */
@@ -17,4 +17,35 @@ export async function oldMembersCause({ cluster, workload }: KubeObservation): P
   const old = await oldWorkload(ports.kube, spec);
   if (old?.replicas && (await cluster.oldPods()).length >= old.replicas) return undefined;
   return `The members of StatefulSet ${spec.migrate!.statefulSet} still vote, but ${old ? "pods of it are missing" : "it is deleted"}: bring them back on their volumes (helm rollback, or kubectl scale)`;
+}
+
+const KEEP = "helm.sh/resource-policy";
+
+/** The labels by which charts tell their objects from those of other charts in the same release. */
+const SELECTING = [
+  "app.kubernetes.io/managed-by",
+  "app.kubernetes.io/instance",
+  "app.kubernetes.io/name",
+  "heritage",
+  "release",
+  "app",
+];
+
+const KINDS = "statefulset,service,secret,configmap,serviceaccount,poddisruptionbudget";
+
+/** From this version on, Bitnami's chart has a Job that runs before each upgrade. */
+const FIRST_WITH_HOOK = 11;
+
+/** What a `helm upgrade` would do to a cluster in which old and new members vote. */
+export function chartWarnings({ annotations, object }: LiveWorkload): string[] {
+  const { name, namespace, labels = {} } = object.metadata;
+  const isHelm = [labels["app.kubernetes.io/managed-by"], labels.heritage].includes("Helm");
+  if (!isHelm && annotations["meta.helm.sh/release-name"] === undefined) return [];
+  const selector = SELECTING.flatMap((label) => (labels[label] ? [`${label}=${labels[label]}`] : []));
+  // Helm sets the first label itself, on every object of every release.
+  const objects = selector.length > 1 ? `${KINDS} -l ${selector.join(",")}` : `statefulset ${name}`;
+  const keep = `StatefulSet ${name} belongs to a Helm release. An upgrade that turns its chart off deletes it, and the cluster can lose its quorum. Before you move clients: kubectl -n ${namespace} annotate --overwrite ${objects} ${KEEP}=keep`;
+  const [, major = 0] = /^etcd-(\d+)\./.exec(labels["helm.sh/chart"] ?? "") ?? [];
+  const hook = `if StatefulSet ${name} is of Bitnami's chart, every helm upgrade removes the new members from the cluster. Until the old ones have left, give each upgrade --set preUpgradeJob.enabled=false (of a subchart: etcd.preUpgradeJob.enabled), and suspend GitOps for that release`;
+  return [...(annotations[KEEP] === "keep" ? [] : [keep]), ...(Number(major) >= FIRST_WITH_HOOK ? [hook] : [])];
 }

@@ -12,9 +12,9 @@ import {
 import { markLeft } from "../../data";
 import { HealthCheck, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
 import type { PlanStep } from "../../plan";
+import type { Member, MemberStatus } from "../../ports";
 import { type ConditionType, type LivePod, tolerate } from "../../ports";
 import { hasVoted } from "./resumption";
-import { leaderOf, nextWithdrawalStep, oldVoters, type Participant, type WithdrawalStep } from "./withdrawal-steps";
 
 /** Longer than an election, or the restart of a member. */
 const PATIENCE_MS = 30_000;
@@ -166,4 +166,33 @@ function cannotLeave({ migrate, namespace, name, workload }: EtcdSpec, reason: s
     "ETCD_MIGRATION_BLOCKED",
     describeProblem(problem("migrate.statefulSet", migrate!.statefulSet, rule, `${fix}. ${force}`)),
   );
+}
+
+/** A member while a migration is given up. */
+interface Participant extends Member {
+  /** Absent: it is an old member. */
+  ordinal: number | undefined;
+  /** Absent: it does not answer, or is about to stop. */
+  status: MemberStatus | undefined;
+}
+
+type WithdrawalStep =
+  | { kind: "move-leader"; member: Participant; heir: Participant }
+  | { kind: "remove"; member: Participant };
+
+function oldVoters(members: Participant[]): Participant[] {
+  return members.filter(({ ordinal, isLearner }) => ordinal === undefined && !isLearner);
+}
+
+export function leaderOf(members: Participant[]): Participant | undefined {
+  return members.find(({ id, status }) => status?.leader === id);
+}
+
+/** Members that add nothing to the quorum leave first, and then the others from the last one down. */
+function nextWithdrawalStep(members: Participant[]): WithdrawalStep | undefined {
+  const own = members.filter(({ ordinal }) => ordinal !== undefined).sort((a, b) => b.ordinal! - a.ordinal!);
+  const [leader, heir] = [leaderOf(own), oldVoters(members)[0]];
+  if (leader && heir) return { kind: "move-leader", member: leader, heir };
+  const member = own.find(({ isLearner }) => isLearner) ?? own.find(({ status }) => !status) ?? own[0];
+  return member && { kind: "remove", member };
 }

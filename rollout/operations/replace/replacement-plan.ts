@@ -18,11 +18,10 @@ import { memberAt } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
-import { readState, withReplaced } from "./replacement";
+import { readState, seatOf, withReplaced } from "./replacement";
 import { membershipProblem, silentProblem, unhealthyProblem, volumeProblem } from "./replacement-problems";
 import { probeFor } from "./replacement-proof";
 import { proofStep, replacementPlanStep, replacementSteps } from "./replacement-steps";
-import { seatOf } from "./seat-of";
 
 /**
  * The replacements that are due: an interrupted one, and the one that the config asks for. `asked`: the value of

@@ -20,8 +20,7 @@ import {
 } from "../../cluster";
 import { may, roomProblem } from "../../data";
 import { learnerProblem } from "../resize";
-import { healthWithout } from "./health";
-import { isBlamed, withReplaced } from "./replacement";
+import { healthWithout, isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
 
 /** A problem of the key that asks for the replacement. */

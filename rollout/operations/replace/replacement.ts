@@ -1,10 +1,12 @@
-import { withoutToken } from "../../../config";
+import { memberName, withoutToken } from "../../../config";
 import {
   CALL_DEADLINE_MS,
   type Cluster,
   CORRUPT,
   carryOutSteps,
+  isOnHosts,
   type Journal,
+  type KubeCluster,
   namedOrdinal,
   type Observation,
   type Replacement,
@@ -13,7 +15,8 @@ import {
 } from "../../cluster";
 import {
   addLearner,
-  type HealthCheck,
+  evaluateGate,
+  HealthCheck,
   type Members,
   memberAt,
   moveLeader,
@@ -22,13 +25,13 @@ import {
   removeMember,
 } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
-import type { ConditionType } from "../../ports";
+import type { ConditionType, Member } from "../../ports";
 import { changeLedger, withEarlier } from "../../requests";
-import { healthWithout } from "./health";
+import { HostSeat } from "./host-seat";
+import { PodSeat } from "./pod-seat";
 import { recordReplacement } from "./replacement-proof";
 import { nextReplacementStep, proofStep, type ReplacementState, replacementPlanStep } from "./replacement-steps";
 import type { Seat } from "./seat";
-import { seatOf } from "./seat-of";
 
 /** Whether the alarm CORRUPT names the former member, and no other. */
 export function isBlamed({ formerId }: Replacement, { blamed }: Pick<Observation, "blamed">): boolean {
@@ -217,4 +220,15 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
   private health({ members }: Look): HealthCheck {
     return healthWithout(this.cluster, this.name, members);
   }
+}
+
+/** The health of all but the replaced member. Pods of members that were removed wait for their own replacement. */
+export function healthWithout(cluster: Cluster, replaced: string, members: Member[]): HealthCheck {
+  const removed = [...Array(cluster.spec.replicas).keys()].filter((ordinal) => !memberAt(cluster, ordinal, members));
+  const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
+  return new HealthCheck(cluster, () => evaluateGate(cluster, replaced, [], names));
+}
+
+export function seatOf(cluster: Cluster, replacement: Replacement): Seat {
+  return isOnHosts(cluster) ? new HostSeat(cluster, replacement) : new PodSeat(cluster as KubeCluster, replacement);
 }

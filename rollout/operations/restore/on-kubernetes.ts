@@ -1,12 +1,14 @@
-import { restoreJobName } from "../../../config";
+import { randomUUID } from "node:crypto";
+import { mostData, restoreJobName } from "../../../config";
+import { PLAIN, peerScheme, renderTrialJob, renderWriteJob, SNAPSHOT_FOR, stageOf } from "../../../manifests";
 import { checkRestoreSource } from "../../checks";
-import { classProblems } from "../../data";
+import { claimFromTemplate, FatalError, type KubeCluster, templateStorage } from "../../cluster";
+import { claimName, classProblems, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
-import { removeJob } from "../snapshot";
-import { createClaim, deleteClaims, writeFirstVolume } from "./restore-volumes";
-import { deleteWorkload, scale, startFirst, stopMembers } from "./restore-workload";
-import type { Site } from "./site";
-import { startTrialJob } from "./trial-job";
+import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
+import { deleteWorkload, demandWorkload, scale, startFirst, stopMembers } from "./restore-workload";
+import type { Site, Trial, TrialTask } from "./site";
+import { errorOf, meetTrial, NOT_STARTED, trialClient } from "./trial";
 
 const CLAIM = "PersistentVolumeClaim";
 
@@ -51,3 +53,60 @@ export const ON_KUBERNETES: Site<KubePorts> = {
   run: (cluster, members) => scale(cluster, members),
   callOff: (cluster, { members }) => (members === 0 ? deleteWorkload(cluster) : scale(cluster)),
 };
+
+async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Trial> {
+  const { ports, spec } = cluster;
+  const [name, id] = [restoreJobName(spec), randomUUID()];
+  const client = await trialClient(cluster);
+  const look = async (): Promise<{ done: Trial } | string> => {
+    const job = await readJob(cluster, name);
+    if (!job) await ports.kube.apply(renderTrialJob(spec, { ...task, id, clientCa: client.ca }));
+    const pods = job?.metadata.annotations?.[SNAPSHOT_FOR] === id ? await ownPods(cluster, job) : [];
+    const exit = lastExit(pods);
+    if (exit) throw errorOf(exit, spec);
+    const failure = job && failureOf(job);
+    if (failure !== undefined) throw new FatalError("ETCD_RESTORE_FAILED", `the test restore has failed: ${failure}`);
+    const running = pods.find(isRunning);
+    return running ? { done: await meetTrial(cluster, running.metadata.name, client) } : NOT_STARTED;
+  };
+  return awaitJob(cluster, name, "the test restore", look, mostData(spec));
+}
+
+/** Deletes claims, and waits until they are gone. The pod of a Job keeps its claims, also after its end. */
+export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
+  const { ports, spec } = cluster;
+  await removeJob(cluster, restoreJobName(spec));
+  for (const name of names) {
+    await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
+      const claim = await cluster.get("v1", CLAIM, name);
+      if (!claim) return { done: undefined };
+      await releaseClaim(cluster, claim);
+      if (claim.metadata.deletionTimestamp === undefined) await ports.kube.delete("v1", CLAIM, spec.namespace, name);
+      return "a pod still uses it";
+    });
+  }
+}
+
+/** Makes a claim as the spec wants it: the workload's template has the size of the first day. Returns its uid. */
+export function createClaim(cluster: KubeCluster, name: string): Promise<string> {
+  return cluster.retry(`${CLAIM} ${name} to be created`, async () => {
+    const workload = await demandWorkload(cluster);
+    const { size, className = templateStorage(workload)?.className } = cluster.spec.storage;
+    const made = await cluster.get("v1", CLAIM, name);
+    const claim = made ?? (await cluster.ports.kube.create(claimFromTemplate(workload, name, { size, className })));
+    return claim.metadata.uid!;
+  });
+}
+
+/** Writes the data on the claim `from` to a new volume of the first member, with a revision that is higher by `bump`. */
+async function writeFirstVolume(cluster: KubeCluster, from: string, bump: bigint): Promise<void> {
+  const { ports, spec } = cluster;
+  const [name, into] = [restoreJobName(spec), claimName(spec, 0)];
+  const id = await createClaim(cluster, into);
+  const start = async () => {
+    const scheme = peerScheme(stageOf((await demandWorkload(cluster)).templateAnnotations) ?? PLAIN);
+    await ports.kube.apply(renderWriteJob(spec, { id, from, into, scheme, bump: String(bump) }));
+  };
+  const texts = { what: "writing the data", consequence: "the members stay stopped" };
+  await runJob(cluster, { name, id, start, ...texts, advice: "Fix it and run the update again" });
+}

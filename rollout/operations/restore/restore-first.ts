@@ -10,9 +10,9 @@ import {
   requestOf,
   withCalledOff,
 } from "../../requests";
+import { deleteClaims } from "./on-kubernetes";
 import { memberClaims, membersWithVolumes } from "./restore-state";
 import { callOffStep } from "./restore-steps";
-import { deleteClaims } from "./restore-volumes";
 
 /**
  * The restore with which a cluster without a workload begins: one that was interrupted, or that of the config if there is no

@@ -1,17 +1,19 @@
 import { createHash } from "node:crypto";
 import { backupJobName, clientUrl, type EtcdSpec } from "../../../config";
-import { renderBackupJob, stageOf } from "../../../manifests";
+import { renderBackupJob, snapshotScript, stageOf } from "../../../manifests";
 import {
   type Cluster,
+  FatalError,
+  type HostsCluster,
   hasFormerPassword,
   hasKubernetes,
   isOnKubernetes,
   type KubeObservation,
   type Observation,
+  untilAnswered,
 } from "../../cluster";
-import { Failure } from "../../ports";
+import { expected, Failure } from "../../ports";
 import { isDone, runJob, type SnapshotJob } from "./job";
-import { saveOnHost } from "./on-host";
 
 /** Clients write on while an update is interrupted: its next attempt needs those writes as well. */
 const FRESH_MS = 3_600_000;
@@ -77,4 +79,22 @@ async function startJob({ cluster }: KubeObservation, wanted: EtcdSpec, id: stri
 /** Both halves of an update, and its next attempt, have the same spec. */
 function updateOf(wanted: EtcdSpec): string {
   return createHash("sha256").update(JSON.stringify(wanted)).digest("hex").slice(0, 16);
+}
+
+/** Runs the script of the timer on the leader's host, which has the newest data. */
+async function saveOnHost(
+  { cluster, pods, leader }: Observation,
+  wanted: EtcdSpec,
+  { what, consequence, advice }: Pick<SnapshotJob, "what" | "consequence" | "advice">,
+  keptAs?: string,
+): Promise<void> {
+  const { snapshots } = (cluster as HostsCluster).ports;
+  const pod = pods.find(({ name }) => name === leader) ?? pods.find(({ ready }) => ready);
+  const failure = (why: string): FatalError =>
+    new FatalError("ETCD_SNAPSHOT_FAILED", `${what} has failed, so ${consequence}: ${why}. ${advice}`);
+  if (!pod) throw failure("no member is ready");
+  const script = snapshotScript(wanted, wanted.backup!, pod.ordinal, keptAs);
+  await untilAnswered(cluster, snapshots.take(pod.name, script), what).catch((error) => {
+    throw failure(expected(error, "no-answer", "other").message);
+  });
 }

@@ -1,4 +1,3 @@
 export { ForeignMember } from "./foreign-member";
 export { readRunning, runningScript } from "./running";
 export { takeoverOf } from "./takeover";
-export { tlsOfRunning } from "./tls";

@@ -117,6 +117,7 @@ const DOORS = [
   ...engine(
     "applications",
     "members",
+    "plan",
     "update",
     "users",
     "walk",

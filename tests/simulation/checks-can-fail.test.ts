@@ -118,8 +118,8 @@ describe("a planner without the bridge", () => {
         hashOf: String,
         peerUrl: () => "",
       });
-    expect(plan(1).passes.map(({ to }) => to.peer)).toEqual(["tls"]);
-    expect(plan(3).passes.map(({ to }) => to.peer)).toEqual(["bridge", "tls"]);
+    expect(plan(1).passes.map(({ rolling }) => rolling.to.peer)).toEqual(["tls"]);
+    expect(plan(3).passes.map(({ rolling }) => rolling.to.peer)).toEqual(["bridge", "tls"]);
   });
 });
 

@@ -121,7 +121,7 @@ export const BY_PEOPLE: Record<string, Kept> = {
     faults: [
       { kind: "ca-renewed", after: "update 1" },
       { kind: "pod-deleted", after: "pass 1/2: register the peer URL of db-1: http", choice: 46 },
-      { kind: "template-rolled", after: Array(9).fill("evict db-0") },
+      { kind: "template-rolled", after: "evict db-0" },
       { kind: "object-deleted" },
     ],
   },

@@ -4,6 +4,7 @@ import { endedWithoutData, loseVolume } from "./harness/faults/replace-member";
 import { etcdctl, leaderOf } from "./harness/load/etcdctl";
 import { FaultRun } from "./harness/operations/fault";
 import { underLoad } from "./harness/operations/under-load";
+import { atStep } from "./harness/program/moments";
 
 const OVER_TLS = { from: "https", to: "https" } as const;
 const LIMIT_MS = 15 * 60_000;
@@ -26,10 +27,10 @@ describeOnCluster("a member is replaced by config while clients write over TLS",
         const run = new FaultRun(scenario, folder);
         try {
           const first = run.start();
-          await first.said(/^replace: remove \S+ from the cluster/);
+          await first.said(atStep({ during: "replace", kind: "remove" }));
           await run.killCli(first);
           const second = run.start();
-          await second.said(/^replace: start \S+ on a new volume/);
+          await second.said(atStep({ during: "replace", kind: "start" }));
           await run.killProvider(second);
           await run.finish();
         } finally {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
 import { pauseProcess, withoutControlPlane } from "../harness/cluster/control-plane";
 import { restarting } from "../harness/faults/restarting";
+import { whileRestarting } from "../harness/program/moments";
 
 describeOnCluster("faults: the API server stops responding", describeApiServer, withoutControlPlane);
 
@@ -18,7 +19,7 @@ function describeApiServer(): void {
     edit: (each) => each.addTls(),
     happens: async (run) => {
       const update = run.start();
-      await run.scenario.memberDown(restarting(await update.said(/^rolling restart 2: restarting/)));
+      await run.scenario.memberDown(restarting(await update.said(whileRestarting(2))));
       const resume = pauseProcess(run.scenario.environment, "kube-apiserver");
       try {
         await sleep(60_000);

@@ -4,6 +4,7 @@ import { putUserSecret } from "../harness/cluster/user-secret";
 import { snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { makeStorageClass } from "../harness/operations/storage-class";
 import { toVersion, V3_6, V3_7, withoutImages } from "../harness/operations/versions";
+import { atStep, inRollingRestart, withResult } from "../harness/program/moments";
 
 const GROUP = "Other operations than TLS";
 const SECRET = "database-root";
@@ -21,7 +22,7 @@ describeOnCluster("faults: other operations than TLS", () => {
     fault: "the provider is killed while the first new member joins",
     edit: ({ stack }) => stack.set({ "etcd:replicas": "5" }),
     happens: async (run) => {
-      await killed("provider", /^scale up: promote etcd-3/)(run);
+      await killed("provider", atStep({ during: "scale-up", kind: "promote", member: "etcd-3" }))(run);
       run.scenario.resize(5);
     },
     restarts: 0,
@@ -36,7 +37,13 @@ describeOnCluster("faults: other operations than TLS", () => {
       scenario.resize(3);
       await scenario.stack.set({ "etcd:replicas": "3" });
     },
-    happens: killed("CLI", /^scale down: (remove|move leadership from) etcd-3/),
+    happens: killed(
+      "CLI",
+      atStep(
+        { during: "scale-down", kind: "remove", member: "etcd-3" },
+        { during: "scale-down", kind: "move-leader", member: "etcd-3" },
+      ),
+    ),
     restarts: 0,
   });
 
@@ -45,7 +52,7 @@ describeOnCluster("faults: other operations than TLS", () => {
     during: "a defragmentation",
     fault: "the provider is killed after the first member",
     edit: ({ stack }) => stack.set({ "etcd:maintenance.defragment": "first" }),
-    happens: killed("provider", /^maintenance: defragment \S+: /),
+    happens: killed("provider", withResult({ during: "maintenance", kind: "defragment" })),
     restarts: 0,
   });
 
@@ -54,7 +61,7 @@ describeOnCluster("faults: other operations than TLS", () => {
     during: "the replacement of a member",
     fault: "the CLI is killed after the member was removed",
     edit: ({ stack }) => stack.set({ "etcd:rollout.replace": "etcd-1" }),
-    happens: killed("CLI", /^replace: delete the volume of etcd-1/),
+    happens: killed("CLI", atStep({ during: "replace", kind: "delete-volume", member: "etcd-1" })),
     restarts: [1, 2],
     failedStarts: [0, 1],
   });
@@ -67,7 +74,7 @@ describeOnCluster("faults: other operations than TLS", () => {
       await makeStorageClass(kube, "other");
       await stack.set({ "etcd:storage.class": "other" });
     },
-    happens: killed("provider", /^replace: delete the volume of /),
+    happens: killed("provider", atStep({ during: "replace", kind: "delete-volume" })),
     // If the controller makes a volume first, its pod ends, and another one follows.
     restarts: [3, 6],
     failedStarts: [0, 3],
@@ -82,7 +89,7 @@ describeOnCluster("faults: other operations than TLS", () => {
       await putUserSecret(kube, namespace, SECRET, { name: "root", password: "correct-horse-battery" });
       await stack.set({ "etcd:auth.secretName": SECRET, "etcd:auth.enabled": "true" });
     },
-    happens: killed("provider", /^users: /),
+    happens: killed("provider", atStep({ during: "users", kind: "add-role" }, { during: "users", kind: "add-user" })),
     restarts: 0,
   });
 });
@@ -114,7 +121,7 @@ function describeRestore() {
       const [snapshot] = await snapshotsOf(scenario);
       await scenario.stack.set({ "etcd:backup.restore.snapshot": snapshot! });
     },
-    happens: killed("provider", /^restore: write /),
+    happens: killed("provider", atStep({ during: "restore", kind: "write" })),
     restarts: 3,
     stopsWrites: "all members are stopped",
     takesTwoDown: "all members are stopped",
@@ -140,7 +147,7 @@ function describeVersions() {
     during: "an upgrade from etcd 3.6 to 3.7",
     fault: "the CLI is killed after the first member runs the new release",
     edit: (scenario) => toVersion(scenario, V3_7),
-    happens: killed("CLI", /^rolling restart 1: restart \S+: serving again/),
+    happens: killed("CLI", inRollingRestart(1, "restart")),
     restarts: 3,
   });
 
@@ -149,7 +156,7 @@ function describeVersions() {
     during: "a downgrade from etcd 3.7 to 3.6",
     fault: "the provider is killed after the first member runs the old release",
     edit: (scenario) => toVersion(scenario, V3_6),
-    happens: killed("provider", /^rolling restart 1: restart \S+: serving again/),
+    happens: killed("provider", inRollingRestart(1, "restart")),
     restarts: 3,
   });
 }

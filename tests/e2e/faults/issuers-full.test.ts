@@ -1,6 +1,7 @@
 import { describeCreation, describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { pauseProcess, withoutControlPlane } from "../harness/cluster/control-plane";
+import { inRollingRestart } from "../harness/program/moments";
 
 const GROUP = "cert-manager or the issuer fails";
 const API = "cert-manager.io/v1";
@@ -41,7 +42,7 @@ function describeIssuers(): void {
     happens: async (run) => {
       const { kube, namespace, stack } = run.scenario;
       const update = run.start();
-      await update.said(/^rolling restart 1: restart /);
+      await update.said(inRollingRestart(1, "restart"));
       await kube.delete(API, "Issuer", "etcd-ca", namespace);
       const printed = await update.fail();
       expect(printed).toMatch(/"?etcd-ca"?.*not found|etcd-ca does not exist/);

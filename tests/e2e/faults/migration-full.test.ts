@@ -1,5 +1,6 @@
 import { describeFault, describeOnCluster, killed, onScenario } from "../harness";
 import { OLD, oldMembers, startOld, useMembers } from "../harness/operations/old-etcd";
+import { atStep } from "../harness/program/moments";
 
 const GROUP = "Taking over another StatefulSet";
 
@@ -24,7 +25,7 @@ describeOnCluster("faults: a migration", () => {
       useMembers(scenario, oldMembers(scenario));
     },
     happens: async (run) => {
-      await killed("provider", /^scale up: promote etcd-0/)(run);
+      await killed("provider", atStep({ during: "scale-up", kind: "promote", member: "etcd-0" }))(run);
       useMembers(run.scenario, [...own, ...oldMembers(run.scenario)]);
     },
     restarts: 0,

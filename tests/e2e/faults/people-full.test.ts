@@ -10,6 +10,7 @@ import {
 import { addLearner } from "../harness/faults/learner";
 import { editMemberArgs } from "../harness/faults/member-args";
 import { leaderOf, moveLeader } from "../harness/load/etcdctl";
+import { inRollingRestart, whileRestarting } from "../harness/program/moments";
 import { predictedLeader } from "../harness/program/plan-lines";
 
 const GROUP = "Other people change the cluster";
@@ -49,7 +50,7 @@ describeOnCluster("faults: other people change the cluster", () => {
       const others = run.scenario.members.map(({ name }) => name).filter((name) => name !== predicted);
       await moveLeader(run.scenario, "http", others[0] ?? "");
       const update = run.start();
-      await update.said(/^rolling restart 2: prepare the members' new settings/);
+      await update.said(inRollingRestart(2, "template"));
       // The bridge still serves plaintext.
       await eventually("leadership to be moved", 30_000, async () => {
         const leader = await leaderOf(run.scenario, "http");
@@ -71,7 +72,7 @@ describeOnCluster("faults: other people change the cluster", () => {
     edit: restart("edited"),
     happens: async (run) => {
       const update = run.start();
-      await update.said(/^rolling restart 1: restarting \S+ \(2 of 3\)/);
+      await update.said(whileRestarting(1, 2));
       await editMemberArgs(run.scenario, (args) =>
         args.filter((arg) => !/^--(trusted-ca-file|client-cert-auth)=/.test(arg)),
       );

@@ -8,6 +8,7 @@ import {
   onScenario,
   type Scenario,
 } from "../harness";
+import { inRollingRestart, whileRestarting } from "../harness/program/moments";
 import { secondMachine } from "../harness/program/second-machine";
 
 const GROUP = "Other people change the cluster";
@@ -28,7 +29,7 @@ describeOnCluster("faults: other people restart the members", () => {
     edit: restart("kubectl"),
     happens: async (run) => {
       const update = run.start();
-      await update.said(/^rolling restart 1: restarting/);
+      await update.said(whileRestarting(1));
       const restartedAt = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
       const patch = { spec: { template: { metadata: { annotations: restartedAt } } } };
       await run.scenario.kube.edit("apps/v1", "StatefulSet", CLUSTER, run.scenario.namespace, patch);
@@ -47,7 +48,7 @@ describeOnCluster("faults: other people restart the members", () => {
     happens: async (run) => {
       const second = await secondMachine(run.scenario);
       const first = run.start();
-      await first.said(/^rolling restart 1: prepare the members' new settings/);
+      await first.said(inRollingRestart(1, "template"));
       const late = run.start(second);
       await Promise.all([first.succeed(), late.succeed()]);
       expect(first.steps.filter((line) => line.includes(": restart "))).toHaveLength(3);
@@ -66,7 +67,7 @@ describeOnCluster("faults: other people restart the members", () => {
       const allow = (maxUnavailable: number) =>
         kube.edit("policy/v1", "PodDisruptionBudget", CLUSTER, namespace, { spec: { maxUnavailable } });
       const update = run.start();
-      await update.said(/^rolling restart 1: restart /);
+      await update.said(inRollingRestart(1, "restart"));
       await allow(0);
       await sleep(10_000);
       expect(update.code).toBeUndefined();

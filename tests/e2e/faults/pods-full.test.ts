@@ -1,6 +1,7 @@
 import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
 import { drain } from "../harness/faults/drain";
 import { deleteRestarting, restarting } from "../harness/faults/restarting";
+import { whileRestarting } from "../harness/program/moments";
 
 const GROUP = "Pods evicted or deleted during a rolling restart";
 
@@ -24,8 +25,8 @@ describeOnCluster("faults: pods evicted or deleted during a rolling restart", ()
     edit: (each) => each.addTls(),
     happens: async (run) => {
       const update = run.start();
-      await deleteRestarting(current(), await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/));
-      await deleteRestarting(current(), await update.said(/^rolling restart 2: restarting \S+ \(2 of 3\)/));
+      await deleteRestarting(current(), await update.said(whileRestarting(1)));
+      await deleteRestarting(current(), await update.said(whileRestarting(2, 2)));
       await update.succeed();
     },
     restarts: 8,
@@ -41,8 +42,8 @@ describeOnCluster("faults: pods evicted or deleted during a rolling restart", ()
     happens: async (run) => {
       const update = run.start();
       // The PodDisruptionBudget refuses evictions until the restarting member is back.
-      expect(await drainAnother(await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/))).toBeGreaterThan(0);
-      expect(await drainAnother(await update.said(/^rolling restart 2: restarting \S+ \(1 of 3\)/))).toBeGreaterThan(0);
+      expect(await drainAnother(await update.said(whileRestarting(1)))).toBeGreaterThan(0);
+      expect(await drainAnother(await update.said(whileRestarting(2)))).toBeGreaterThan(0);
       await update.succeed();
     },
     // A drained member may already come back with the new template, and then needs no further restart.

@@ -1,6 +1,7 @@
 import { describeFault, describeOnCluster, OVER_TLS, onScenario } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { deleteRestarting } from "../harness/faults/restarting";
+import { atStep, inRollingRestart, whileRestarting } from "../harness/program/moments";
 
 const GROUP = "One fault of each kind";
 
@@ -23,10 +24,10 @@ describeOnCluster("faults, one of each kind", () => {
     edit: (each) => each.addTls(),
     happens: async (run) => {
       const first = run.start();
-      await first.said(/^rolling restart 1: restarting/);
+      await first.said(whileRestarting(1));
       await run.killCli(first);
       const second = run.start();
-      await second.said(/^rolling restart 2: register the peer URLs of/);
+      await second.said(inRollingRestart(2, "register-both"));
       await run.killProvider(second);
     },
     restarts: 6,
@@ -39,10 +40,10 @@ describeOnCluster("faults, one of each kind", () => {
     edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
     happens: async (run) => {
       const first = run.start();
-      await first.said(/^rolling restart 1: restart /);
+      await first.said(inRollingRestart(1, "restart"));
       await run.interrupt(first);
       const second = run.start();
-      await second.said(/^(wait until every member serves|trust bundle: drop)/);
+      await second.said(atStep({ kind: "await-serving" }, { kind: "drop-ca" }));
       await run.killCli(second);
     },
     restarts: 6,
@@ -59,7 +60,7 @@ describeOnCluster("faults, one of each kind", () => {
       const before = stack.saveConfig();
       await run.scenario.removeTls();
       const update = run.start();
-      await update.said(/^rolling restart 1: prepare the members' new settings/);
+      await update.said(inRollingRestart(1, "template"));
       await run.killCli(update);
       stack.restoreConfig(before);
     },
@@ -75,7 +76,7 @@ describeOnCluster("faults, one of each kind", () => {
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "now" }),
     happens: async (run) => {
       const update = run.start();
-      await deleteRestarting(run.scenario, await update.said(/^rolling restart 1: restarting \S+ \(2 of 3\)/));
+      await deleteRestarting(run.scenario, await update.said(whileRestarting(1, 2)));
       await update.succeed();
     },
     restarts: 4,

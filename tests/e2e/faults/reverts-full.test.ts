@@ -1,6 +1,7 @@
 import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
 import { INTERRUPTIONS, OPERATIONS, type Operation, prepareFor } from "../harness/cases/interrupted";
 import type { Count } from "../harness/operations/fault";
+import { atStep, inRollingRestart, whileRestarting } from "../harness/program/moments";
 
 /** When an update is interrupted and the config is reverted. */
 interface TurningPoint {
@@ -19,19 +20,19 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   add: [
     {
       at: "after the first member serves both schemes",
-      message: /^rolling restart 1: restart /,
+      message: inRollingRestart(1, "restart"),
       how: "ctrlC",
       restarts: 12,
     },
     {
       at: "while a member is registered with both peer URLs",
-      message: /^rolling restart 2: register the peer URLs of/,
+      message: inRollingRestart(2, "register-both"),
       how: "cli",
       restarts: [6, 10],
     },
     {
       at: "after the first member has TLS",
-      message: /^rolling restart 2: restart /,
+      message: inRollingRestart(2, "restart"),
       how: "provider",
       restarts: [8, 9],
     },
@@ -39,14 +40,14 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   remove: [
     {
       at: "while the second member restarts",
-      message: /^rolling restart 1: restarting \S+ \(2 of 3\)/,
+      message: whileRestarting(1, 2),
       how: "provider",
       // The update may be killed a moment before this restart.
       restarts: [2, 4],
     },
     {
       at: "after the first member has no TLS",
-      message: /^rolling restart 2: restart /,
+      message: inRollingRestart(2, "restart"),
       how: "cli",
       restarts: [8, 10],
     },
@@ -54,19 +55,19 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   issuer: [
     {
       at: "after the trust bundle has both CAs",
-      message: /^trust bundle: add /,
+      message: atStep({ kind: "add-ca" }),
       how: "provider",
       restarts: [0, 2],
     },
     {
       at: "after the first member trusts both CAs",
-      message: /^rolling restart 1: restart /,
+      message: inRollingRestart(1, "restart"),
       how: "ctrlC",
       restarts: 6,
     },
     {
       at: "after every member serves the new certificates",
-      message: /^wait until every member serves/,
+      message: atStep({ kind: "await-serving" }),
       how: "cli",
       restarts: [6, 9],
     },

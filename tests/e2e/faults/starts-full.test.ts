@@ -10,6 +10,7 @@ import {
 } from "../harness";
 import { disarm, raiseNoSpace } from "../harness/faults/alarm";
 import { cordon } from "../harness/faults/cordon";
+import { inRollingRestart } from "../harness/program/moments";
 
 const GROUP = "Members that cannot start or serve";
 
@@ -121,7 +122,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
       expect(refused).toContain("Set etcd:maintenance.defragment to a new value");
       await disarm(run.scenario);
       const update = run.start();
-      await update.said(/^rolling restart 1: restart /);
+      await update.said(inRollingRestart(1, "restart"));
       await raiseNoSpace(run.scenario);
       const printed = await update.fail();
       expect(printed).toContain("alarm NOSPACE is raised");

@@ -10,6 +10,7 @@ import { OPERATIONS } from "../harness/cases/interrupted";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { endedWithoutData, loseVolume, replaceMember } from "../harness/faults/replace-member";
 import { restarting } from "../harness/faults/restarting";
+import { inRollingRestart, whileRestarting } from "../harness/program/moments";
 import type { Scheme } from "../writer/config";
 
 const GROUP = "Members that lose their volumes";
@@ -58,7 +59,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "the member that restarts to trust both CAs loses its volume",
     happens: async (run) => {
       const update = run.start();
-      const member = restarting(await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/));
+      const member = restarting(await update.said(whileRestarting(1)));
       await loseVolume(run.scenario, member);
       expect(await update.fail()).toMatch(
         new RegExp(`${member}: .*its data is gone|${member} to be ready: .*its data is gone`),
@@ -75,7 +76,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "the member that restarts in the first pass loses its volume",
     happens: async (run) => {
       const update = run.start();
-      const member = restarting(await update.said(/^rolling restart 1: restarting \S+ \(1 of 3\)/));
+      const member = restarting(await update.said(whileRestarting(1)));
       await loseVolume(run.scenario, member);
       // The member must not join under its old ID without its log. It cannot: it does not find the other members.
       expect(await update.fail()).toMatch(
@@ -93,8 +94,8 @@ describeOnCluster("faults: members that lose their volumes", () => {
     fault: "a member that has not been restarted yet loses its volume in the second pass",
     happens: async (run) => {
       const update = run.start();
-      const done = restarting(await update.said(/^rolling restart 2: restarting \S+ \(1 of 3\)/));
-      await update.said(/^rolling restart 2: restart /);
+      const done = restarting(await update.said(whileRestarting(2)));
+      await update.said(inRollingRestart(2, "restart"));
       const member = ["etcd-0", "etcd-1", "etcd-2"].find((name) => name !== done) ?? "";
       await current().membersUp();
       await loseVolume(run.scenario, member);

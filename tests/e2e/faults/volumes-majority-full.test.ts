@@ -10,6 +10,7 @@ import {
 } from "../harness";
 import { addMember, beginFrom, endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { leaderOf, moveLeader } from "../harness/load/etcdctl";
+import { atStep } from "../harness/program/moments";
 
 /** Longer than an election, and than a pod takes to become Ready. */
 const WATCHED_MS = 30_000;
@@ -62,7 +63,7 @@ describeOnCluster("faults: most members lose their volumes", () => {
       await scenario.stack.set({ "etcd:rollout.recover": lost[0]! });
       expect(await scenario.stack.previewRefused()).toContain(`${lost[0]} has lost its data`);
       await scenario.stack.set({ "etcd:rollout.recover": survivor });
-      await killed("provider", /^recover: stop all members/)(run);
+      await killed("provider", atStep({ during: "recover", kind: "stop" }))(run);
     },
     // The two fail without data. Then all three are made again.
     restarts: 5,

@@ -13,6 +13,7 @@ import { cutOff, kubectl, loseNode, memberOn, placesOf, withoutZones } from "../
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl, leaderOf, moveLeader } from "../harness/load/etcdctl";
 import { backUpOnRequest, newSnapshot } from "../harness/operations/snapshots";
+import { atStep, inRollingRestart } from "../harness/program/moments";
 
 const GROUP = "Three nodes in three zones";
 const NODES = ["node-1", "node-2", "node-3"];
@@ -81,7 +82,7 @@ function describeZones() {
     happens: async (run) => {
       const { scenario } = run;
       const update = run.start();
-      await update.said(/^rolling restart 1: restart etcd-\d: /);
+      await update.said(inRollingRestart(1, "restart"));
       await kubectl(scenario, "drain", "node-3", "--timeout=200s");
       await sleep(20_000);
       await kubectl(scenario, "uncordon", "node-3");
@@ -101,7 +102,7 @@ function describeZones() {
     },
     happens: async (run) => {
       const update = run.start();
-      await update.said(/restart etcd-\d: serving again/);
+      await update.said(inRollingRestart(1, "restart"));
       const connect = await cutOff("node-3");
       await sleep(70_000).finally(connect);
       await update.succeed();
@@ -164,7 +165,7 @@ function describeZones() {
         (await kubectl(scenario, "get", "node", "node-3")).includes("NotReady"),
       );
       const update = run.start();
-      await update.said(/^replace: remove /);
+      await update.said(atStep({ during: "replace", kind: "remove" }));
       await kubectl(scenario, "delete", "node", "node-3");
       await update.succeed();
     },

@@ -3,6 +3,7 @@ import type { Verdict } from "../members";
 import type { RestartAction } from "../plan";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
+import type { LiveVersions } from "./versions";
 
 /** The members at one moment. */
 export interface Snapshot {
@@ -11,6 +12,7 @@ export interface Snapshot {
   members: Member[];
   /** Why the member list could not be read, although some members are ready. */
   silence?: string | undefined;
+  versions: LiveVersions;
   state: PassState;
   /** The only member that is down, if a restart may bring it back. */
   down: string | undefined;

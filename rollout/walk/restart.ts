@@ -13,31 +13,23 @@ import type { HealthCheck } from "../members";
 import type { LivePod, LiveWorkload } from "../ports";
 import { whyNotStop } from "../scheduling";
 import { refuseForeignTemplate } from "./template";
-import { SILENT_MS } from "./version-steps";
-import { startProblem } from "./versions";
 
-/**
- * Stops a member. Every attempt repeats the checks, because an eviction can be blocked for minutes. `leads`: the member has
- * become the leader meanwhile, and still runs.
- */
-export function evictMember(health: HealthCheck, pod: LivePod, workload: LiveWorkload): Promise<"evicted" | "leads"> {
+/** One attempt to stop a member. `leads`: it has become the leader meanwhile, and still runs. */
+export async function evictMember(
+  health: HealthCheck,
+  pod: LivePod,
+  workload: LiveWorkload,
+): Promise<{ done: "evicted" | "leads" } | string> {
   const { cluster } = health;
-  const patientUntil = cluster.ports.clock.monotonic() + SILENT_MS;
-  return cluster.wait<"evicted" | "leads">("ETCD_RESTART_BLOCKED", `the eviction of ${pod.name}`, async () => {
-    const [newer, hindrance] = await Promise.all([
-      startProblem(cluster, patientUntil),
-      whyNotStop(cluster, pod, workload),
-    ]);
-    if (newer) return newer;
-    const verdict = await (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
-    if (typeof verdict === "string") return verdict;
-    const isSamePod = verdict.seen?.pods.some(({ uid }) => uid === pod.uid);
-    if (isSamePod && verdict.leader === pod.name && cluster.spec.replicas > 1) return { done: "leads" };
-    const obstacle = hindrance ?? refuseForeignTemplate(await cluster.workload(), workload.updateRevision);
-    if (obstacle) return obstacle;
-    const answer = await cluster.platform.members.restart(cluster.spec, pod);
-    return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: "evicted" };
-  });
+  const hindrance = await whyNotStop(cluster, pod, workload);
+  const verdict = await (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
+  if (typeof verdict === "string") return verdict;
+  const isSamePod = verdict.seen?.pods.some(({ uid }) => uid === pod.uid);
+  if (isSamePod && verdict.leader === pod.name && cluster.spec.replicas > 1) return { done: "leads" };
+  const obstacle = hindrance ?? refuseForeignTemplate(await cluster.workload(), workload.updateRevision);
+  if (obstacle) return obstacle;
+  const answer = await cluster.platform.members.restart(cluster.spec, pod);
+  return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: "evicted" };
 }
 
 /** Waits until the successor of a pod is ready, on the template with this revision and stage. */

@@ -1,4 +1,4 @@
-import { peerUrl, type Scheme } from "../../config";
+import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
 import { fixedByRestart } from "../data";
@@ -14,7 +14,7 @@ import { templateHash } from "./render";
 import { awaitNewPod, evictMember } from "./restart";
 import { awaitTemplate } from "./template";
 import { SILENT_MS } from "./version-steps";
-import { startProblem } from "./versions";
+import { readVersions, startProblem } from "./versions";
 
 /** A step, and the observation on which it was decided. */
 interface Turn {
@@ -82,6 +82,7 @@ export class RollingRestarter {
     const { cluster } = this;
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
     const listed = early(cluster.members(pods));
+    const versions = early(readVersions(cluster, pods));
     const down = await fixedByRestart(
       cluster,
       memberStates(cluster.spec, { pods }).filter(({ ready }) => !ready),
@@ -93,7 +94,7 @@ export class RollingRestarter {
     const silence = answer instanceof Error && pods.some(({ ready }) => ready) ? answer.message : undefined;
     const states = memberStates(cluster.spec, { workload, pods, members });
     const state = { members: states, leader: health.leader, templateSet: this.workload !== undefined };
-    return { workload, pods, members: members ?? [], silence, state, down, health };
+    return { workload, pods, members: members ?? [], silence, versions: await versions, state, down, health };
   }
 
   private explain(wait: Wait, { health, pods, silence }: Snapshot): string {
@@ -111,23 +112,37 @@ export class RollingRestarter {
     }
   }
 
-  private perform({ step, seen, health }: Turn): Promise<void> {
-    if (step.kind === "template") return this.setTemplate(seen);
-    if (step.kind === "move-leader") return this.moveLeader(step, health);
-    return step.kind === "restart" ? this.restart(step.member, seen, health) : this.register(step, seen);
+  private perform(turn: Turn): Promise<void> {
+    const { step } = turn;
+    if (step.kind === "template") return this.setTemplate(turn);
+    if (step.kind === "move-leader") return this.moveLeader(step, turn.health);
+    return step.kind === "restart" ? this.restart(step.member, turn) : this.register(step, turn);
+  }
+
+  /** Tries a step on the observation that has led to it. It can be blocked for minutes, so each further attempt observes again. */
+  private attempt<T>(
+    turn: Turn,
+    code: FailureCode,
+    what: string,
+    act: (seen: Snapshot) => Promise<{ done: T } | string>,
+  ): Promise<T> {
+    let attempts = 0;
+    return this.cluster.wait(code, what, async () =>
+      act(attempts++ === 0 ? turn.seen : await this.observe(turn.health)),
+    );
   }
 
   /** No pod restarts because of it, since the update strategy is OnDelete. */
-  private async setTemplate({ workload: before }: Snapshot): Promise<void> {
+  private async setTemplate(turn: Turn): Promise<void> {
     const { cluster, plan } = this;
     const patientUntil = cluster.ports.clock.monotonic() + SILENT_MS;
-    await cluster.wait("ETCD_VERSION_MISMATCH", "the members to accept the new etcd version", async () => {
-      return (await startProblem(cluster, patientUntil)) ?? { done: undefined };
+    await this.attempt(turn, "ETCD_VERSION_MISMATCH", "the members to accept the new etcd version", async (seen) => {
+      return startProblem(cluster, seen.pods, seen.versions, patientUntil) ?? { done: undefined };
     });
     await cluster.platform.members.setTemplate(this.manifest);
     this.workload = await awaitTemplate(cluster);
     const { generation, updateRevision } = this.workload;
-    if (plan.steps.some(({ kind }) => kind === "template") || before?.generation !== generation)
+    if (plan.steps.some(({ kind }) => kind === "template") || turn.seen.workload?.generation !== generation)
       this.journal.note(
         rollingStep(plan.rolling, { kind: "template" }),
         "UpdateEtcdPetSet",
@@ -136,17 +151,22 @@ export class RollingRestarter {
   }
 
   /** Registers the member's peer URLs. The call is repeated until it succeeds, because a raft proposal can be dropped. */
-  private async register(step: RestartAction & { member: string }, seen: Snapshot): Promise<void> {
+  private async register(step: RestartAction & { member: string }, turn: Turn): Promise<void> {
     const { cluster, target } = this;
-    const { ordinal } = seen.state.members.find(({ name }) => name === step.member)!;
-    const member = seen.members.find(({ name }) => name === step.member)!;
+    const { ordinal } = turn.seen.state.members.find(({ name }) => name === step.member)!;
+    const member = turn.seen.members.find(({ name }) => name === step.member)!;
     const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(target.to)];
     const urls = schemes.map((scheme) => target.peerUrl(ordinal, scheme));
-    await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the peer URLs of ${step.member} to be registered`, async () => ({
-      done: await cluster.askAny(await cluster.pods(), (address) =>
-        cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
-      ),
-    }));
+    await this.attempt(
+      turn,
+      "ETCD_MEMBERSHIP_BLOCKED",
+      `the peer URLs of ${step.member} to be registered`,
+      async ({ pods }) => ({
+        done: await cluster.askAny(pods, (address) =>
+          cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
+        ),
+      }),
+    );
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
@@ -163,7 +183,8 @@ export class RollingRestarter {
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
-  private async restart(member: string, { pods, health: before }: Snapshot, health: HealthCheck): Promise<void> {
+  private async restart(member: string, turn: Turn): Promise<void> {
+    const { pods, health: before } = turn.seen;
     const { spec, ports } = this.cluster;
     const workload = this.workload!;
     if (before.leader === member && spec.replicas > 1)
@@ -173,7 +194,13 @@ export class RollingRestarter {
     this.journal.beginRestart(member, updated.length + 1, spec.replicas);
     const startedAt = ports.clock.monotonic();
     const pod = pods.find(({ name }) => name === member);
-    if (pod && !pod.terminating && (await evictMember(health, pod, workload)) === "leads") return;
+    if (pod && !pod.terminating) {
+      const outcome = await this.attempt(turn, "ETCD_RESTART_BLOCKED", `the eviction of ${member}`, async (seen) => {
+        const tooNew = startProblem(this.cluster, seen.pods, seen.versions, startedAt + SILENT_MS);
+        return tooNew ?? evictMember(turn.health, pod, workload);
+      });
+      if (outcome === "leads") return;
+    }
     await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to);
     this.restarted = { member, startedAt };
   }

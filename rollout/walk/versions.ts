@@ -90,10 +90,13 @@ export function expectedRelease(live: LiveVersions, target: Minor): Minor {
  * reverted, every pod may be recreated from the newer template; the cluster version then rises, and older members
  * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version.
  */
-export async function startProblem(cluster: Cluster, patientUntil = 0): Promise<string | undefined> {
+export function startProblem(
+  cluster: Cluster,
+  pods: LivePod[],
+  live: LiveVersions,
+  patientUntil: number,
+): string | undefined {
   const target = minorOf(cluster.spec.version);
-  const pods = await cluster.pods();
-  const live = await readVersions(cluster, pods);
   if (live.members.length === 0) {
     const hopeless = pods.length > 0 && pods.every(({ trouble }) => trouble !== undefined);
     if (hopeless || cluster.ports.clock.monotonic() >= patientUntil) return undefined;

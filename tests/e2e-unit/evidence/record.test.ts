@@ -7,9 +7,9 @@ const at = (time: string, steps: string[]): Recorded => ({
   conditions: [{ type: "Successful", lastTransitionTime: time }],
 });
 
-test("the steps of both resources are in the order of an update", () => {
+test("the steps of TrustBundle count once, although Rollout has them, too", () => {
   const after = {
-    Rollout: at("12:01", ["settle: restart etcd-0"]),
+    Rollout: at("12:01", ["widen: restart etcd-0", "settle: restart etcd-0"]),
     TrustBundle: at("12:00", ["widen: restart etcd-0"]),
   };
   const { steps, restarts } = recordedBetween({}, after);

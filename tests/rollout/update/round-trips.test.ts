@@ -43,5 +43,5 @@ test("apart from its waits, a change of the CA and its preview take few round tr
   const events = await course(tlsSpec(), tlsSpec(3, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } }));
   const count = (kind) => events.filter((event) => event === kind).length;
   expect(count("evict")).toBe(6);
-  expect(count("trip") - count("pause")).toBeLessThanOrEqual(319);
+  expect(count("trip") - count("pause")).toBeLessThanOrEqual(310);
 });

@@ -79,7 +79,8 @@ class Scheduler {
       return [];
     }
     const isPinned = typeof reach === "object" && namesNodes(reach);
-    const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, isPinned);
+    const hasOther = nodes.some((node) => !isOwn(node) && !whyClosed(next, node));
+    const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, { isPinned, hasOther });
     if (isPinned || !nodes.some(isAutoscaled)) return [problem];
     this.doubts.add(
       `${problem.rule}. An autoscaler manages nodes here, so the update counts on it to add one. To silence this warning, ${skipAdvice("nodes")}`,
@@ -153,10 +154,11 @@ function grows({ present, next }: Replacement): boolean {
 
 function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
   const { name } = node.metadata;
+  const lacking = Object.entries(spec.nodeSelector ?? {}).find(([key, value]) => node.metadata.labels?.[key] !== value);
   if (!isSelected(node, spec))
     return {
       node: name,
-      why: "does not match the pod's nodeSelector or node affinity",
+      why: `does not match the pod's ${lacking ? `nodeSelector, as it lacks the label ${lacking.join("=")}` : "node affinity"}`,
       fix: "Correct etcd:pod, or the node's labels",
     };
   const taint = closedBy(node, spec);
@@ -173,7 +175,13 @@ function namesNodes({ nodeSelectorTerms = [] }: NodeSelector): boolean {
   );
 }
 
-function noNodeProblem({ spec }: KubeCluster, member: string, verdicts: Verdict[], isPinned: boolean): CodedProblem {
+/** `isPinned`: its volume is local. `hasOther`: another node is open to the pod. */
+function noNodeProblem(
+  { spec }: KubeCluster,
+  member: string,
+  verdicts: Verdict[],
+  { isPinned, hasOther }: { isPinned: boolean; hasOther: boolean },
+): CodedProblem {
   const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);
   const more = verdicts.length - named.length;
   const reasons =
@@ -182,14 +190,14 @@ function noNodeProblem({ spec }: KubeCluster, member: string, verdicts: Verdict[
   // A replacement copies the data from another member.
   const move =
     spec.replicas > 1
-      ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own`
+      ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own, which deletes its volume and copies the data of the others`
       : "The only member of a cluster cannot move to another node";
-  const other = isPinned ? move : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
+  const other = isPinned ? hasOther && move : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
   return codedProblem(
     "ETCD_POD_UNSCHEDULABLE",
     "name",
     spec.name,
     rule,
-    `${verdicts[0]?.fix ?? "Add a node"}. ${other}`,
+    [verdicts[0]?.fix ?? "Add a node", other].filter(Boolean).join(". "),
   );
 }

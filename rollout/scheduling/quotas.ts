@@ -34,10 +34,11 @@ export function exceededQuotas(quotas: Quota[], present: PodFields, next: PodFie
         const needed = usage(next, key);
         const others = amount(used[key]) - (covers(quota, present) ? usage(present, key) : 0);
         if (needed === 0 || others + needed <= amount(limit) + ROUNDING) return [];
-        const [need, use] = [needed, others].map((value) => shownAmount(key, value));
+        const [need, use, sum] = [needed, others, needed + others].map((value) => shownAmount(key, value));
         const { name, namespace } = quota.metadata;
-        const rule = `a restarted member would get no pod: it needs ${need} of ${key}, other pods use ${use}, and ResourceQuota ${name} allows ${limit}`;
-        const fix = `Have the quota raised, or stop other pods${key.endsWith("pods") ? "" : ", or lower etcd:resources"}`;
+        const rule = `a restarted member would get no pod: it needs ${need} of ${key}, the other members and pods use ${use}, and ResourceQuota ${name} allows ${limit}`;
+        const canShrink = !key.endsWith("pods") && others + ROUNDING < amount(limit);
+        const fix = `Have the quota raised to at least ${sum}, or stop pods that are not members${canShrink ? ", or lower etcd:resources" : ""}`;
         return codedProblem("ETCD_POD_REJECTED", "namespace", namespace, rule, fix);
       });
     });

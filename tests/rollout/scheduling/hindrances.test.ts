@@ -143,6 +143,11 @@ describe("nodes", () => {
       /node a does not match/,
     ],
     [
+      "a misspelt selector and a local volume, without advice to replace the member",
+      { volume: at(HOST, "a"), next: needing("1Gi", { nodeSelector: { pool: "ectd" } }) },
+      /lacks the label pool=ectd.*Correct etcd:pod, or the node's labels\.?$/,
+    ],
+    [
       "a request that no node has room for",
       { next: needing("5Gi") },
       /node a has room for 4.0 GiB of memory, and the pod requests 5.0 GiB/,
@@ -221,6 +226,11 @@ describe("admission", () => {
       /ResourceQuota team allows 3584Mi/,
     ],
     [
+      "a quota that no smaller member fits",
+      { admit: over, ResourceQuota: quota("3Gi") },
+      /raised to at least 4.0 GiB, or stop pods that are not members\.?$/,
+    ],
+    [
       "the same without a dry run",
       { forbidden: ["create pods"], ResourceQuota: quota("3584Mi") },
       /ResourceQuota team/,
@@ -291,7 +301,7 @@ describe("the eviction", () => {
     [
       "a second budget",
       { PodDisruptionBudget: [budget("db"), budget("platform", {})] },
-      /db and platform select.*Delete platform/,
+      /db and platform select.*kubectl -n data delete pdb platform/,
     ],
     [
       "a budget that needs all",
@@ -308,7 +318,12 @@ describe("the eviction", () => {
         stopped: [0, 1],
         PodDisruptionBudget: [budget("db"), budget("pinned", { matchLabels: { pinned: "yes" } })],
       },
-      /db and pinned select.*Delete pinned/,
+      /db and pinned select db-1.*delete pdb pinned/,
+    ],
+    [
+      "a budget that needs more pods than it selects",
+      { PodDisruptionBudget: [budget("strict", {}, { desiredHealthy: 4, expectedPods: 5, disruptionsAllowed: 0 })] },
+      /strict needs 4 healthy pods and selects 3/,
     ],
     ["a policy", { evict: refusing("Forbidden", "no evictions on Fridays") }, /evict db-0: no evictions on Fridays/],
   ])("is refused by %s", async (_, given, text) => {
@@ -319,6 +334,13 @@ describe("the eviction", () => {
     [
       "a budget of other pods",
       { PodDisruptionBudget: [budget("db"), budget("web", { matchLabels: { app: "web" } }), budget("none", null)] },
+    ],
+    [
+      "a budget that is used up while a member has no pod",
+      {
+        pods: [pod("db-0", "a"), pod("db-1", "b")],
+        PodDisruptionBudget: [budget("platform", {}, { desiredHealthy: 2, expectedPods: 3, disruptionsAllowed: 0 })],
+      },
     ],
     ["budgets, in a restore", { PodDisruptionBudget: [budget("db"), budget("platform")], stop: { isEvicted: false } }],
   ])("is not by %s", async (_, given) => {

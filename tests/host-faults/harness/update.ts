@@ -15,7 +15,7 @@ interface Message {
   planned?: string[];
   /** A step that is complete. */
   done?: string;
-  /** What the update does now, such as `pass 1/2: restarting etcd-2 (1 of 3)`. */
+  /** What the update does now, such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
   activity?: string;
   failed?: string;
 }

@@ -32,7 +32,7 @@ export function inRollingRestart(count: number, kind: "template" | "register-bot
   return patternOf(displayText({ ...OPEN, during: "rolling-restart", rolling: { to: {} }, kind }, count));
 }
 
-/** The restart of a member has begun. `turn`: its place in the order. */
-export function whileRestarting(count: number, turn = 1): RegExp {
+/** The restart of a member has begun. `turn`: its place in the order. Without arguments: of any member. */
+export function whileRestarting(count = ANY, turn = count === ANY ? ANY : 1): RegExp {
   return patternOf(restartingText(ANY, turn, ANY, count));
 }

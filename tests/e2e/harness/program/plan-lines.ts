@@ -1,30 +1,10 @@
-/** A step as previews and updates print it: `rolling restart 1: restart etcd-0`, `ask Issuer etcd-ca for its CA`. */
-const STEP = new RegExp(
-  [
-    String.raw`(?:rolling restart \d+|scale up|scale down|maintenance|replace|restore|recover|migrate|users): .*`,
-    "prepare the members' new settings",
-    "register the peer URLs? of .*",
-    String.raw`ask \S+ \S+ for its CA`,
-    String.raw`ask \S+ \S+ whether it has renewed .*`,
-    "trust bundle: (?:add|drop) .*",
-    "volumes: grow to .*",
-    String.raw`(?:restore|reissue) Certificate \S+(?:: .*)?`,
-    String.raw`restart the application \S+`,
-    "copy the (?:old|new) server certificate to Secret .*",
-    String.raw`delete Secret \S+`,
-    "wait until every member serves its new certificates",
-    String.raw`cancel the downgrade to etcd \S+`,
-    String.raw`enable the downgrade to etcd \S+, and wait .*`,
-    "make every member write a snapshot, .*",
-    String.raw`wait until the cluster speaks etcd \S+`,
-  ]
-    .map((form) => `^${form}$`)
-    .join("|"),
-);
+import { whileRestarting } from "./moments";
+import { asRecorded } from "./shown-steps";
 
 const ROLLING = /^ *Rolling restart (\d+) of \d+: .*\n *(.*)(?:\n *the peer URL of each changes to (\w+))?/gm;
 const TURN = /^(?:then )?(\S+)(?: \(the leader; hands over to (\S+)\))?$/;
 
+/** A NUL marks each line as a step that needs no translation. */
 function stepsOfRestart(_: string, number: string, order: string, scheme: string | undefined): string {
   const steps = order.split(", ").flatMap((turn) => {
     const [, member, heir] = TURN.exec(turn) ?? [];
@@ -34,14 +14,15 @@ function stepsOfRestart(_: string, number: string, order: string, scheme: string
       ...(scheme ? [`register the peer URL of ${member}: ${scheme}`] : []),
     ];
   });
-  return steps.map((step) => `rolling restart ${number}: ${step}`).join("\n");
+  return steps.map((step) => `\0rolling restart ${number}: ${step}`).join("\n");
 }
 
 /** The steps that a preview printed, without duplicates, in the words of `asPlanned`. */
 export function planLines(printed: string): string[] {
   const lines = printed.replace(ROLLING, stepsOfRestart).split("\n");
-  const steps = lines.map((line) => line.trim()).filter((line) => STEP.test(line));
-  return [...new Set(steps)].map((step) => step.replace(/^scale up:/, "grow:").replace(/^scale down:/, "shrink:"));
+  return [
+    ...new Set(lines.flatMap((line) => (line.startsWith("\0") ? line.slice(1) : (asRecorded(line.trim()) ?? [])))),
+  ];
 }
 
 /** Recorded steps with numbered rolling restarts, and without the preparations for a restart, which no preview lists. */
@@ -68,14 +49,14 @@ export function progressMessages(printed: string): string[] {
   const complete = printed.slice(0, printed.lastIndexOf("\n") + 1);
   const lines = complete.split("\n").flatMap((line) => {
     const message = ROW.exec(line)?.[1]?.trim();
-    return message && STEP.test(message) ? [message] : [];
+    return message && (asRecorded(message) || whileRestarting().test(message)) ? [message] : [];
   });
   return [...new Set(lines)];
 }
 
-/** The completed steps. */
+/** The completed steps, in the words of the outputs. */
 export function doneSteps(printed: string): string[] {
-  return progressMessages(printed).filter((line) => !/: restarting \S+ \(\d+ of \d+\)$/.test(line));
+  return progressMessages(printed).flatMap((line) => asRecorded(line) ?? []);
 }
 
 /**

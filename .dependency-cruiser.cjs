@@ -1,6 +1,6 @@
 const engine = (...folders) => folders.map((folder) => `rollout/${folder}`);
 const BASE = ["config", "manifests", "rollout/cluster"];
-const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "walk", "checks", "action")];
+const FOR_ACTIONS = [...BASE, ...engine("x509", "data", "requests", "members", "restarts", "checks", "action")];
 
 /** The folders of rollout/operations, and the others that each may build on. */
 const OPERATIONS = {
@@ -35,7 +35,7 @@ const MAY_USE = {
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
   "rollout/members": [...BASE, "rollout/data"],
   "rollout/scheduling": [...BASE, "rollout/data"],
-  "rollout/walk": [...BASE, ...engine("data", "members", "scheduling")],
+  "rollout/restarts": [...BASE, ...engine("data", "members", "scheduling")],
   "rollout/checks": [
     "config",
     "manifests",
@@ -55,11 +55,11 @@ const MAY_USE = {
     "rollout/data",
     "rollout/certificates",
     "rollout/members",
-    "rollout/walk",
+    "rollout/restarts",
     "rollout/checks",
     "rollout/scheduling",
   ],
-  "rollout/action": [...BASE, ...engine("x509", "data", "requests", "walk", "checks")],
+  "rollout/action": [...BASE, ...engine("x509", "data", "requests", "restarts", "checks")],
   ...Object.fromEntries(
     Object.entries(OPERATIONS).map(([name, uses]) => [
       `rollout/operations/${name}`,
@@ -120,7 +120,7 @@ const DOORS = [
     "plan",
     "update",
     "users",
-    "walk",
+    "restarts",
     "x509",
     ...Object.keys(OPERATIONS).map((name) => `operations/${name}`),
   ),

@@ -67,6 +67,7 @@ export {
   unforeseenCost,
 } from "./plan";
 export * from "./ports";
+export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export {
   carryOut,
@@ -98,4 +99,3 @@ export {
   settleAccounts,
   stillUsedProblems,
 } from "./users";
-export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./walk";

@@ -10,7 +10,7 @@ import type { KubeObject } from "../manifests";
 import { stageText, walkText } from "./instructions";
 import { readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
-import { planWalk, type Walk } from "./walk";
+import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
@@ -46,7 +46,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
     // Another issuer may have another CA.
     const oldCa = values["old-ca"] ?? (classify(from, to).issuerChanged ? undefined : ca);
     const cas = { from: trustedCas(from, oldCa), to: trustedCas(to, ca) };
-    return writeWalk(await planWalk(from, to, cas), output, streams);
+    return writeWalk(await planRestarts(from, to, cas), output, streams);
   }
   if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");

@@ -32,7 +32,7 @@ export interface Walk {
  * Plans the update of a running cluster. The last stage has the same objects as a cluster that is rendered from the new
  * config alone. Throws `ConfigError` for changes that `pulumi preview` refuses, too.
  */
-export async function planWalk(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
+export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
   const first = allObjects(from, settledObjects(from, cas.from));
   const settled = allObjects(to, settledObjects(to, cas.to));
   demandCas(from, to, cas);

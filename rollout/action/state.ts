@@ -3,7 +3,7 @@ import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import { type Claim, sharedManagers } from "../checks";
 import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
-import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../walk";
+import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
 import { revisionOf, type Trust } from "../x509";
 
 /**

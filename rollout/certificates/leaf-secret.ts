@@ -1,6 +1,6 @@
 import { heldSecretName, samePem } from "../../config";
 import { caFileOf, lackingCas, withCas } from "../applications";
-import { FatalError, type NamedCluster, platformOf, readBundle } from "../cluster";
+import { FatalError, type NamedCluster, platformPorts, readBundle } from "../cluster";
 import type { KubePorts, LeafSecret } from "../ports";
 import { chainFault } from "../x509";
 import { isForClient } from "./release";
@@ -22,7 +22,7 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
       `Secret ${cluster.spec.namespace}/${leaf.secretName} was not written: ${why}`,
     );
   }
-  await platformOf(cluster.ports).certificates.writeLeaf(cluster.spec, await withServedCa(cluster, leaf, bundle));
+  await platformPorts(cluster.ports).certificates.writeLeaf(cluster.spec, await withServedCa(cluster, leaf, bundle));
 }
 
 /** While members keep their old server certificate, a client gets that CA in the same write as its new certificate. */

@@ -1,5 +1,5 @@
 import type { CodedProblem } from "../../config";
-import { platformOf } from "../cluster";
+import { platformPorts } from "../cluster";
 import type { Ports } from "../ports";
 
 /** A larger difference of the clocks is reported. */
@@ -16,7 +16,7 @@ export interface ClockSkew {
 /** Compares the clocks. `undefined` if they agree, or if the cluster does not tell the time. */
 export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
   const { clock } = ports;
-  const theirs = await platformOf(ports).members.ping();
+  const theirs = await platformPorts(ports).members.ping();
   if (theirs === undefined) return undefined;
   const aheadMs = clock.machine() - theirs;
   if (Math.abs(aheadMs) <= TOLERATED_MS) return undefined;

@@ -89,9 +89,7 @@ async function unreadyHosts({ platform }: Cluster): Promise<CodedProblem[]> {
  */
 export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
   const { ports, spec } = cluster;
-  const what = isOnKubernetes(cluster)
-    ? "the objects that this program creates for the cluster"
-    : "the hosts that this program creates";
+  const { name: what, code } = cluster.platform.prerequisites;
   let reported: string | undefined;
   const look = async () => {
     const missing = await missingPrerequisites(cluster);
@@ -101,7 +99,7 @@ export async function awaitPrerequisites(cluster: Cluster): Promise<void> {
     reported = reason;
     return reason;
   };
-  await cluster.wait(spec.hosts ? "ETCD_HOST_UNREACHABLE" : "ETCD_PREREQUISITE_MISSING", what, look, {
+  await cluster.wait(code, what, look, {
     deadlineMs: issueDeadlineMs(spec),
     intervalMs: 1000,
     explainsItself: true,

@@ -15,7 +15,6 @@ import {
   type MemberStatus,
   type MemberStorage,
   type MemberVersions,
-  type Platform,
   type PodAddress,
   type Ports,
   type SecretMaterial,
@@ -25,7 +24,7 @@ import { withTemplateStorage } from "./claim-template";
 import { readCredentials, secretsShown, tlsOf } from "./credentials";
 import { readUser } from "./etcd-user";
 import { isMigrated, oldPods, withPodNames } from "./migration";
-import { platformOf } from "./platform";
+import { type Platform, platformOf } from "./platform";
 import { Refusal } from "./refusal";
 import { early, type Look, type WaitOptions, waitFor } from "./wait";
 
@@ -51,7 +50,7 @@ export class Cluster<P extends Ports = Ports> {
     /** CAs that calls to the members trust, PEM. Absent: those of the cluster's trust bundle. */
     private readonly bundle?: string,
   ) {
-    this.platform = platformOf(ports);
+    this.platform = platformOf(ports, spec);
   }
 
   /** The same cluster; calls to its members trust this bundle. */
@@ -126,8 +125,8 @@ export class Cluster<P extends Ports = Ports> {
   }
 
   /** An object in the cluster's namespace. */
-  get(this: KubeCluster, apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined> {
-    return this.ports.kube.get(apiVersion, kind, this.spec.namespace, name);
+  get(apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined> {
+    return this.platform.object(apiVersion, kind, name);
   }
 
   /** The certificate and key in a Secret of the cluster's namespace, or in a folder of the hosts. */

@@ -2,7 +2,7 @@ import { certificateOf, trustBundleName } from "../../config";
 import { type MemberTls, TLS_SETTINGS } from "../../manifests";
 import { type ClientCredentials, Failure, type LiveWorkload, type SecretMaterial } from "../ports";
 import { certificatesOf, chainsTo, orderedFor } from "../x509";
-import { platformOf } from "./platform";
+import { platformPorts } from "./platform-ports";
 import { type NamedCluster, readBundle, readDeletedBundle } from "./trust-bundle";
 
 /**
@@ -20,7 +20,7 @@ export async function readCredentials(
     throw new Failure("no-answer", `${namespace}/${name}: members serve TLS, but no client certificate is known`);
   const [live, ...found] = await Promise.all([
     trusted ?? readBundle(cluster),
-    ...secretsShown(tls).map((each) => platformOf(cluster.ports).certificates.leaf(cluster.spec, each)),
+    ...secretsShown(tls).map((each) => platformPorts(cluster.ports).certificates.leaf(cluster.spec, each)),
   ]);
   const bundle = live ?? (await readDeletedBundle(cluster, tls));
   const material = usableMaterial(cluster, found, bundle);

@@ -13,7 +13,7 @@ export { withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";
 export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
-export { leaseName, platformOf } from "./platform";
+export { leaseName, platformPorts } from "./platform-ports";
 export { codeOf, Refusal, refuse } from "./refusal";
 export { type Replacement, type ReplacementRecord, readReplacement, writeReplacement } from "./replacement";
 export { MADE_FOR } from "./secrets";
@@ -33,5 +33,4 @@ export {
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
 export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
-export { wordsFor, workloadName } from "./words";
 export { dataSize, followingMembers, timeFor } from "./work";

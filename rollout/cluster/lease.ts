@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { ANY_FAILURE, expected, PLAIN_READS, type Ports } from "../ports";
-import { leaseName, platformOf } from "./platform";
+import { leaseName, platformPorts } from "./platform-ports";
 import { FatalError, waitFor } from "./wait";
 
 /** A holder that has not renewed the Lease for this long is considered dead, in seconds. */
@@ -118,7 +118,7 @@ class Lease {
     try {
       const live = await this.read();
       if (live?.spec.holderIdentity !== this.holder) return;
-      await platformOf(this.ports).lock.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
+      await platformPorts(this.ports).lock.replace({ ...live, spec: { ...live.spec, holderIdentity: "" } });
     } catch (error) {
       // The Lease expires by itself.
       expected(error, ...ANY_FAILURE);
@@ -126,7 +126,7 @@ class Lease {
   }
 
   private read(): Promise<LeaseObject | undefined> {
-    return platformOf(this.ports).lock.read(this.target) as Promise<LeaseObject | undefined>;
+    return platformPorts(this.ports).lock.read(this.target) as Promise<LeaseObject | undefined>;
   }
 
   /** If two updates write at the same time, the resource version makes one of them fail with a conflict. */
@@ -136,7 +136,7 @@ class Lease {
     const renewTime = new Date(clock.now()).toISOString().replace("Z", "000Z");
     const spec = { holderIdentity: this.holder, leaseDurationSeconds: DURATION_SECONDS, renewTime };
     const metadata = { name: leaseName(this.target), namespace: this.target.namespace };
-    const { lock } = platformOf(this.ports);
+    const { lock } = platformPorts(this.ports);
     const fresh = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
     this.written = (await (live ? lock.replace({ ...live, spec }) : lock.create(fresh))) as LeaseObject;
     this.renewed = renewed;

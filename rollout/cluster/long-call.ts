@@ -1,5 +1,5 @@
 import { ANY_FAILURE, tolerate } from "../ports";
-import { type Cluster, isOnHosts } from "./cluster";
+import type { Cluster } from "./cluster";
 import { early } from "./wait";
 
 /** Waits for a call that can take minutes, and renews the Lease meanwhile. `doing`: what the user sees. */
@@ -14,10 +14,7 @@ export async function untilAnswered<T>(cluster: Cluster, call: Promise<T>, doing
     }),
   );
   while (isOpen) {
-    // On hosts the Lease is the cheaper question.
-    await (isOnHosts(cluster) ? cluster.platform.lock.read(cluster.spec) : cluster.pods()).catch(
-      tolerate(...ANY_FAILURE),
-    );
+    await cluster.platform.keepAlive().catch(tolerate(...ANY_FAILURE));
     await clock.sleep(250);
     const seconds = 10 * Math.floor((clock.monotonic() - start) / 10_000);
     if (doing && seconds > shown) report.progress?.(`${doing} (${seconds} s)`);

@@ -50,10 +50,7 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
   // Members usually run with the Secrets of the spec.
   const likely = asked.withSpec(asked.spec);
   likely.prefetchCredentials();
-  const [workload, release] = await Promise.all([
-    readWorkload(asked),
-    isOnKubernetes(asked) ? asked.ports.kube.release() : undefined,
-  ]);
+  const [workload, release] = await Promise.all([readWorkload(asked), asked.platform.release()]);
   const liveTls = workload && tlsOf(workload);
   const cluster = asked.asRenderedIn(workload);
   if (!workload) return { cluster, release, pods: [] };

@@ -1,66 +1,92 @@
-import { bootstrapName, type EtcdSpec, ledgerName } from "../../config";
-import { labels, SNAPSHOT_IN_USE, shutsOut } from "../../manifests";
-import type { KubePort, LedgerStore, LivePod, LockPort, MembersPort, Platform, Ports } from "../ports";
-import { certificatesOn } from "./secrets";
+import type { EtcdSpec, FailureCode } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { type VolumeWords, volumeWords } from "../plan";
+import type { HostsPorts, KubePort, KubePorts, PlatformPorts, Ports } from "../ports";
+import { platformPorts } from "./platform-ports";
 
-/** Name of the Lease that names the running update of a cluster. */
-export function leaseName({ name }: Pick<EtcdSpec, "name">): string {
-  return `${name}-rollout`;
+/** What differs between Kubernetes and hosts for the code that they share. */
+export interface Platform extends PlatformPorts, Pick<KubePort, "missingRights"> {
+  words: Words;
+  lostDataCode: FailureCode;
+  /** Whether a controller starts a member that is missing. */
+  recreatesMembers: boolean;
+  /** What the same program may create for the cluster, and the code of waiting for it in vain. */
+  prerequisites: { name: string; code: FailureCode };
+  /** An object in the cluster's namespace. Hosts have none. */
+  object(apiVersion: string, kind: string, name: string): Promise<KubeObject | undefined>;
+  /** The minor version of Kubernetes. */
+  release(): Promise<number | undefined>;
+  /** The cheapest read, whose side effect is that the Lease is renewed. */
+  keepAlive(): Promise<unknown>;
 }
 
-export function platformOf(ports: Ports): Platform {
-  if (!("kube" in ports)) return ports;
+/** What messages call things. */
+export interface Words extends VolumeWords {
+  /** Its kind and name. */
+  workload: string;
+  /** What runs a member. */
+  pod: string;
+  template: string;
+  /** Said of a member that has no process. */
+  notStarted: string;
+  /** Commands that show which members run. */
+  overview: string;
+  /** Commands that show why one does not. */
+  inspection: string;
+  recovery: string;
+  lostMajority: string;
+}
+
+export function platformOf(ports: Ports, spec: EtcdSpec): Platform {
+  return "kube" in ports ? onKubernetes(ports, spec) : onHosts(ports, spec);
+}
+
+function onKubernetes(ports: KubePorts, spec: EtcdSpec): Platform {
   const { kube } = ports;
-  return { members: membersOn(kube), certificates: certificatesOn(kube), lock: lockOn(kube), ledger: ledgerOn(kube) };
-}
-
-function membersOn(kube: KubePort): MembersPort {
   return {
-    ping: () => kube.ping(),
-    workload: (spec) => kube.workload(spec),
-    pods: (spec) => readPods(kube, spec),
-    setTemplate: async (workload) => void (await kube.apply(workload)),
-    restart: ({ namespace }, { name, uid }) => kube.evict(namespace, name, uid),
-    force: async ({ namespace }, { name, uid }) => void (await kube.deletePod(namespace, name, uid)),
-    bootstrap: (cluster) => kube.configMapData(cluster.namespace, bootstrapName(cluster)),
-  };
-}
-
-/** A new member that its peers refuse ends as one that has lost its data. The bootstrap settings tell them apart. */
-async function readPods(kube: KubePort, spec: EtcdSpec): Promise<LivePod[]> {
-  const pods = await kube.pods(spec);
-  if (!pods.some(({ exit }) => exit === "not-joined")) return pods;
-  const bootstrap = await kube.configMapData(spec.namespace, bootstrapName(spec));
-  return pods.map((pod) =>
-    pod.exit === "not-joined" && shutsOut(spec, bootstrap, pod.ordinal) ? { ...pod, exit: "lost-data" } : pod,
-  );
-}
-
-function lockOn(kube: KubePort): LockPort {
-  return {
-    read: (cluster) => kube.get("coordination.k8s.io/v1", "Lease", cluster.namespace, leaseName(cluster)),
-    create: (lease) => kube.create(lease),
-    replace: (lease) => kube.replace(lease),
-  };
-}
-
-/** Key of the ledger's ConfigMap. Like the volumes, the ConfigMap outlives workload and stack. */
-const LEDGER_KEY = "ledger.json";
-
-function ledgerOn(kube: KubePort): LedgerStore {
-  return {
-    async read(cluster) {
-      const [namespace, name] = [cluster.namespace, ledgerName(cluster)];
-      return {
-        text: (await kube.configMapData(namespace, name))?.[LEDGER_KEY],
-        place: `ConfigMap ${namespace}/${name}`,
-      };
+    ...platformPorts(ports),
+    recreatesMembers: true,
+    lostDataCode: "ETCD_DATA_LOST",
+    prerequisites: { name: "the objects that this program creates for the cluster", code: "ETCD_PREREQUISITE_MISSING" },
+    object: (apiVersion, kind, name) => kube.get(apiVersion, kind, spec.namespace, name),
+    release: () => kube.release(),
+    missingRights: (rights) => kube.missingRights(rights),
+    keepAlive: () => kube.pods(spec),
+    words: {
+      ...volumeWords(false),
+      workload: `${spec.workload.kind} ${spec.name}`,
+      pod: "pod",
+      template: "pod template",
+      notStarted: "has no pod",
+      overview: "kubectl get pods",
+      inspection: "kubectl describe pod, kubectl logs",
+      recovery: "docs/recovery.md",
+      lostMajority: "docs/recovery.md (Most of the volumes are lost)",
     },
+  };
+}
 
-    async write(cluster, text, inUse = "") {
-      const metadata = { name: ledgerName(cluster), namespace: cluster.namespace, labels: labels(cluster, "ledger") };
-      const data = { [LEDGER_KEY]: text, [SNAPSHOT_IN_USE]: inUse };
-      await kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
+function onHosts(ports: HostsPorts, spec: EtcdSpec): Platform {
+  const { service } = spec.hosts!;
+  return {
+    ...platformPorts(ports),
+    recreatesMembers: false,
+    lostDataCode: "ETCD_HOST_DATA_LOST",
+    prerequisites: { name: "the hosts that this program creates", code: "ETCD_HOST_UNREACHABLE" },
+    object: async () => undefined,
+    release: async () => undefined,
+    missingRights: async () => [],
+    keepAlive: () => ports.lock.read(spec),
+    words: {
+      ...volumeWords(true),
+      workload: `HostSet ${spec.name}`,
+      pod: "host",
+      template: "unit",
+      notStarted: "is not installed",
+      overview: `systemctl status ${service}`,
+      inspection: `systemctl status ${service}, journalctl -u ${service}`,
+      recovery: "docs/hosts-recovery.md",
+      lostMajority: "docs/hosts-recovery.md (Most members have lost their data)",
     },
   };
 }

@@ -1,7 +1,7 @@
 import { type EtcdSpec, type HostSpec, inUrl, memberName, PEER_PORT, peerUrl, withoutToken } from "../../config";
 import { type Bootstrap, settlesMember } from "../../manifests";
 import type { LiveWorkload, Member, Ports } from "../ports";
-import { platformOf } from "./platform";
+import { platformPorts } from "./platform-ports";
 import { readReplacement } from "./replacement";
 
 /** How many members the cluster has. While `replicas` is being changed, this differs from the spec. */
@@ -28,7 +28,7 @@ export async function readSize(
   members: Member[] | undefined,
 ): Promise<Size> {
   const { replicas: pods } = workload;
-  const port = platformOf(ports).members;
+  const port = platformPorts(ports).members;
   if (!port.bootstrap) return { members: spec.replicas, pods: spec.replicas };
   if (!members) return { members: settledSize(await port.bootstrap(spec), spec, pods), pods };
   const known = members.flatMap((member) => {

@@ -1,7 +1,7 @@
 import { type MemberTls, memberBundleKey, renderTrustBundle, TRUST_BUNDLE_KEY, TRUST_REVISION } from "../../manifests";
 import type { CertificateStore, LivePod, LiveWorkload, Named, Ports, SecretMaterial } from "../ports";
 import { chainsTo, unionOfKnown } from "../x509";
-import { platformOf } from "./platform";
+import { platformPorts } from "./platform-ports";
 
 /** A cluster of which only the name is needed, to find objects that are named after it. */
 export interface NamedCluster<P extends Ports = Ports> {
@@ -19,7 +19,7 @@ async function readCopy(cluster: NamedCluster): Promise<Record<string, string> |
 }
 
 function storeOf({ ports }: NamedCluster): CertificateStore {
-  return platformOf(ports).certificates;
+  return platformPorts(ports).certificates;
 }
 
 /** The present trust bundle of the cluster, PEM. */

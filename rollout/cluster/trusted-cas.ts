@@ -1,5 +1,5 @@
 import { orFault, readCas, type TrustedCa } from "../../config";
-import { type Cluster, isOnKubernetes } from "./cluster";
+import type { Cluster } from "./cluster";
 import { FatalError } from "./wait";
 
 /**
@@ -13,7 +13,7 @@ export async function readTrustedCas(cluster: Cluster): Promise<string[]> {
 async function readTrustedCa(cluster: Cluster, ca: TrustedCa, index: number): Promise<string> {
   if ("pem" in ca) return ca.pem;
   const [kind, ref] = "configMap" in ca ? (["ConfigMap", ca.configMap] as const) : (["Secret", ca.secret] as const);
-  const object = isOnKubernetes(cluster) ? await cluster.get("v1", kind, ref.name) : undefined;
+  const object = await cluster.get("v1", kind, ref.name);
   const label = `etcd:tls.trustedCAs[${index}]: ${kind} ${cluster.spec.namespace}/${ref.name}`;
   if (!object)
     throw new FatalError("ETCD_PREREQUISITE_MISSING", `${label} does not exist. Correct it, or remove the entry`);

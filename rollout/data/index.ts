@@ -17,7 +17,6 @@ export {
   hasLostData,
   hasNoData,
   isUnknownMember,
-  lostDataCode,
   lostMember,
   replaceAdvice,
   withAdvice,

@@ -1,14 +1,10 @@
-import { type EtcdSpec, type FailureCode, peerUrl } from "../../config";
-import { type Cluster, wordsFor } from "../cluster";
+import { peerUrl } from "../../config";
+import type { Cluster } from "../cluster";
 import { type ExitCause, type LivePod, tolerate } from "../ports";
 
 /** How to replace a member whose data is gone. */
-export function replaceAdvice(spec: EtcdSpec): string {
-  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${wordsFor(spec).recovery})`;
-}
-
-export function lostDataCode({ hosts }: EtcdSpec): FailureCode {
-  return hosts ? "ETCD_HOST_DATA_LOST" : "ETCD_DATA_LOST";
+export function replaceAdvice(cluster: Cluster): string {
+  return `its data is gone, and it can join only as a new member: name it in etcd:rollout.replace, with a value that is new, and run the update again. If most members have lost theirs, name one that has data in etcd:rollout.recover instead (${cluster.platform.words.recovery})`;
 }
 
 /** What to do if etcd cannot use the data of another release. */
@@ -43,9 +39,9 @@ export function lostMember(pods: LivePod[], replicas: number): string | undefine
 }
 
 /** Why a member does not start, and what to do if it cannot recover by itself. `otherwise`: if its pod gives no reason. */
-export function withAdvice(spec: EtcdSpec, pod: LivePod, otherwise = "is not ready"): string {
+export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not ready"): string {
   const { trouble = otherwise, exit = "other" } = pod;
-  const advice = hasLostData(pod) ? replaceAdvice(spec) : OTHER_RELEASE[exit];
+  const advice = hasLostData(pod) ? replaceAdvice(cluster) : OTHER_RELEASE[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }
 

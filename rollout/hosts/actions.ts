@@ -2,7 +2,7 @@ import type { EtcdSpec, LeafSpec, OperationKind } from "../../config";
 import type { Action, UpdateRequest } from "../action";
 import { lowerQuotaProblems } from "../checks";
 import { Cluster, observe, refuse } from "../cluster";
-import { evaluateGate, NO_SPACE } from "../members";
+import { NO_SPACE, readHealth } from "../members";
 import type { PlanStep } from "../plan";
 import type { HostsPorts } from "../ports";
 import { closeHosts, hostsToClose } from "./bootstrap";
@@ -147,7 +147,7 @@ async function demandRoom(cluster: Cluster): Promise<void> {
 
 function awaitMembers(cluster: Cluster): Promise<void> {
   return cluster.wait("ETCD_MEMBER_NOT_READY", "the new members to serve", async () => {
-    const verdict = await evaluateGate(cluster, undefined, [NO_SPACE]);
-    return verdict.open ? { done: undefined } : verdict.reasons.join("; ");
+    const verdict = await readHealth(cluster, undefined, [NO_SPACE]);
+    return verdict.isHealthy ? { done: undefined } : verdict.reasons.join("; ");
   });
 }

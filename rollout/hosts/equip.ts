@@ -13,7 +13,7 @@ import {
 } from "../cluster";
 import type { HostFacts, LivePod } from "../ports";
 import { changeLedger, dueSource, isSamePlace, type Place, unused, withUnsettled } from "../requests";
-import { renderStage } from "../walk";
+import { renderStage } from "../restarts";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
 import { closeHosts, hostsToClose } from "./bootstrap";

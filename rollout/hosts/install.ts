@@ -12,7 +12,7 @@ import {
 import { type Cluster, observe } from "../cluster";
 import type { PlanStep } from "../plan";
 import type { HostFacts, HostsPort } from "../ports";
-import { renderStage } from "../walk";
+import { renderStage } from "../restarts";
 import type { Standing } from "./standing";
 
 /** What the first service file of a member is made from. */

@@ -10,7 +10,7 @@ import {
 import { FOREIGN_TEMPLATE } from "../../manifests";
 import { Cluster, lastingProblem, observe, refuse } from "../cluster";
 import { ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
-import { type LiveVersions, readVersions, refuseUnhealthy } from "../walk";
+import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
 import { namesOf } from "./health";
 
 /**

@@ -1,14 +1,14 @@
 import type { Cluster } from "../cluster";
-import { evaluateGate, type Verdict } from "./gate";
+import { readHealth, type Verdict } from "./health";
 import { missingLinksWithout } from "./links";
 
-/** An open gate is valid for this time. Registrations and a blocked eviction can take longer; it is then asked again. */
+/** A healthy verdict holds for this time. Registrations and a blocked eviction can take longer; it is then asked again. */
 const HOLDS_MS = 2000;
 
-/** Asks the gate. `exempt`: a member that need not be healthy, because the step is about it. */
-export type Gate = (exempt?: string) => Promise<Verdict>;
+/** Asks the members. `exempt`: a member that need not be healthy, because the step is about it. */
+export type HealthReader = (exempt?: string) => Promise<Verdict>;
 
-interface Opening {
+interface HealthyMoment {
   verdict: Verdict;
   exempt: string | undefined;
   at: number;
@@ -16,20 +16,20 @@ interface Opening {
   mayStop?: string;
 }
 
-/** The health check before a change. Its methods return the open gate's verdict, or what there is to wait for. */
+/** The health check before a change. Its methods return a healthy verdict, or what there is to wait for. */
 export class HealthCheck {
-  private last: Opening | undefined;
+  private last: HealthyMoment | undefined;
 
-  /** `gate`: for an operation that tolerates an alarm, or members that are down. */
+  /** `read`: for an operation that tolerates an alarm, or members that are down. */
   constructor(
     readonly cluster: Cluster,
-    private readonly gate: Gate = (exempt) => evaluateGate(cluster, exempt),
+    private readonly read: HealthReader = (exempt) => readHealth(cluster, exempt),
   ) {}
 
   async ask(exempt?: string): Promise<Verdict | string> {
     const { last } = this;
     if (last && last.exempt === exempt && this.now() - last.at <= HOLDS_MS) return last.verdict;
-    return this.keep(await this.gate(exempt), exempt);
+    return this.keep(await this.read(exempt), exempt);
   }
 
   /** Before a running member stops or pauses: whichever of the others leads next must reach all of them. */
@@ -45,8 +45,8 @@ export class HealthCheck {
 
   /** Takes a verdict that the caller has just got. */
   keep(verdict: Verdict, exempt?: string): Verdict | string {
-    this.last = verdict.open ? { verdict, exempt, at: this.now() } : undefined;
-    return verdict.open ? verdict : verdict.reasons.join("; ");
+    this.last = verdict.isHealthy ? { verdict, exempt, at: this.now() } : undefined;
+    return verdict.isHealthy ? verdict : verdict.reasons.join("; ");
   }
 
   /** To be called when the members change. */

@@ -1,4 +1,4 @@
-export { evaluateGate, NO_SPACE, unreadyPods, type Verdict } from "./gate";
+export { NO_SPACE, readHealth, unreadyPods, type Verdict } from "./health";
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";

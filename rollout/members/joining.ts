@@ -1,6 +1,6 @@
 import { memberName, peerUrl } from "../../config";
 import { PLAIN, peerScheme, stageOf } from "../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, type KubeCluster, wordsFor } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, type KubeCluster } from "../cluster";
 import { admitMember, withAdvice } from "../data";
 import { expected, type LivePod } from "../ports";
 import type { HealthCheck } from "./health-check";
@@ -16,7 +16,7 @@ export async function addLearner(health: HealthCheck, ordinal: number, found: Me
   const obstacle = await health.problem();
   if (obstacle) return obstacle;
   health.forget();
-  // While a downgrade is enabled, etcd lets no new member join. The walk enables it again if it is still needed.
+  // While a downgrade is enabled, etcd lets no new member join. The update enables it again if it is still needed.
   const own = others(found, ordinal).filter(({ ready }) => ready);
   if (own.length > 0)
     await cluster.askAny(own, async (address) => {
@@ -69,13 +69,13 @@ async function lagOf(
   const learner = pods.find((pod) => pod.ordinal === ordinal);
   const leader = [...pods, ...(await cluster.oldPods())].find((pod) => pod.name === name);
   if (!learner || !leader)
-    return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${wordsFor(cluster.spec).pod}`;
+    return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${cluster.platform.words.pod}`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
-  if (cluster.spec.auth) return learner.exit ? withAdvice(cluster.spec, learner) : undefined;
+  if (cluster.spec.auth) return learner.exit ? withAdvice(cluster, learner) : undefined;
   const { raftIndex } = await cluster.status(leader);
   // Its pod is not Ready before its promotion.
   const answer = await cluster.status(learner).catch((error: unknown) => expected(error, "no-answer").message);
-  if (typeof answer === "string") return withAdvice(cluster.spec, learner, answer);
+  if (typeof answer === "string") return withAdvice(cluster, learner, answer);
   const { appliedIndex } = answer;
   return appliedIndex < raftIndex ? `it has applied ${appliedIndex} of the leader's ${raftIndex} entries` : undefined;
 }

@@ -1,7 +1,7 @@
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
-import type { Verdict, Voter } from "./gate";
+import type { Verdict, Voter } from "./health";
 
 /**
  * Agreeing on a leader proves only the connections to that leader. Two followers that were restarted shortly after each other

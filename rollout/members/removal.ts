@@ -1,6 +1,6 @@
 import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
-import type { Verdict } from "./gate";
+import type { Verdict } from "./health";
 import type { HealthCheck } from "./health-check";
 
 export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {

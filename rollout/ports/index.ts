@@ -4,7 +4,7 @@ import type { EtcdPort } from "./etcd";
 import type { Objection } from "./failure";
 
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
-import type { LivePod, LiveWorkload, Platform, SecretMaterial } from "./platform";
+import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial } from "./platform";
 import type { TlsPort } from "./tls";
 
 export * from "./etcd";
@@ -197,12 +197,12 @@ interface CommonPorts {
   events?: EventPort;
 }
 
-/** The engine makes its `Platform` from `kube`, which also has what only Kubernetes has: volumes, Jobs, RBAC, cert-manager. */
+/** The engine makes its `PlatformPorts` from `kube`, which also has what only Kubernetes has: volumes, Jobs, RBAC, cert-manager. */
 export interface KubePorts extends CommonPorts {
   kube: KubePort;
 }
 
-export interface HostsPorts extends CommonPorts, Platform {
+export interface HostsPorts extends CommonPorts, PlatformPorts {
   certificates: HostsCertificates;
   lock: HostsLock;
   hosts: HostsPort;

@@ -2,7 +2,7 @@ import type { Alias, EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 
 /** What an update needs wherever the members run. */
-export interface Platform {
+export interface PlatformPorts {
   members: MembersPort;
   certificates: CertificateStore;
   lock: LockPort;

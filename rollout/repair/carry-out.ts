@@ -1,11 +1,11 @@
 import { TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
-import { evaluateGate } from "../members";
+import { readHealth } from "../members";
 import type { RollingRestart } from "../plan";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
+import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage, rollingStep } from "../restarts";
 import { whyNotStop } from "../scheduling";
-import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage, rollingStep } from "../walk";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
 import { type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
@@ -56,11 +56,8 @@ class RepairWalker {
     }
     await this.cluster.wait("ETCD_TRUST_BROKEN", "the members to serve again", async () => {
       this.cluster.forgetCredentials();
-      const verdict = await evaluateGate(
-        this.cluster,
-        lostMember(await this.cluster.pods(), this.cluster.spec.replicas),
-      );
-      if (!verdict.open) return verdict.reasons.join("; ");
+      const verdict = await readHealth(this.cluster, lostMember(await this.cluster.pods(), this.cluster.spec.replicas));
+      if (!verdict.isHealthy) return verdict.reasons.join("; ");
       this.journal.leads(verdict.leader);
       return { done: undefined };
     });
@@ -103,7 +100,7 @@ class RepairWalker {
   private async awaitReady(names: string[]): Promise<void> {
     await this.cluster.wait("ETCD_MEMBER_NOT_READY", `${names.join(", ")} to be ready`, async () => {
       const down = (await this.cluster.pods()).filter(({ name, ready }) => names.includes(name) && !ready);
-      const reason = (pod: LivePod) => `${pod.name}: ${withAdvice(this.cluster.spec, pod)}`;
+      const reason = (pod: LivePod) => `${pod.name}: ${withAdvice(this.cluster, pod)}`;
       return down.length === 0 ? { done: undefined } : down.map(reason).join("; ");
     });
   }
@@ -160,7 +157,7 @@ class RepairWalker {
       if (pod.revision !== revision) return `it came back on revision ${pod.revision} instead of ${revision}`;
       // Its startup probe fails until other members accept it. The metrics port answers before that.
       const found = await this.cluster.vitals(pod).catch(tolerate("no-answer"));
-      return found ? { done: found.id } : withAdvice(this.cluster.spec, pod, "its process does not answer yet");
+      return found ? { done: found.id } : withAdvice(this.cluster, pod, "its process does not answer yet");
     });
     if (before === undefined || before === id) return;
     throw new FatalError(

@@ -4,7 +4,7 @@ import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
 import { type LivePod, type Right, tolerate, type Vitals } from "../ports";
-import { hasImage, imageOf } from "../walk";
+import { hasImage, imageOf } from "../restarts";
 
 /** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
 export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[] {
@@ -19,10 +19,8 @@ export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[
 export async function repairProblems(observation: Observation): Promise<CodedProblem[]> {
   const { cluster } = observation;
   const { spec } = cluster;
-  if (isOnKubernetes(cluster)) {
-    const rights = missingRightsProblem(spec.namespace, await cluster.ports.kube.missingRights(repairRights(spec)));
-    if (rights) return [rights];
-  }
+  const rights = missingRightsProblem(spec.namespace, await cluster.platform.missingRights(repairRights(spec)));
+  if (rights) return [rights];
   const signs = await memberSigns(observation);
   if (signs.length === 0) return [];
   return [
@@ -77,7 +75,7 @@ export async function claimSign(cluster: Cluster, ordinal: number): Promise<stri
  * run the release next to it, and may start on the spec's.
  */
 function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefined, prepared: boolean): string[] {
-  if (hasNoData(pod)) return [`${pod.name}: ${withAdvice(observation.cluster.spec, pod)}`];
+  if (hasNoData(pod)) return [`${pod.name}: ${withAdvice(observation.cluster, pod)}`];
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;
   return [

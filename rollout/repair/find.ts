@@ -11,10 +11,10 @@ import {
   startedBundle,
 } from "../cluster";
 import { lostMember } from "../data";
-import { evaluateGate } from "../members";
+import { readHealth } from "../members";
 import type { RollingRestart } from "../plan";
 import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { offeredDefaults, type Rendering } from "../walk";
+import { offeredDefaults, type Rendering } from "../restarts";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
@@ -92,7 +92,7 @@ export async function findRepair(
   });
   // If one member is lost, each restart of another one removes the majority for a moment.
   const pauses = refusesPeers || lost !== undefined;
-  if (!refusesPeers && (await evaluateGate(cluster.trusting(bundle), lost)).open)
+  if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost)).isHealthy)
     return unknownSigners(shown, unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted));
   return { repair: repairOf(refusing, pauses, bundle) };
 }

@@ -1,7 +1,7 @@
 import { TEMPLATE_HASH } from "../../manifests";
 import { type Observation, votersOf } from "../cluster";
 import { needsEveryVoter, type PlanStep } from "../plan";
-import { afterRestarts, hashOf, pauseNote, rollingStep } from "../walk";
+import { afterRestarts, hashOf, pauseNote, rollingStep } from "../restarts";
 import { majorityOf, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /** The preview of a repair: its steps, notes, and the cluster afterwards. */

@@ -2,29 +2,37 @@ import { type EtcdSpec, restartingKeys } from "../../config";
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import type { Observation } from "../cluster";
 import type { PlanStep, Purpose, RollingRestart } from "../plan";
-import { hasImage, imageOf, memberStates, type Pass, type Plan, type Rendering, sameStage } from "../walk";
+import {
+  hasImage,
+  imageOf,
+  memberStates,
+  type Plan,
+  type PlannedRestart,
+  type Rendering,
+  sameStage,
+} from "../restarts";
 import { admitsAlready } from "./admission";
 
 interface Circumstances {
-  /** Before the first pass. */
+  /** Before the first rolling restart. */
   observation: Observation;
   rendering: Rendering;
   previous: EtcdSpec | undefined;
 }
 
 /** The steps of a walk, with what their restarts are for. */
-export function withPurposes({ passes }: Plan, given: Circumstances): PlanStep[] {
+export function withPurposes({ rollingRestarts }: Plan, given: Circumstances): PlanStep[] {
   const running = memberStates(given.rendering.spec, given.observation).map(({ stage }) => stage);
-  return passes.flatMap((pass, index) => {
-    const changesStage = index > 0 || running.some((stage) => !sameStage(stage, pass.rolling.to));
+  return rollingRestarts.flatMap((planned, index) => {
+    const changesStage = index > 0 || running.some((stage) => !sameStage(stage, planned.rolling.to));
     const found: Purpose[] = [
-      ...(changesStage ? [{ kind: "stage", to: pass.rolling.to } as const] : []),
-      ...trustPurposes(pass.rolling, given),
-      ...configPurposes(pass.rolling, given),
+      ...(changesStage ? [{ kind: "stage", to: planned.rolling.to } as const] : []),
+      ...trustPurposes(planned.rolling, given),
+      ...configPurposes(planned.rolling, given),
       ...foreignPurposes(given),
     ];
-    const purposes = found.length > 0 ? found : [leftOver(pass, given)];
-    return pass.steps.map((step) => (step.kind === "restart" ? { ...step, purposes } : step));
+    const purposes = found.length > 0 ? found : [leftOver(planned, given)];
+    return planned.steps.map((step) => (step.kind === "restart" ? { ...step, purposes } : step));
   });
 }
 
@@ -68,7 +76,7 @@ function foreignPurposes({ observation, previous, rendering: { spec } }: Circums
 }
 
 /** Neither the config nor an edit explains the restarts, as after an interrupted update. */
-function leftOver({ steps }: Pass, given: Circumstances): Purpose {
+function leftOver({ steps }: PlannedRestart, given: Circumstances): Purpose {
   if (hasOtherTrust(given)) return { kind: "load-bundle" };
   return { kind: steps.some(({ kind }) => kind === "template") ? "config" : "finish" };
 }

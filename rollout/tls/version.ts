@@ -14,7 +14,7 @@ import {
   silenceProblem,
   versionNotes,
   versionProblems,
-} from "../walk";
+} from "../restarts";
 import { repairTrust } from "./repair";
 
 const UNKNOWN_VERSION =

@@ -5,17 +5,17 @@ import { saveFirst } from "../operations/snapshot";
 import { type RollingRestart, rollingLabel } from "../plan";
 import { currentStage } from "../repair";
 import {
-  afterWalk,
+  afterPlan,
   notesWithoutLeader,
   offeredDefaults,
   type Plan,
-  planWalk,
+  planRestarts,
   type Rendering,
   renderStage,
   restarts,
+  rollMembers,
   sameStage,
-  walk,
-} from "../walk";
+} from "../restarts";
 import { beyond, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
 import { restoreOldServerCert } from "./deleted-held";
@@ -37,7 +37,7 @@ const restartMembers: Action<Walk> = {
   async plan(planning, { plan, rendering }) {
     const { observation, hasOtherLeader } = await planning.look();
     const { notes, leaderNote } = plan;
-    const after = { observation: afterWalk(observation, plan, rendering) };
+    const after = { observation: afterPlan(observation, plan, rendering) };
     return {
       steps: withPurposes(plan, { observation, rendering, previous: planning.previous }),
       place: "pass",
@@ -51,11 +51,11 @@ const restartMembers: Action<Walk> = {
   async run(running, { plan, rendering, isFinal = false }) {
     const { observation } = await running.look();
     const cluster = observation.cluster.withSpec(rendering.spec);
-    await walk({ ...observation, cluster }, rendering, plan, running.journal, isFinal);
+    await rollMembers({ ...observation, cluster }, rendering, plan, running.journal, isFinal);
   },
 
   script(script, { plan, rendering }) {
-    for (const { rolling, steps } of plan.passes) {
+    for (const { rolling, steps } of plan.rollingRestarts) {
       const { reason, to } = rolling;
       script.begin(reason ? rollingLabel(rolling) : sameStage(to, finalStage(script.from)) ? "restart" : to.peer);
       for (const step of steps) {
@@ -85,7 +85,7 @@ export async function rollToTrustBundle(update: Update, bundle: Trust, settled: 
   const tls = mounts.tls && admittingBoth(holds ? withHeldServer(spec, mounts.tls) : mounts.tls, spec);
   const offered = offeredDefaults(observation);
   const rendering = { spec, owner, offered, trustRevision: revisionOf(bundle), ...(tls && { tls }) };
-  const plan = planWalk(observation, rendering, currentStage(observation), "trust-new-ca");
+  const plan = planRestarts(observation, rendering, currentStage(observation), "trust-new-ca");
   if (plan.steps.length > 0 && mounts.change) await update.do(copyLeaves);
   await rollEarly(update, { plan, rendering });
 }
@@ -95,7 +95,7 @@ export async function rollToNewSecrets(update: Update): Promise<void> {
   const state = await update.look();
   const { observation } = state;
   const rendering = renderingOf({ ...update.request, spec: observation.cluster.spec }, state, true);
-  const plan = planWalk(observation, rendering, finalStage(update.request.spec), "mount-new-secrets");
+  const plan = planRestarts(observation, rendering, finalStage(update.request.spec), "mount-new-secrets");
   await rollEarly(update, { plan, rendering });
 }
 
@@ -128,5 +128,5 @@ function changesTlsOrVersion({ previous, request: { spec } }: Update): boolean {
 /** What is left to do until every member runs the template of the spec. */
 export function planFinal(request: UpdateRequest, state: State, reason?: RollingRestart["reason"]): Walk {
   const rendering = renderingOf(request, state);
-  return { rendering, plan: planWalk(state.observation, rendering, finalStage(request.spec), reason) };
+  return { rendering, plan: planRestarts(state.observation, rendering, finalStage(request.spec), reason) };
 }

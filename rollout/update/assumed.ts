@@ -12,7 +12,7 @@ import {
 import type { State } from "../action";
 import { Cluster } from "../cluster";
 import type { EtcdPort, KubePort, KubePorts, LivePod, LiveWorkload } from "../ports";
-import { runningRelease } from "../walk";
+import { runningRelease } from "../restarts";
 
 /** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
 export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {

@@ -1,13 +1,13 @@
 import type { EtcdSpec } from "../../config";
 import type { Check, Part, Planning } from "../action";
 import { demandAuthentication, lowerQuotaProblems } from "../checks";
-import { type KubeObservation, type Observation, refuse, wordsFor } from "../cluster";
+import { type KubeObservation, type Observation, refuse } from "../cluster";
 import { mentionFreeSpace } from "../operations/defragment";
 import { checkOldMembers, mentionOldMembers, oldMembersCause } from "../operations/migrate";
 import { mentionSpread } from "../operations/replace";
 import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
-import { refuseUnhealthy } from "../walk";
+import { refuseUnhealthy } from "../restarts";
 import { mergeTrust } from "../x509";
 import { REQUEST_RULES } from "./order";
 import { checkPods } from "./pods";
@@ -60,7 +60,7 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
     .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
     .map(
       ({ name, trouble }) =>
-        `${name} is down (${trouble}), and no other member restarts until it is back. See ${wordsFor(cluster.spec).recovery}`,
+        `${name} is down (${trouble}), and no other member restarts until it is back. See ${cluster.platform.words.recovery}`,
     );
 }
 

@@ -1,6 +1,6 @@
 import type { Part } from "../action";
 import { type Lockout, type PlanStep, recordedText } from "../plan";
-import { notesWithoutLeader } from "../walk";
+import { notesWithoutLeader } from "../restarts";
 
 /** What a preview has found. */
 export interface Findings {

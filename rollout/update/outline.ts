@@ -2,8 +2,8 @@ import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificate
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import type { Action, ChangingObjects, Planned, Script, State } from "../action";
 import type { PlanStep } from "../plan";
+import { notesWithoutLeader } from "../restarts";
 import { copyOldServerCert, heldStep } from "../tls";
-import { notesWithoutLeader } from "../walk";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
 import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
 import { Rehearsal } from "./rehearsal";

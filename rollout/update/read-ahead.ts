@@ -15,9 +15,9 @@ import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../clus
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
 import { readLedger } from "../requests";
+import { readVersions } from "../restarts";
 import { hasProbes, sourceOf } from "../sources";
 import { readTrustAhead } from "../tls";
-import { readVersions } from "../walk";
 
 /**
  * Asks side by side what the checks of a preview ask one after the other. Only for ports that remember their answers. It

@@ -2,7 +2,7 @@ import { certificateOf, endpointsOf, memberHost, memberName, peerUrl } from "../
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
-import { evaluateGate } from "../members";
+import { readHealth } from "../members";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 
 export interface MemberFacts {
@@ -73,8 +73,9 @@ function outdated(pod: LivePod, workload: LiveWorkload): string {
 export async function inspectMembership(cluster: Cluster, knocks = true): Promise<Inspection> {
   const { spec } = cluster;
   cluster.prefetchCredentials();
-  const verdict = await evaluateGate(cluster);
-  if (!verdict.open) return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
+  const verdict = await readHealth(cluster);
+  if (!verdict.isHealthy)
+    return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
   const { workload, pods } = verdict.seen!;
   const old = pods.filter(({ revision }) => revision !== workload.updateRevision);
   const reasons = old.map((pod) => outdated(pod, workload));

@@ -14,8 +14,8 @@ import { Cluster } from "../../rollout/cluster/cluster";
 import { Journal } from "../../rollout/cluster/journal";
 import { observe } from "../../rollout/cluster/observe";
 import type { Ports } from "../../rollout/ports";
-import * as plans from "../../rollout/walk/plan";
-import { RollingRestarter } from "../../rollout/walk/rolling-restart";
+import * as plans from "../../rollout/restarts/plan";
+import { RollingRestarter } from "../../rollout/restarts/rolling-restart";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 
 import { authority } from "../world/leaves";
@@ -118,8 +118,8 @@ describe("a planner without the bridge", () => {
         hashOf: String,
         peerUrl: () => "",
       });
-    expect(plan(1).passes.map(({ rolling }) => rolling.to.peer)).toEqual(["tls"]);
-    expect(plan(3).passes.map(({ rolling }) => rolling.to.peer)).toEqual(["bridge", "tls"]);
+    expect(plan(1).rollingRestarts.map(({ rolling }) => rolling.to.peer)).toEqual(["tls"]);
+    expect(plan(3).rollingRestarts.map(({ rolling }) => rolling.to.peer)).toEqual(["bridge", "tls"]);
   });
 });
 

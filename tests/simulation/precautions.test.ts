@@ -4,27 +4,30 @@ import * as certificates from "../../rollout/certificates/issued";
 import * as placeholders from "../../rollout/certificates/placeholders";
 import * as serving from "../../rollout/certificates/served";
 import type { Cluster } from "../../rollout/cluster/cluster";
-import * as gates from "../../rollout/members/gate";
+import * as gates from "../../rollout/members/health";
 import * as links from "../../rollout/members/links";
-import * as stages from "../../rollout/walk/stages";
-import * as turns from "../../rollout/walk/turns";
+import * as stages from "../../rollout/restarts/stages";
+import * as turns from "../../rollout/restarts/turns";
 import * as bundles from "../../rollout/x509/trust";
 import { type Change, live, type Schedule, schedule } from "../world";
 
 // As plain objects, so that one function of them can be taken out.
-jest.mock("../../rollout/walk/stages", () => ({
-  ...jest.requireActual("../../rollout/walk/stages"),
+jest.mock("../../rollout/restarts/stages", () => ({
+  ...jest.requireActual("../../rollout/restarts/stages"),
   __esModule: true,
 }));
-jest.mock("../../rollout/members/gate", () => ({
-  ...jest.requireActual("../../rollout/members/gate"),
+jest.mock("../../rollout/members/health", () => ({
+  ...jest.requireActual("../../rollout/members/health"),
   __esModule: true,
 }));
 jest.mock("../../rollout/members/links", () => ({
   ...jest.requireActual("../../rollout/members/links"),
   __esModule: true,
 }));
-jest.mock("../../rollout/walk/turns", () => ({ ...jest.requireActual("../../rollout/walk/turns"), __esModule: true }));
+jest.mock("../../rollout/restarts/turns", () => ({
+  ...jest.requireActual("../../rollout/restarts/turns"),
+  __esModule: true,
+}));
 jest.mock("../../rollout/certificates/placeholders", () => ({
   ...jest.requireActual("../../rollout/certificates/placeholders"),
   __esModule: true,
@@ -87,13 +90,13 @@ describe("the engine with one of its precautions taken out", () => {
   test.each<[string, () => unknown, Schedule[], RegExp]>([
     [
       "no bridge between plain and TLS",
-      () => jest.spyOn(stages, "stagesToWalk").mockImplementation((_, target) => [target]),
+      () => jest.spyOn(stages, "stagesBetween").mockImplementation((_, target) => [target]),
       drawn(["add", "remove"]),
       /on stages that cannot talk|on a stage that cannot talk/,
     ],
     [
       "no gate",
-      () => jest.spyOn(gates, "evaluateGate").mockImplementation(openGate),
+      () => jest.spyOn(gates, "readHealth").mockImplementation(openGate),
       drawn(["template"]),
       /is restarted while|was not reached/,
     ],
@@ -165,6 +168,6 @@ describe("the engine with one of its precautions taken out", () => {
   async function openGate(cluster: Cluster): Promise<gates.Verdict> {
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
     const members = await cluster.members(pods).catch(() => []);
-    return { open: true, reasons: [], members, seen: { workload, pods } };
+    return { isHealthy: true, reasons: [], members, seen: { workload, pods } };
   }
 });

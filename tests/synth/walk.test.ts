@@ -3,7 +3,7 @@ import { allObjects, settledObjects } from "../../construct/objects";
 import { trustRevision } from "../../manifests";
 import { recordedText } from "../../rollout/plan";
 import { walkText } from "../../synth/instructions";
-import { planWalk, type WalkStage } from "../../synth/walk";
+import { planRestarts, type WalkStage } from "../../synth/walk";
 import { givenSpec, plainSpec, Scenario, tlsSpec } from "../world";
 import { authority } from "../world/leaves";
 
@@ -66,7 +66,7 @@ test.each<[string, EtcdSpec, EtcdSpec, { from?: string; to?: string }, string[]]
   ["nothing", tlsSpec(), tlsSpec(), { from: "ca-a", to: "ca-a" }, []],
 ])("%s: the stages have the steps of the preview, in its order", async (_, from, to, names, folders) => {
   const cas = { from: names.from && ca(names.from), to: names.to && ca(names.to) };
-  const { stages } = await planWalk(from, to, cas);
+  const { stages } = await planRestarts(from, to, cas);
   expect(stages.map(({ folder }) => folder)).toEqual(folders);
   const scenario = await Scenario.settled(from);
   const { planned } = await scenario.once(to);
@@ -75,7 +75,7 @@ test.each<[string, EtcdSpec, EtcdSpec, { from?: string; to?: string }, string[]]
 });
 
 test("the leader is restarted last, after another member has taken over", async () => {
-  const { stages } = await planWalk(tlsSpec(), plainSpec(), { from: ca("ca-a"), to: undefined });
+  const { stages } = await planRestarts(tlsSpec(), plainSpec(), { from: ca("ca-a"), to: undefined });
   const [bridge] = stages;
   expect(bridge!.before.map(recordedText)).toEqual(["pass 1/2: register the peer URLs of db-2: http and https"]);
   expect(bridge!.after.map(recordedText).filter((step) => /restart|leader/.test(step))).toEqual([
@@ -88,14 +88,14 @@ test("the leader is restarted last, after another member has taken over", async 
 
 test("has the notes of the preview, except on the leader", async () => {
   const unknown = { from: undefined, to: undefined };
-  const [one, three] = [1, 3].map((replicas) => planWalk(plainSpec(replicas), tlsSpec(replicas), unknown));
+  const [one, three] = [1, 3].map((replicas) => planRestarts(plainSpec(replicas), tlsSpec(replicas), unknown));
   expect((await one!).notes).toEqual(["one member: reads and writes pause briefly while it restarts"]);
   expect((await three!).notes).toEqual([]);
 });
 
 test("while members are restarted, the trust bundle keeps what they have mounted", async () => {
   const cas = { from: ca("ca-a"), to: ca("ca-b") };
-  const { stages } = await planWalk(tlsSpec(), other("ca-b"), cas);
+  const { stages } = await planRestarts(tlsSpec(), other("ca-b"), cas);
   const keys = stages.map(({ objects }) => {
     const bundle = objects.find(({ metadata }) => metadata.name === "db-trust-bundle");
     return Object.keys(bundle!.data as object).filter((key) => key !== "ca.crt");
@@ -116,7 +116,7 @@ describe("with a declared application", () => {
   const cas = { from: ca("ca-a"), to: ca("ca-b") };
 
   test("members keep their old server certificate until it has restarted with its new one", async () => {
-    const walk = await planWalk(declared("ca-a"), declared("ca-b"), cas);
+    const walk = await planRestarts(declared("ca-a"), declared("ca-b"), cas);
     const others = (steps: WalkStage["after"]): string[] =>
       steps.map(({ kind }) => kind).filter((kind) => !["restart", "move-leader"].includes(kind));
     const applied = (objects: unknown): string =>
@@ -147,15 +147,15 @@ describe("with a declared application", () => {
 
   test("a further trusted CA does not restart it", async () => {
     const to = declared("ca-a", { trustedCAs: [{ pem: cas.to }] });
-    const { stages } = await planWalk(declared("ca-a"), to, { ...cas, to: cas.from + cas.to });
+    const { stages } = await planRestarts(declared("ca-a"), to, { ...cas, to: cas.from + cas.to });
     expect(stepsOf(stages).join()).not.toMatch(/held|application/);
   });
 
   test("the pause is refused on either side, and without a walk", async () => {
     const paused = declared("ca-b", { pauseCAChange: true });
     const refusal = /tls.pauseCAChange.*works only with `pulumi up`/s;
-    await expect(planWalk(declared("ca-a"), paused, cas)).rejects.toThrow(refusal);
-    await expect(planWalk(paused, declared("ca-b"), cas)).rejects.toThrow(refusal);
+    await expect(planRestarts(declared("ca-a"), paused, cas)).rejects.toThrow(refusal);
+    await expect(planRestarts(paused, declared("ca-b"), cas)).rejects.toThrow(refusal);
     expect(() => settledObjects(paused, cas.to)).toThrow(refusal);
   });
 });

@@ -18,7 +18,7 @@ import {
   type LiveWorkload,
   type MembersPort,
   type Named,
-  type Platform,
+  type PlatformPorts,
 } from "../../ports";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
@@ -42,7 +42,7 @@ import { type Place, SshTransport } from "./transport";
  */
 export class HostsAdapter implements MembersPort {
   /** This and the other ports to the same hosts. */
-  readonly ports: Pick<HostsPorts, keyof Platform | "hosts" | "snapshots">;
+  readonly ports: Pick<HostsPorts, keyof PlatformPorts | "hosts" | "snapshots">;
   readonly #hosts: Host[];
   readonly #former: Host[];
   readonly #spec: HostsSpec;

@@ -9,7 +9,7 @@ import {
   timeFor,
   untilAnswered,
 } from "../../cluster";
-import { evaluateGate, HealthCheck, moveLeader, NO_SPACE } from "../../members";
+import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
@@ -70,7 +70,7 @@ export class Defragmentation {
 
   /** Returns the reasons if a member is not healthy. */
   private async look(): Promise<Look | string> {
-    const health = new HealthCheck(this.cluster, () => evaluateGate(this.cluster, undefined, [NO_SPACE]));
+    const health = new HealthCheck(this.cluster, () => readHealth(this.cluster, undefined, [NO_SPACE]));
     const verdict = await health.ask();
     if (typeof verdict === "string") return verdict;
     const { members, leader } = verdict;

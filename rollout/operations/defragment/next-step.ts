@@ -1,5 +1,5 @@
 import type { MaintenanceStep } from "../../plan";
-import { type MemberState, nextToRestart, transferee } from "../../walk";
+import { type MemberState, nextToRestart, transferee } from "../../restarts";
 
 /** The members while they are being defragmented. */
 export interface MaintenanceState {

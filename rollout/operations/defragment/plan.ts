@@ -4,7 +4,7 @@ import { bytes, type Cluster, FULL, type Observation, votersOf } from "../../clu
 import { NO_SPACE } from "../../members";
 import { needsEveryVoter, type PlanStep } from "../../plan";
 import { tolerate } from "../../ports";
-import { allSteps, memberStates } from "../../walk";
+import { allSteps, memberStates } from "../../restarts";
 import { afterStep, type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
 import { type NamedStorage, readStorage } from "./storage";

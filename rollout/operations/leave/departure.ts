@@ -1,13 +1,5 @@
 import { type HostsCluster, isRegisteredAt, type Journal, ordinalOf, type StepwiseChange } from "../../cluster";
-import {
-  evaluateGate,
-  HealthCheck,
-  type Members,
-  memberAt,
-  moveLeader,
-  readMembers,
-  removeMember,
-} from "../../members";
+import { HealthCheck, type Members, memberAt, moveLeader, readHealth, readMembers, removeMember } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LivePod, Member } from "../../ports";
 import type { Place } from "../../requests";
@@ -60,7 +52,7 @@ export function afterDeparture(state: DepartureState, step: SizeStep): Departure
 export function healthOfStaying(cluster: HostsCluster, { leavers }: DepartureState, members: Member[]): HealthCheck {
   const joining = cluster.spec.hosts!.members.filter((_, i) => memberAt(cluster, i, members)?.isLearner ?? true);
   const absent = [...joining, ...leavers.map(({ entry }) => entry)].map(({ name }) => name);
-  return new HealthCheck(cluster, () => evaluateGate(cluster, undefined, [], absent));
+  return new HealthCheck(cluster, () => readHealth(cluster, undefined, [], absent));
 }
 
 interface Look extends Members, DepartureState {

@@ -1,8 +1,8 @@
 import { codedProblem, hostChanges } from "../../../config";
 import type { HostsOperation } from "../../action";
-import { carryOutSteps, isRegisteredAt, lastingProblem, ordinalOf, Refusal, wordsFor } from "../../cluster";
+import { carryOutSteps, isRegisteredAt, lastingProblem, ordinalOf, Refusal } from "../../cluster";
 import { type Place, readLedger } from "../../requests";
-import { allSteps } from "../../walk";
+import { allSteps } from "../../restarts";
 import { sizePlanStep, TWO_MEMBERS } from "../resize";
 import { afterDeparture, Departure, healthOfStaying, nextDeparture, readDeparture } from "./departure";
 
@@ -26,7 +26,7 @@ export const leave: HostsOperation<Place[]> = {
   async plan(planning, dropped) {
     const { observation } = await planning.look();
     const { cluster, members, pods, leader, silence = "no member answers" } = observation;
-    const { inspection, lostMajority } = wordsFor(cluster.spec);
+    const { inspection, lostMajority } = cluster.platform.words;
     const refusal = (why: string, fix: string): Refusal => {
       const rule = `members are removed only while those that stay are healthy: ${why}`;
       return new Refusal([

@@ -2,7 +2,7 @@ import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
 import type { PlanStep } from "../../plan";
 import type { LivePod, Member } from "../../ports";
-import { allSteps } from "../../walk";
+import { allSteps } from "../../restarts";
 
 /** A member of the StatefulSet of `migrate`. */
 export interface OldMember {

@@ -137,7 +137,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     const following = members.filter(({ isLearner, status }) => !isLearner && leader && status?.leader === leader.id);
     const voters = following.map(({ id, name }) => ({ id, pod: pods.find((pod) => pod.name === name)! }));
     return {
-      open: !danger,
+      isHealthy: !danger,
       reasons: danger ? [danger] : [],
       members,
       voters,

@@ -3,7 +3,7 @@ import { finalStage } from "../../../manifests";
 import { lookAt, type Running, renderingOf } from "../../action";
 import { observe, refuse } from "../../cluster";
 import type { KubePorts } from "../../ports";
-import { renderStage } from "../../walk";
+import { renderStage } from "../../restarts";
 import { followProblems } from "./migration";
 import { mustResume, RESUME_STEP } from "./resumption";
 

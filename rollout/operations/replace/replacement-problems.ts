@@ -16,7 +16,6 @@ import {
   ordinalOf,
   type Replacement,
   readReplacement,
-  wordsFor,
 } from "../../cluster";
 import { may, roomProblem } from "../../data";
 import { learnerProblem } from "../resize";
@@ -50,7 +49,7 @@ function verbOf({ reason }: Replacement): string {
 export function silentProblem(observation: Observation, replacement: Replacement): CodedProblem {
   const why = observation.silence ?? "no member answers";
   if (observation.blamed) return problem("ETCD_DATA_CORRUPT", observation, replacement, why, "Do that instead");
-  const { overview, volumes, lostMajority } = wordsFor(observation.cluster.spec);
+  const { overview, volumes, lostMajority } = observation.cluster.platform.words;
   const rule = `a member is ${verbOf(replacement)} only while more than half of the members answer: ${why}`;
   const fix = `${leave(replacement)} until more than half of them run (${overview}). If most ${volumes} are lost, set etcd:rollout.recover instead, see ${lostMajority}`;
   return problem("ETCD_NO_ANSWER", observation, replacement, rule, fix);
@@ -73,7 +72,7 @@ export function membershipProblem(observation: Observation, replacement: Replace
     const rule = `requires etcd ${floor} or later, because ${promotionRisk(spec.version)}`;
     const other =
       replacement.reason === undefined
-        ? `Replace the member by hand, as ${wordsFor(spec).recovery} says (Replace a member by hand)`
+        ? `Replace the member by hand, as ${cluster.platform.words.recovery} says (Replace a member by hand)`
         : `${leave(replacement)}, and raise etcd:version first`;
     return problem("ETCD_MEMBERSHIP_BLOCKED", observation, replacement, rule, other);
   }
@@ -98,7 +97,7 @@ export async function unhealthyProblem(
   if (shut === undefined) return undefined;
   const { rule, fix } = othersDown(observation, name) ?? {
     rule: shut,
-    fix: `Fix these members first (${wordsFor(cluster.spec).inspection}). ${leave(replacement)} until they are healthy`,
+    fix: `Fix these members first (${cluster.platform.words.inspection}). ${leave(replacement)} until they are healthy`,
   };
   return problem(
     "ETCD_QUORUM_AT_RISK",

@@ -2,7 +2,7 @@ import { type EtcdSpec, withoutToken } from "../../../config";
 import type { Replacement } from "../../cluster";
 import type { VolumeState } from "../../data";
 import type { PlanStep, ReplacementStep } from "../../plan";
-import { allSteps } from "../../walk";
+import { allSteps } from "../../restarts";
 
 /** The member that is being replaced, at one moment. */
 export interface ReplacementState {

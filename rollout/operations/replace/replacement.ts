@@ -11,16 +11,15 @@ import {
   type Observation,
   type Replacement,
   type StepwiseChange,
-  wordsFor,
 } from "../../cluster";
 import {
   addLearner,
-  evaluateGate,
   HealthCheck,
   type Members,
   memberAt,
   moveLeader,
   promote,
+  readHealth,
   readMembers,
   removeMember,
 } from "../../members";
@@ -163,7 +162,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
         if (entry !== "voter") return false;
         return (
           pods.some(({ name, ready }) => name === this.name && ready) ||
-          `its ${wordsFor(this.cluster.spec).pod} is not ready yet`
+          `its ${this.cluster.platform.words.pod} is not ready yet`
         );
     }
   }
@@ -226,7 +225,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
 export function healthWithout(cluster: Cluster, replaced: string, members: Member[]): HealthCheck {
   const removed = [...Array(cluster.spec.replicas).keys()].filter((ordinal) => !memberAt(cluster, ordinal, members));
   const names = removed.map((ordinal) => memberName(cluster.spec, ordinal));
-  return new HealthCheck(cluster, () => evaluateGate(cluster, replaced, [], names));
+  return new HealthCheck(cluster, () => readHealth(cluster, replaced, [], names));
 }
 
 export function seatOf(cluster: Cluster, replacement: Replacement): Seat {

@@ -23,7 +23,7 @@ import {
 } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LiveWorkload } from "../../ports";
-import { awaitTemplate, type Rendering, renderStage, templateHash } from "../../walk";
+import { awaitTemplate, type Rendering, renderStage, templateHash } from "../../restarts";
 import { nextSizeStep, type SizeState, sizePlanStep } from "./next-step";
 
 const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {

@@ -1,7 +1,7 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
 import type { SizeStep } from "../../plan";
-import { allSteps } from "../../walk";
+import { allSteps } from "../../restarts";
 import { afterStep, nextSizeStep, type SizeState } from "./next-step";
 
 /** How the cluster gets as many members as the spec has. */

@@ -1,5 +1,5 @@
 import { dataSource } from "../../../config";
-import { type Observation, Refusal, wordsFor } from "../../cluster";
+import { type Observation, Refusal } from "../../cluster";
 import { hasLostData } from "../../data";
 import { dataRequest, entryFor, type Ledger, type Request, readLedger, requestProblem, unused } from "../../requests";
 
@@ -30,7 +30,7 @@ export async function lostDataCause(observation: Observation): Promise<string | 
   const source = dataSource(cluster.spec);
   if (ledger.restoring || (source !== undefined && !entryFor(ledger, dataRequest(source)))) return cause;
   const fix = found.values ? `name ${found.values} in etcd:rollout.recover` : "restore a snapshot";
-  return `${cause}. If no volume comes back, ${fix}: see ${wordsFor(cluster.spec).lostMajority}`;
+  return `${cause}. If no volume comes back, ${fix}: see ${cluster.platform.words.lostMajority}`;
 }
 
 /** A warning would let the update wait for minutes, for members that cannot start. */
@@ -39,7 +39,7 @@ export function refuseUsedRecovery(observation: Observation, request: Request, l
   if (!found) return;
   const rule = `the cluster has no quorum, because the data of ${found.lost} is gone, but this value was used or declined before, and each value counts once`;
   const advice = found.values ? `Write ${found.values} instead` : "Leave it out, and restore a snapshot";
-  const { volume, lostMajority } = wordsFor(observation.cluster.spec);
+  const { volume, lostMajority } = observation.cluster.platform.words;
   throw new Refusal([
     {
       code: "ETCD_REQUEST_DECLINED",

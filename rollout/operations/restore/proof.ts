@@ -7,7 +7,7 @@ import {
   withoutToken,
 } from "../../../config";
 import type { TrialSource } from "../../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation, wordsFor } from "../../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, failedStep, type Observation } from "../../cluster";
 import { isFailure } from "../../ports";
 import { changeLedger, dataRequest, type Ledger, requestProblem, type Staged } from "../../requests";
 import { restoreAccounts } from "../../users";
@@ -113,7 +113,7 @@ export class Proof {
         const { message } = failedStep(error);
         // The advice below gives up data, and an outage says nothing about the volume.
         if (isFailure(error.cause, "unreached")) throw error;
-        const rule = `${other.name} may have newer data, but its ${wordsFor(cluster.spec).volume} cannot be read (${message})`;
+        const rule = `${other.name} may have newer data, but its ${cluster.platform.words.volume} cannot be read (${message})`;
         throw this.failure(rule, `Bring it back. ${this.site.givingUp(cluster, other)}. Then run the update again`);
       });
       if (found === undefined || found <= BigInt(revision)) continue;

@@ -1,5 +1,5 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, isSnapshot, type RuleAndFix } from "../../../config";
-import { hasKubernetes, type KubeObservation, type Observation, ordinalOf, wordsFor } from "../../cluster";
+import { hasKubernetes, type KubeObservation, type Observation, ordinalOf } from "../../cluster";
 import { usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
@@ -32,7 +32,7 @@ async function snapshotObstacle(
   replaced: number,
 ): Promise<RuleAndFix | undefined> {
   const { cluster, workload, members, silence = "no member answers" } = observation;
-  const { pod, recovery } = wordsFor(spec);
+  const { pod, recovery } = cluster.platform.words;
   if ((workload?.replicas === 0 || spec.hosts) && (await membersWithVolumes(cluster)) === 0) return undefined;
   if (!members && !spec.backup?.restore?.discard) {
     return {

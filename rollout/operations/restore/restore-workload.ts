@@ -11,7 +11,7 @@ import {
 } from "../../cluster";
 import { closeBootstrap, markVolumes } from "../../data";
 import { Failure, type LiveWorkload } from "../../ports";
-import { offeredDefaults, renderStage, templateHash } from "../../walk";
+import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 
 /** Releases without a ledger keep their annotations under this manager, so that an apply removes them. */
 const RESTORE_MANAGER = "pulumi-etcd-restore";

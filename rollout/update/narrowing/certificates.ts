@@ -13,7 +13,7 @@ import {
   memberDnsNames,
   namespaceDomain,
 } from "../../../config";
-import { isOnKubernetes, type Observation } from "../../cluster";
+import type { Observation } from "../../cluster";
 import { expected } from "../../ports";
 import { givenFiles } from "../../sources";
 import { askedOffer, certificatesOf, coversName, type Offer, offerOf } from "../../x509";
@@ -72,7 +72,7 @@ async function readLeaves(
   const [inUse, original] = [certificateOf(liveTls, side)?.secretName, tls!.secrets?.[side]];
   const [present, secret] = await Promise.all([
     inUse === undefined ? undefined : cluster.secret(inUse),
-    original && isOnKubernetes(cluster) ? cluster.get("v1", "Secret", original) : undefined,
+    original ? cluster.get("v1", "Secret", original) : undefined,
   ]);
   const files = givenFiles(secret);
   const coming = files && "material" in files ? files.material : leaves?.[certificateOf(tls, side)!.secretName];

@@ -1,6 +1,6 @@
 import { renderTrustBundle } from "../../../manifests";
 import { differs, writeOwnLeaf } from "../../../rollout/certificates/leaf-secret";
-import { platformOf } from "../../../rollout/cluster";
+import { platformPorts } from "../../../rollout/cluster";
 import type { LeafSecret } from "../../../rollout/ports";
 import { ownCaSpec, Scenario } from "../../world";
 import { authority } from "../../world/leaves";
@@ -61,7 +61,7 @@ test.each<[string, Partial<LeafSecret["material"]>, boolean]>([
 ])("differs in %s", async (_, change, expected) => {
   const scenario = world();
   const first = leaf();
-  await scenario.faults.run((ports) => platformOf(ports).certificates.writeLeaf(spec, first));
+  await scenario.faults.run((ports) => platformPorts(ports).certificates.writeLeaf(spec, first));
   const wanted = { ...first, material: { ...first.material, ...change } };
   expect(await scenario.faults.run((ports) => differs({ ports, spec }, wanted))).toBe(expected);
 });
@@ -72,6 +72,6 @@ test("differs if it is missing, but not if the CA is absent in one and empty in 
   const bare = { ...leaf(), material };
   const differing = () => scenario.faults.run((ports) => differs({ ports, spec }, bare));
   expect(await differing()).toBe(true);
-  await scenario.faults.run((ports) => platformOf(ports).certificates.writeLeaf(spec, bare));
+  await scenario.faults.run((ports) => platformPorts(ports).certificates.writeLeaf(spec, bare));
   expect(await differing()).toBe(false);
 });

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import { claimSecret, releaseSecret, releaseTrustBundle } from "../../../rollout";
-import { platformOf } from "../../../rollout/cluster";
+import { platformPorts } from "../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
 
 const secret = { namespace: "data", secretName: "db-peer-cert", certificateName: "db-peer-cert" };
@@ -40,7 +40,7 @@ describe("a Secret's name can be used for a certificate only if the Secret is", 
     const scenario = await Scenario.settled(plainSpec(3));
     const leaf = { secretName: secret.secretName, madeFor, material: { certificate: "", key: "" } };
     const claim = scenario.faults.run(async (ports) => {
-      await platformOf(ports).certificates.writeLeaf(plainSpec(3), leaf);
+      await platformPorts(ports).certificates.writeLeaf(plainSpec(3), leaf);
       await claimSecret(ports, secret);
     });
     if (granted) await expect(claim).resolves.toBeUndefined();

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import type { KubeObject } from "../../../manifests";
-import { platformOf } from "../../../rollout/cluster";
+import { platformPorts } from "../../../rollout/cluster";
 import { withLease } from "../../../rollout/cluster/lease";
 import { destroyHosts } from "../../../rollout/hosts";
 import { Failure, type HostsPorts, type Ports } from "../../../rollout/ports";
@@ -278,7 +278,7 @@ test("hosts are not removed while another update changes them", async () => {
   const survey = async () => [{ name: "a", owner: "me", hasTemplate: true, isForeign: true }];
   const hosts = { survey, keep: async () => {}, uninstall: async () => void removals++ };
   const { kube: _, ...others } = server.ports();
-  const lock = { ...platformOf(server.ports()).lock, remove: async () => {} };
+  const lock = { ...platformPorts(server.ports()).lock, remove: async () => {} };
   const ports = { ...others, lock, hosts } as unknown as HostsPorts;
   const spec = target as unknown as EtcdSpec;
   await destroyHosts(ports, spec, { owner: "me" }, "me");

@@ -9,11 +9,13 @@ import { Failure, type LivePod, type Ports } from "../../../rollout/ports";
 import { OWNER, plainSpec, Scenario } from "../../world";
 import { override } from "../../world/override";
 
+const onKubernetes = new Cluster({ kube: {} }, plainSpec());
+
 test.each([
   "discovery failed: member a023d910eeb241cb has already been bootstrapped",
   "panic: tocommit(7823) is out of range [lastIndex(3)]. Was the raft log corrupted, truncated, or lost?",
 ])("the error of a member whose data is gone says what to do: %s", (trouble) => {
-  expect(withAdvice(plainSpec(), { trouble, exit: exitCause(trouble) })).toMatch(
+  expect(withAdvice(onKubernetes, { trouble, exit: exitCause(trouble) })).toMatch(
     /; its data is gone.*name it in etcd:rollout\.replace.*most members.*etcd:rollout\.recover/,
   );
 });
@@ -37,7 +39,7 @@ test.each([
   ],
   ["discovery failed: incompatible with current running cluster", /run `etcdctl downgrade cancel`, then update/],
 ])("the error of a member with data of another release says what to do: %s", (trouble, advice) => {
-  expect(withAdvice(plainSpec(), { trouble, exit: exitCause(trouble) })).toMatch(advice);
+  expect(withAdvice(onKubernetes, { trouble, exit: exitCause(trouble) })).toMatch(advice);
 });
 
 describe("a member that has ended because no peer let it in", () => {
@@ -58,13 +60,13 @@ describe("a member that has ended because no peer let it in", () => {
     const live = livePod({ metadata: { name: "db-2", uid: "u" }, status: { containerStatuses } });
     const kube = { pods: async () => [live], configMapData: async () => bootstrap };
     const [pod] = await new Cluster({ kube }, spec).pods();
-    expect(withAdvice(spec, pod)).toContain("cannot fetch cluster info");
-    expect(withAdvice(spec, pod).includes("rollout.replace")).toBe(isLost);
+    expect(withAdvice(onKubernetes, pod)).toContain("cannot fetch cluster info");
+    expect(withAdvice(onKubernetes, pod).includes("rollout.replace")).toBe(isLost);
   });
 });
 
 test("other errors get no advice", () => {
-  expect(withAdvice(plainSpec(), { trouble: "ImagePullBackOff: no such image" })).toBe(
+  expect(withAdvice(onKubernetes, { trouble: "ImagePullBackOff: no such image" })).toBe(
     "ImagePullBackOff: no such image",
   );
 });

@@ -4,8 +4,8 @@ import { carryOut, type Ports, previewRollout, previewTrust, widenTrust } from "
 import { Cluster } from "../../../rollout/cluster/cluster";
 import { observe } from "../../../rollout/cluster/observe";
 import { FatalError } from "../../../rollout/cluster/wait";
+import { hashOf, renderStage } from "../../../rollout/restarts/render";
 import { issuersOf } from "../../../rollout/sources/issuers";
-import { hashOf, renderStage } from "../../../rollout/walk/render";
 import { givenSpec, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec, up } from "../../world";
 import { authority } from "../../world/leaves";
 import { override } from "../../world/override";

@@ -2,6 +2,7 @@ import type { HostsSpec } from "../../../../config/types";
 import { Host } from "../../../../rollout/adapters/hosts/host";
 import { SECTION } from "../../../../rollout/adapters/hosts/scripts";
 import type { Ssh } from "../../../../rollout/adapters/hosts/ssh";
+import { Cluster } from "../../../../rollout/cluster";
 import { withAdvice } from "../../../../rollout/data";
 import type { LivePod } from "../../../../rollout/ports";
 
@@ -50,5 +51,5 @@ test.each([
   ["has lost nothing if it has data now", { bootstrap: settings("http://127.0.0.1:1"), head: "00\n" }, false],
 ])("a member that no peer has let in %s", async (_, files, isLost) => {
   const pod = await podAfter('{"level":"fatal","msg":"cannot fetch cluster info from peer urls"}\n', files);
-  expect(/its data is gone.*hosts-recovery.md/.test(withAdvice({ hosts }, pod!))).toBe(isLost);
+  expect(/its data is gone.*hosts-recovery.md/.test(withAdvice(new Cluster({}, { hosts }), pod!))).toBe(isLost);
 });

@@ -4,7 +4,7 @@ import {
   nextMaintenanceStep,
 } from "../../../../rollout/operations/defragment/next-step";
 import { recordedText } from "../../../../rollout/plan";
-import { allSteps } from "../../../../rollout/walk";
+import { allSteps } from "../../../../rollout/restarts";
 
 const members = (count: number) =>
   Array.from({ length: count }, (_, ordinal) => ({ name: `db-${ordinal}`, ordinal, ready: true, voter: true }));

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Verdict } from "../members";
 import type { RestartAction } from "../plan";
 import type { LivePod, LiveWorkload, Member } from "../ports";
-import { type NextStep, nextStep, type PassState, type PassTarget } from "./next-step";
+import { type NextStep, nextStep, type RestartState, type RestartTarget } from "./next-step";
 import type { LiveVersions } from "./versions";
 
 /** The members at one moment. */
@@ -13,7 +13,7 @@ export interface Snapshot {
   /** Why the member list could not be read, although some members are ready. */
   silence?: string | undefined;
   versions: LiveVersions;
-  state: PassState;
+  state: RestartState;
   /** The only member that is down, if a restart may bring it back. */
   down: string | undefined;
   /** The health of all others. */
@@ -26,8 +26,10 @@ export type Wait =
 
 export type Decision = { do: RestartAction } | { wait: Wait } | { isComplete: true };
 
-/** What a rolling restart does at this moment. `last`: the step before. */
-export function decide(seen: Snapshot, target: PassTarget, last: RestartAction | undefined): Decision {
+/** What a rolling restart does at this moment. `last`: the step before, unless it is known to be complete. */
+export function decide(seen: Snapshot, target: RestartTarget, last: RestartAction | undefined): Decision {
+  // A restart is complete only when the whole cluster is healthy again.
+  if (last?.kind === "restart" && !isWhole(seen)) return { wait: { for: seen.down ? "member-down" : "health" } };
   const next = nextStep(seen.state, target);
   if (!next) return seen.silence ? { wait: { for: "member-list" } } : { isComplete: true };
   const { when, ...step } = next;
@@ -38,11 +40,15 @@ export function decide(seen: Snapshot, target: PassTarget, last: RestartAction |
   return registers && isDeepStrictEqual(step, last) ? { wait: { for: "registration", step } } : { do: step };
 }
 
+export function isWhole({ health, down }: Snapshot): boolean {
+  return health.isHealthy && down === undefined;
+}
+
 function waitForHealth({ state, down, health, silence }: Snapshot, step: NextStep): Wait | undefined {
   // While a member is down, nothing may change, unless the step may bring that member back.
   const mayHelp = step.when === "before the template" || (step.kind !== "template" && step.member === down);
   if (down !== undefined && !mayHelp) return { for: "member-down" };
-  if (!health.open) return { for: "health" };
+  if (!health.isHealthy) return { for: "health" };
   if (silence) return { for: "member-list" };
   // With no member ready, the step leaves out a registration, which is possible if somebody has answered.
   return health.members.length > 0 && !state.members.some(({ ready }) => ready)

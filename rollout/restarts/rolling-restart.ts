@@ -2,13 +2,13 @@ import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
 import { fixedByRestart } from "../data";
-import { awaitWayBack, evaluateGate, HealthCheck, moveLeader, unreadyPods } from "../members";
+import { awaitWayBack, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
 import { expected, type LiveWorkload } from "../ports";
-import { type Decision, decide, type Snapshot, type Wait } from "./decide";
+import { decide, isWhole, type Snapshot, type Wait } from "./decide";
 import { memberStates } from "./member-states";
-import type { PassTarget } from "./next-step";
-import type { Pass } from "./plan";
+import type { RestartTarget } from "./next-step";
+import type { PlannedRestart } from "./plan";
 import { rollingStep } from "./plan";
 import { templateHash } from "./render";
 import { awaitNewPod, evictMember } from "./restart";
@@ -25,7 +25,7 @@ interface Turn {
 
 /** Carries out one rolling restart: observes the members, decides, does one step, and repeats this until no step is left. */
 export class RollingRestarter {
-  private readonly target: PassTarget;
+  private readonly target: RestartTarget;
   /** The workload with the new template; absent until that is set. */
   private workload: LiveWorkload | undefined;
   private last: RestartAction | undefined;
@@ -36,7 +36,7 @@ export class RollingRestarter {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly plan: Pass,
+    private readonly plan: PlannedRestart,
     private readonly manifest: KubeObject,
     private readonly journal: Journal,
   ) {
@@ -58,19 +58,17 @@ export class RollingRestarter {
         followingMembers(cluster),
       );
       if (!turn) return;
-      await this.perform(turn);
       this.last = turn.step;
+      await this.perform(turn);
     }
   }
 
   private async nextTurn(): Promise<{ done: Turn | undefined } | string> {
     const health = new HealthCheck(this.cluster);
     const seen = await this.observe(health);
-    if (seen.health.open) this.journal.leads(seen.health.leader);
-    if (seen.health.open && !seen.down) this.completeRestart();
-    const decision: Decision = this.restarted
-      ? { wait: { for: seen.down ? "member-down" : "health" } }
-      : decide(seen, this.target, this.last);
+    if (seen.health.isHealthy) this.journal.leads(seen.health.leader);
+    if (isWhole(seen)) this.completeRestart();
+    const decision = decide(seen, this.target, this.last);
     if ("wait" in decision) return this.explain(decision.wait, seen);
     if ("isComplete" in decision) return { done: undefined };
     const step = decision.do;
@@ -87,7 +85,7 @@ export class RollingRestarter {
       cluster,
       memberStates(cluster.spec, { pods }).filter(({ ready }) => !ready),
     );
-    const health = await evaluateGate(cluster, down, [], [], { workload, pods });
+    const health = await readHealth(cluster, down, [], [], { workload, pods, members: listed });
     check.keep(health, down);
     const answer = await listed.catch((error) => expected(error, "no-answer"));
     const members = answer instanceof Error ? undefined : answer;
@@ -173,11 +171,7 @@ export class RollingRestarter {
   private async moveLeader(step: MoveLeader, health: HealthCheck): Promise<void> {
     const { member, heir } = step;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
-      const after = (await moveLeader(health, step)) ?? (await health.ask());
-      health.forget();
-      if (typeof after === "string") return after;
-      this.journal.leads(after.leader);
-      return after.leader === member ? `${member} still leads` : { done: undefined };
+      return (await moveLeader(health, step)) ?? { done: undefined };
     });
     this.formerLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
@@ -199,7 +193,10 @@ export class RollingRestarter {
         const tooNew = startProblem(this.cluster, seen.pods, seen.versions, startedAt + SILENT_MS);
         return tooNew ?? evictMember(turn.health, pod, workload);
       });
-      if (outcome === "leads") return;
+      if (outcome === "leads") {
+        this.last = undefined;
+        return;
+      }
     }
     await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to);
     this.restarted = { member, startedAt };
@@ -213,5 +210,6 @@ export class RollingRestarter {
     const detail = `serving again after ${(durationMs / 1000).toFixed(1)} s`;
     this.journal.note(step, "RestartEtcdPods", detail, { member, durationMs, wasLeader: this.formerLeader === member });
     this.restarted = undefined;
+    this.last = undefined;
   }
 }

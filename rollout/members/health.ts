@@ -1,16 +1,5 @@
 import { memberName, peerUrl } from "../../config";
-import {
-  type Cluster,
-  CORRUPT,
-  corruptionText,
-  early,
-  isOnHosts,
-  type Observation,
-  ordinalOf,
-  readCorruption,
-  wordsFor,
-  workloadName,
-} from "../cluster";
+import { type Cluster, CORRUPT, corruptionText, early, type Observation, ordinalOf, readCorruption } from "../cluster";
 import { withAdvice } from "../data";
 import { expected, type LivePod, type LiveWorkload, type Member, type MemberStatus } from "../ports";
 
@@ -21,8 +10,8 @@ export interface Voter {
 }
 
 export interface Verdict {
-  open: boolean;
-  /** Why the gate is shut, one line for each reason, with the member's name. */
+  isHealthy: boolean;
+  /** Why the cluster is not healthy, one line for each reason, with the member's name. */
   reasons: string[];
   /** The alarms among them, each with one line. */
   alarms?: string[];
@@ -32,16 +21,18 @@ export interface Verdict {
   leaderId?: string;
   /** The voters that follow this leader, and the leader itself, as far as they were asked. */
   voters?: Voter[];
-  /** Whether it stays shut until somebody acts. */
+  /** Whether it stays unhealthy until somebody acts. */
   isLasting?: boolean;
-  /** What it is based on, so that callers need not read it again. An open gate has it. */
+  /** What it is based on, so that callers need not read it again. A healthy verdict has it. */
   seen?: { workload: LiveWorkload; pods: LivePod[] };
 }
 
-interface Exceptions {
+interface Question {
   exempt: string | undefined;
   tolerated: string[];
   removed: string[];
+  /** The member list, if the caller has asked for it. */
+  listed: Promise<Member[]> | undefined;
 }
 
 /** The alarm of a member whose database has reached its quota. Until it is disarmed, etcd accepts no writes. */
@@ -54,32 +45,35 @@ export const NO_SPACE = "NOSPACE";
  *
  * Ready pods are not sufficient: a Ready member may serve no requests for some seconds.
  *
- * `tolerated`: alarms that do not shut the gate. `removed`: names of further pods that need not be Ready, because they
+ * `tolerated`: alarms that do not count. `removed`: names of further pods that need not be Ready, because they
  * are no members, and of further members that leave. `seen`: the caller's observation, to judge that same moment.
  */
-export async function evaluateGate(
+export async function readHealth(
   cluster: Cluster,
   exempt?: string,
   tolerated: string[] = [],
   removed: string[] = [],
-  seen?: Pick<Observation, "workload" | "pods">,
+  seen?: Pick<Observation, "workload" | "pods"> & { members?: Promise<Member[]> },
 ): Promise<Verdict> {
   const [workload, pods] = seen ? [seen.workload, seen.pods] : await Promise.all([cluster.workload(), cluster.pods()]);
-  if (!workload) return shut([`${workloadName(cluster)} does not exist`]);
+  if (!workload) return unhealthy([`${cluster.platform.words.workload} does not exist`]);
   if (workload.observedGeneration < workload.generation)
-    return shut([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest settings yet`]);
-  return { ...(await checkMembers(cluster, pods, { exempt, tolerated, removed })), seen: { workload, pods } };
+    return unhealthy([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest settings yet`]);
+  return {
+    ...(await checkMembers(cluster, pods, { exempt, tolerated, removed, listed: seen?.members })),
+    seen: { workload, pods },
+  };
 }
 
-async function checkMembers(cluster: Cluster, pods: LivePod[], exceptions: Exceptions): Promise<Verdict> {
+async function checkMembers(cluster: Cluster, pods: LivePod[], question: Question): Promise<Verdict> {
   const corruption = await readCorruption(cluster, pods);
-  if (corruption) return { ...shut([corruptionText(corruption)]), alarms: [CORRUPT], isLasting: true };
-  const podReasons = unreadyPods(cluster, pods, [exceptions.exempt, ...exceptions.removed]);
-  if (podReasons.length > 0) return shut(podReasons);
+  if (corruption) return { ...unhealthy([corruptionText(corruption)]), alarms: [CORRUPT], isLasting: true };
+  const podReasons = unreadyPods(cluster, pods, [question.exempt, ...question.removed]);
+  if (podReasons.length > 0) return unhealthy(podReasons);
   try {
-    return await checkVoters(cluster, pods, exceptions);
+    return await checkVoters(cluster, pods, question);
   } catch (error) {
-    return shut([`the cluster did not answer: ${expected(error, "no-answer").message}`]);
+    return unhealthy([`the cluster did not answer: ${expected(error, "no-answer").message}`]);
   }
 }
 
@@ -94,8 +88,8 @@ function raised(alarm: string): string {
   return `alarm ${alarm} is raised${ALARMS[alarm] ?? ""}`;
 }
 
-function shut(reasons: string[]): Verdict {
-  return { open: false, reasons, members: [] };
+function unhealthy(reasons: string[]): Verdict {
+  return { isHealthy: false, reasons, members: [] };
 }
 
 export function unreadyPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefined)[]): string[] {
@@ -104,10 +98,9 @@ export function unreadyPods(cluster: Cluster, pods: LivePod[], exempt: (string |
     const name = memberName(cluster.spec, ordinal);
     if (exempt.includes(name)) continue;
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
-    if (!pod) reasons.push(`${name}: ${cluster.spec.hosts ? "is not installed" : "has no pod"}`);
+    if (!pod) reasons.push(`${name}: ${cluster.platform.words.notStarted}`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);
-    else if (!pod.ready)
-      reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster.spec, pod)})` : ""}`);
+    else if (!pod.ready) reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster, pod)})` : ""}`);
   }
   return reasons;
 }
@@ -115,16 +108,16 @@ export function unreadyPods(cluster: Cluster, pods: LivePod[], exempt: (string |
 async function checkVoters(
   cluster: Cluster,
   pods: LivePod[],
-  { exempt, tolerated, removed }: Exceptions,
+  { exempt, tolerated, removed, listed }: Question,
 ): Promise<Verdict> {
   const reachable = pods.filter((pod) => pod.name !== exempt);
   const old = await cluster.oldPods();
   // If the cluster has one member and that is exempt, there is nobody to ask.
-  if (reachable.length + old.length === 0) return { open: true, reasons: [], members: [] };
+  if (reachable.length + old.length === 0) return { isHealthy: true, reasons: [], members: [] };
   // The three questions share one round trip. An answer that turns out not to matter is not awaited.
   const statuses = new Map([...old, ...reachable].map((pod) => [pod, early(cluster.status(pod))]));
   const alarms = early(cluster.alarms(reachable));
-  const members = await cluster.members(reachable);
+  const members = await (listed ?? cluster.members(reachable));
   const voters = members.filter((member) => !member.isLearner);
   const named = voters.map((voter) => ({
     voter,
@@ -132,23 +125,30 @@ async function checkVoters(
   }));
   // No pod is on its way for a member that leaves, or whose machine is new.
   const leaves = (voter: Member) =>
-    [exempt, ...removed].includes(voter.name) && (isOnHosts(cluster) || ordinalOf(cluster.spec, voter) === undefined);
+    [exempt, ...removed].includes(voter.name) &&
+    (!cluster.platform.recreatesMembers || ordinalOf(cluster.spec, voter) === undefined);
   const missing = named.filter(({ pod, voter }) => !pod && !leaves(voter));
-  const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no ${wordsFor(cluster.spec).pod}`);
+  const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no ${cluster.platform.words.pod}`);
   const asked = named.flatMap(({ pod }) => (pod && pod.name !== exempt ? [pod] : []));
   const first = await awaitStatuses(asked, statuses, reasons);
   const leader = agree(first, reasons);
-  const shutting = (names: string[]): string[] => [...new Set(names)].filter((name) => !tolerated.includes(name));
-  const reported = shutting(first.flatMap(({ status }) => status.alarms.map(({ name }) => name)));
+  const untolerated = (names: string[]): string[] => [...new Set(names)].filter((name) => !tolerated.includes(name));
+  const reported = untolerated(first.flatMap(({ status }) => status.alarms.map(({ name }) => name)));
   reasons.push(...reported.map(raised));
-  if (reasons.length > 0 || !leader) return { open: false, reasons, members, alarms: reported };
+  if (reasons.length > 0 || !leader) return { isHealthy: false, reasons, members, alarms: reported };
   const commit = first.find(({ status }) => status.id === leader)?.status.raftIndex ?? 0n;
   await checkCaughtUp(cluster, first, commit, reasons);
-  const listed = shutting(await alarms);
-  reasons.push(...listed.map(raised));
+  const active = untolerated(await alarms);
+  reasons.push(...active.map(raised));
   const leaderName = named.find(({ voter }) => voter.id === leader)?.pod?.name;
   const found = { members, leaderId: leader, voters: first.map(({ pod, status }) => ({ id: status.id, pod })) };
-  return { open: reasons.length === 0, reasons, alarms: listed, ...found, ...(leaderName && { leader: leaderName }) };
+  return {
+    isHealthy: reasons.length === 0,
+    reasons,
+    alarms: active,
+    ...found,
+    ...(leaderName && { leader: leaderName }),
+  };
 }
 
 /**

@@ -1,10 +1,10 @@
 import { TLS } from "../../../manifests";
-import { decide } from "../../../rollout/walk/decide";
+import { decide } from "../../../rollout/restarts/decide";
 
 const target = { to: TLS, hash: "new", peerUrl: (ordinal, scheme) => `${scheme}://db-${ordinal}` };
 const [OLD, NEW] = [{}, { templateHash: "new" }];
 const BOTH_URLS = { ...NEW, peerUrls: ["http://db-2", "https://db-2"] };
-const unhealthy = { health: { open: false, members: [] } };
+const unhealthy = { health: { isHealthy: false, members: [] } };
 const register = { kind: "register-final", member: "db-2" };
 
 test.each([
@@ -30,6 +30,12 @@ test.each([
     { wait: { for: "registration", step: register } },
   ],
   ["does not end without the member list", [NEW, NEW, NEW], { silence: "timeout" }, { wait: { for: "member-list" } }],
+  [
+    "does not end before the last member is healthy",
+    [NEW, NEW, NEW],
+    { ...unhealthy, last: { kind: "restart" } },
+    { wait: { for: "health" } },
+  ],
   ["ends when all are updated", [NEW, NEW, NEW], {}, { isComplete: true }],
 ])("a rolling restart %s", (_, pods, { last, ...more }, decision) => {
   const members = pods.map((pod, ordinal) => ({
@@ -41,5 +47,5 @@ test.each([
     ...pod,
   }));
   const state = { members, leader: "db-0", templateSet: true };
-  expect(decide({ state, health: { open: true, members }, ...more }, target, last)).toEqual(decision);
+  expect(decide({ state, health: { isHealthy: true, members }, ...more }, target, last)).toEqual(decision);
 });

@@ -2,8 +2,8 @@ import type { Stage } from "../../manifests";
 import { needsEveryVoter, type PlanStep, type RestartAction, type RollingRestart, type RollingStep } from "../plan";
 import { allSteps } from "./all-steps";
 import type { MemberState } from "./member-states";
-import { after, hasOnlyTargetUrl, nextStep, type PassState, type PassTarget } from "./next-step";
-import { stagesToWalk } from "./stages";
+import { after, hasOnlyTargetUrl, nextStep, type RestartState, type RestartTarget } from "./next-step";
+import { stagesBetween } from "./stages";
 
 export interface PlanInput {
   replicas: number;
@@ -18,20 +18,20 @@ export interface PlanInput {
   hashOf: (stage: Stage) => string | undefined;
   /** Name of the present leader; absent if the cluster did not answer. */
   leader?: string;
-  peerUrl: PassTarget["peerUrl"];
+  peerUrl: RestartTarget["peerUrl"];
   /** Why the members restart, if one rolling restart is enough. */
   reason?: RollingRestart["reason"];
 }
 
-export interface Pass {
+export interface PlannedRestart {
   rolling: RollingRestart;
-  /** Whether another pass follows. Pulumi then never sees this pass's template. */
+  /** Whether another rolling restart follows. Pulumi then never sees this template. */
   intermediate: boolean;
   steps: PlanStep[];
 }
 
 export interface Plan {
-  passes: Pass[];
+  rollingRestarts: PlannedRestart[];
   steps: PlanStep[];
   notes: string[];
   /** The one of the notes that names the present leader. */
@@ -41,20 +41,20 @@ export interface Plan {
   leader?: string;
 }
 
-export const NO_PLAN: Plan = { passes: [], steps: [], notes: [] };
+export const NO_PLAN: Plan = { rollingRestarts: [], steps: [], notes: [] };
 
 /**
- * Plans the walk from the running members to the target: the passes, and the steps of each.
+ * Plans the way from the running members to the target: the rolling restarts, and the steps of each.
  *
- * The walk itself takes its steps from the same function, `nextStep`. So it differs from the plan only if the cluster
+ * The update itself takes its steps from the same function, `nextStep`. So it differs from the plan only if the cluster
  * changes in between, for example if another member becomes leader.
  */
 export function planRollout(input: PlanInput): Plan {
   const running = [...input.members.map((member) => member.stage), input.templateStage];
-  const stages = stagesToWalk(running, input.target, input.replicas);
-  const pending = stages.filter((stage) => stages.length > 1 || needsPass(input, stage));
-  const passes: Pass[] = [];
-  let state: PassResult = input;
+  const stages = stagesBetween(running, input.target, input.replicas);
+  const pending = stages.filter((stage) => stages.length > 1 || needsRestart(input, stage));
+  const rollingRestarts: PlannedRestart[] = [];
+  let state: RestartResult = input;
   pending.forEach((to, index) => {
     const rolling = {
       to,
@@ -65,11 +65,11 @@ export function planRollout(input: PlanInput): Plan {
     const rehearsed = rehearse(input, state, rolling);
     state = rehearsed.result;
     const intermediate = index < pending.length - 1;
-    passes.push({ rolling, intermediate, steps: rehearsed.steps });
+    rollingRestarts.push({ rolling, intermediate, steps: rehearsed.steps });
   });
-  const steps = passes.flatMap((pass) => pass.steps);
+  const steps = rollingRestarts.flatMap((planned) => planned.steps);
   return {
-    passes,
+    rollingRestarts,
     steps,
     ...notesFor(input, steps),
     members: state.members,
@@ -77,24 +77,24 @@ export function planRollout(input: PlanInput): Plan {
   };
 }
 
-/** The state after one pass, from which the next one starts. */
-type PassResult = Pick<PlanInput, "members" | "leader" | "templateHash">;
+/** The state after one rolling restart, from which the next one starts. */
+type RestartResult = Pick<PlanInput, "members" | "leader" | "templateHash">;
 
-function needsPass(input: PlanInput, to: Stage): boolean {
+function needsRestart(input: PlanInput, to: Stage): boolean {
   const target = targetOf(input, to);
   if (input.templateHash !== target.hash) return true;
   return input.members.some((member) => member.templateHash !== target.hash || !hasOnlyTargetUrl(member, target));
 }
 
-function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): PassTarget {
+function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): RestartTarget {
   // No pod has a template that is not known yet.
   return { to, hash: hashOf(to) ?? `not known yet: ${to.peer} ${to.client}`, peerUrl };
 }
 
-/** Applies the steps of a pass to the state from which it starts. */
-function rehearse(input: PlanInput, { members, leader, templateHash }: PassResult, rolling: RollingRestart) {
+/** Applies the steps of a rolling restart to the state from which it starts. */
+function rehearse(input: PlanInput, { members, leader, templateHash }: RestartResult, rolling: RollingRestart) {
   const target = targetOf(input, rolling.to);
-  const from: PassState = { members, leader, templateSet: false };
+  const from: RestartState = { members, leader, templateSet: false };
   const { steps: all, state } = allSteps(
     from,
     (now) => nextStep(now, target),
@@ -103,7 +103,7 @@ function rehearse(input: PlanInput, { members, leader, templateHash }: PassResul
   const steps = all
     .filter(({ kind }) => kind !== "template" || templateHash !== target.hash)
     .map(({ when: _, ...action }) => ({ ...rollingStep(rolling, action), voters: input.voters ?? input.replicas }));
-  const result: PassResult = {
+  const result: RestartResult = {
     members: state.members,
     templateHash: target.hash,
     ...(state.leader && { leader: state.leader }),

@@ -1,14 +1,6 @@
 import type { Stage } from "../../manifests";
-import {
-  type Cluster,
-  codeOf,
-  DeadlineError,
-  FatalError,
-  followingMembers,
-  isOnKubernetes,
-  restoreFromCopy,
-} from "../cluster";
-import { guardBootstrap, isUnknownMember, lostDataCode, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
+import { type Cluster, codeOf, DeadlineError, FatalError, followingMembers, restoreFromCopy } from "../cluster";
+import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { HealthCheck } from "../members";
 import type { LivePod, LiveWorkload } from "../ports";
 import { whyNotStop } from "../scheduling";
@@ -54,7 +46,7 @@ export function awaitNewPod(
       await guardBootstrap(cluster, stage.peer);
       await restoreFromCopy(cluster);
     }
-    if (!pod.ready) return withAdvice(cluster.spec, pod, "its pod is not ready");
+    if (!pod.ready) return withAdvice(cluster, pod, "its pod is not ready");
     return { done: undefined };
   };
   return cluster
@@ -66,8 +58,8 @@ export function awaitNewPod(
         throw (pod?.exit ?? "other") === "other" ? withWayBack(error, cluster, name) : error;
       }
       throw new DeadlineError(
-        lostDataCode(cluster.spec),
-        `${error.message}; it has started a new cluster: ${replaceAdvice(cluster.spec)}`,
+        cluster.platform.lostDataCode,
+        `${error.message}; it has started a new cluster: ${replaceAdvice(cluster)}`,
       );
     });
 }
@@ -75,7 +67,6 @@ export function awaitNewPod(
 /** A member that is down restarts first, and without the checks that protect a running one. */
 function withWayBack(error: DeadlineError, cluster: Cluster, name: string): DeadlineError {
   if (codeOf(error) !== "ETCD_MEMBER_NOT_READY") return error;
-  const former = isOnKubernetes(cluster) ? "pod template" : "unit";
-  error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${former}`;
+  error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${cluster.platform.words.template}`;
   return error;
 }

@@ -1,6 +1,6 @@
 import { statusErrors } from "../../../rollout/adapters/etcd/status-errors";
 import { Cluster } from "../../../rollout/cluster/cluster";
-import { evaluateGate, type Verdict } from "../../../rollout/members/gate";
+import { readHealth, type Verdict } from "../../../rollout/members/health";
 import type { MemberStatus, Ports } from "../../../rollout/ports";
 import { plainSpec, Scenario } from "../../world";
 import { override } from "../../world/override";
@@ -16,7 +16,7 @@ async function gate(
   scenario.world.timeline.advance(5_000);
   broken(scenario);
   const { ports: changed = (ports: Ports) => ports, exempt } = options;
-  return scenario.faults.run((ports) => evaluateGate(new Cluster(changed(ports), spec), exempt));
+  return scenario.faults.run((ports) => readHealth(new Cluster(changed(ports), spec), exempt));
 }
 
 /** Changes the status that one member reports. */
@@ -38,7 +38,7 @@ const pod = ({ world }: Scenario, ordinal: number) => world.pods[ordinal]!;
 
 test("the gate is open for a healthy cluster, and names the leader", async () => {
   const verdict = await gate();
-  expect(verdict).toMatchObject({ open: true, reasons: [] });
+  expect(verdict).toMatchObject({ isHealthy: true, reasons: [] });
   expect(verdict.leader).toMatch(/^db-[012]$/);
   expect(verdict.members).toHaveLength(3);
 });
@@ -57,7 +57,7 @@ test("the member list, all statuses and the alarms are asked for before the firs
     const slowed = ["memberList", "status", "alarms"].map((name) => [name, slow(real.etcd[name])]);
     return { ...real, etcd: override(real.etcd, Object.fromEntries(slowed)) };
   };
-  expect((await gate(undefined, { ports })).open).toBe(true);
+  expect((await gate(undefined, { ports })).isHealthy).toBe(true);
   expect(most).toBe(5);
 });
 
@@ -120,17 +120,17 @@ test.each<[string, (scenario: Scenario) => void, string]>([
     "voter ff: has no pod",
   ],
 ])("the gate is shut by %s", async (_, broken, reason) => {
-  const { open, reasons } = await gate(broken);
+  const { isHealthy, reasons } = await gate(broken);
   expect(reasons.join("; ")).toContain(reason);
-  expect(open).toBe(false);
+  expect(isHealthy).toBe(false);
 });
 
 test("the gate ignores learners", async () => {
-  const { open } = await gate(({ world }) => {
+  const { isHealthy } = await gate(({ world }) => {
     world.raft.members.push({ ...world.raft.members[0]!, id: "ff", name: "learner", ordinal: 9, isLearner: true });
     world.raft.changed();
   });
-  expect(open).toBe(true);
+  expect(isHealthy).toBe(true);
 });
 
 test.each<[string, (status: MemberStatus) => Partial<MemberStatus>, string]>([
@@ -140,14 +140,14 @@ test.each<[string, (status: MemberStatus) => Partial<MemberStatus>, string]>([
   ["an error", () => ({ errors: ["memory quota exceeded"] }), "db-1: reports memory quota exceeded"],
   ["too few applied entries", () => ({ appliedIndex: 1n }), "db-1: has applied 1 of the leader's"],
 ])("the gate is shut by a voter that reports %s", async (_, change, reason) => {
-  const { open, reasons } = await gate(() => {}, { ports: answering("db-1", change) });
+  const { isHealthy, reasons } = await gate(() => {}, { ports: answering("db-1", change) });
   expect(reasons.join("; ")).toContain(reason);
-  expect(open).toBe(false);
+  expect(isHealthy).toBe(false);
 });
 
 test("the gate is open if a late voter has caught up at the second question", async () => {
   const late = answering("db-1", (_, call) => (call === 0 ? { appliedIndex: 1n } : {}));
-  expect(await gate(() => {}, { ports: late })).toMatchObject({ open: true, reasons: [] });
+  expect(await gate(() => {}, { ports: late })).toMatchObject({ isHealthy: true, reasons: [] });
 });
 
 test.each([
@@ -164,24 +164,24 @@ test.each([
     etcd: override(ports.etcd, { alarms: async () => [alarm] }),
   });
   const verdict = await gate(() => {}, { ports: alarmed });
-  expect(verdict).toMatchObject({ open: false, reasons: [expect.stringMatching(words)] });
+  expect(verdict).toMatchObject({ isHealthy: false, reasons: [expect.stringMatching(words)] });
 });
 
 test("an alarm that several members report is named once, without a member ID", async () => {
   const errors = ["memberID:5712832950451107214 alarm:NOSPACE "];
   const both = (ports: Ports) =>
     answering("db-0", () => statusErrors(errors))(answering("db-1", () => statusErrors(errors))(ports));
-  const { open, reasons } = await gate(() => {}, { ports: both });
-  expect(open).toBe(false);
+  const { isHealthy, reasons } = await gate(() => {}, { ports: both });
+  expect(isHealthy).toBe(false);
   expect(reasons).toEqual([expect.stringMatching(/^alarm NOSPACE is raised \(/)]);
 });
 
 test("the gate is shut by a cluster without quorum, with etcd's own error", async () => {
-  const { open, reasons } = await gate(({ world }) => {
+  const { isHealthy, reasons } = await gate(({ world }) => {
     for (const each of world.raft.members) each.peerUrls = [];
     world.raft.changed();
   });
-  expect(open).toBe(false);
+  expect(isHealthy).toBe(false);
   expect(reasons).toEqual(["the cluster did not answer: etcdserver: request timed out"]);
 });
 
@@ -192,11 +192,11 @@ describe("if one member is exempt, the gate", () => {
   };
 
   test("is open although that member is down", async () => {
-    expect(await gate((s) => down(s, 2), { exempt: "db-2" })).toMatchObject({ open: true, reasons: [] });
+    expect(await gate((s) => down(s, 2), { exempt: "db-2" })).toMatchObject({ isHealthy: true, reasons: [] });
   });
 
   test("is shut by another member that is down", async () => {
-    const { open, reasons } = await gate((s) => down(s, 1), { exempt: "db-2" });
-    expect({ open, reasons }).toEqual({ open: false, reasons: ["db-1: is not ready"] });
+    const { isHealthy, reasons } = await gate((s) => down(s, 1), { exempt: "db-2" });
+    expect({ isHealthy, reasons }).toEqual({ isHealthy: false, reasons: ["db-1: is not ready"] });
   });
 });

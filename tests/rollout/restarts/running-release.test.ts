@@ -1,7 +1,7 @@
 import { chosenFlags } from "../../../config";
 import { PLAIN, renderWorkload } from "../../../manifests";
 import type { LiveWorkload } from "../../../rollout/ports";
-import { runningRelease } from "../../../rollout/walk";
+import { runningRelease } from "../../../rollout/restarts";
 import { plainSpec, Scenario, tlsSpec } from "../../world";
 
 const versioned = (version: string) => tlsSpec(3, { version });

@@ -11,8 +11,8 @@ import { hashOf, type Rendering, renderStage } from "./render";
 import { RollingRestarter } from "./rolling-restart";
 import { refuseVersion } from "./version-steps";
 
-/** Plans the walk from the observed state to a stage of a rendering. */
-export function planWalk(
+/** Plans the way from the observed state to a stage of a rendering. */
+export function planRestarts(
   observation: Observation,
   rendering: Rendering,
   target: Stage,
@@ -37,10 +37,10 @@ export function planWalk(
 }
 
 /**
- * Carries out a plan. `final`: the last template is the one that Pulumi applies as well. Otherwise another walk
+ * Carries out a plan. `final`: the last template is the one that Pulumi applies as well. Otherwise another plan
  * follows.
  */
-export async function walk(
+export async function rollMembers(
   observation: Observation,
   rendering: Rendering,
   plan: Plan,
@@ -50,24 +50,24 @@ export async function walk(
   await refuseVersion(observation, plan);
   // An earlier update may have ended a moment ago, with every member on both schemes.
   let servesBoth = memberStates(rendering.spec, observation).every(({ stage }) => stage.client === "bridge");
-  for (const pass of plan.passes) {
-    const { to } = pass.rolling;
-    const manifest = renderStage(rendering, to, pass.intermediate || !final);
+  for (const planned of plan.rollingRestarts) {
+    const { to } = planned.rolling;
+    const manifest = renderStage(rendering, to, planned.intermediate || !final);
     await guardBootstrap(observation.cluster, to.peer);
     // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
     if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
-    await new RollingRestarter(observation.cluster, pass, manifest, journal).run();
+    await new RollingRestarter(observation.cluster, planned, manifest, journal).run();
     servesBoth = to.client === "bridge";
   }
 }
 
 /** The observation after a plan, as far as later plans need it. */
-export function afterWalk(
+export function afterPlan(
   observation: Observation,
-  { passes, members, leader }: Plan,
+  { rollingRestarts, members, leader }: Plan,
   rendering: Rendering,
 ): Observation {
-  const last = passes.at(-1);
+  const last = rollingRestarts.at(-1);
   if (!last) return observation;
   const template = {
     hash: members?.[0]?.templateHash ?? "",
@@ -79,7 +79,7 @@ export function afterWalk(
   const urlsOf = (name: string) => members?.find((member) => member.name === name)?.peerUrls;
   return {
     ...others,
-    // The pass has applied the whole workload.
+    // The rolling restart has applied the whole workload.
     ...(workload && { workload: { ...workload, replicas } }),
     ...(observation.size && { size: { ...observation.size, pods: replicas } }),
     ...(rendering.tls && { liveTls: rendering.tls }),

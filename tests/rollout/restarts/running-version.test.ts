@@ -1,4 +1,4 @@
-import { deployedVersion } from "../../../rollout/walk/running-version";
+import { deployedVersion } from "../../../rollout/restarts/running-version";
 
 const etcd = (version) => ({ name: "etcd", image: `registry.example.com/etcd:v${version}` });
 

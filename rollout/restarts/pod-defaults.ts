@@ -13,7 +13,7 @@ export function offeredDefaults({ release, workload, pods }: Observation): Offer
   return { defaults, present, hashes: [own, ...all.map((annotations) => annotations[TEMPLATE_HASH])] };
 }
 
-/** The defaults with which Pulumi must render the workload: as it is now, and after a walk has set a new template. */
+/** The defaults with which Pulumi must render the workload: as it is now, and after an update has set a new template. */
 export async function readPodDefaults(
   cluster: KubeCluster,
 ): Promise<{ now: PodDefaults | undefined; next: PodDefaults }> {

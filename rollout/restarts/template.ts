@@ -1,18 +1,18 @@
-import { type Cluster, FatalError, workloadName } from "../cluster";
+import { type Cluster, FatalError } from "../cluster";
 import type { LiveWorkload } from "../ports";
 
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
 export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {
   const look = async (): Promise<{ done: LiveWorkload } | string> => {
     const now = await cluster.workload();
-    if (!now) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${workloadName(cluster)} is gone`);
+    if (!now) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${cluster.platform.words.workload} is gone`);
     return now.observedGeneration >= now.generation ? { done: now } : "it has not yet";
   };
   return cluster.wait("ETCD_KUBE_ERROR", "the workload's controller to see the new settings", look, { soon: true });
 }
 
 /**
- * Throws `FatalError` if the workload has another template than the walk's: a restarted member would start with it.
+ * Throws `FatalError` if the workload has another template than the update's: a restarted member would start with it.
  * Returns why that is not known yet.
  */
 export function refuseForeignTemplate(live: LiveWorkload | undefined, revision: string): string | undefined {

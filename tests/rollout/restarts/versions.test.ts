@@ -8,7 +8,7 @@ import {
   silenceProblem,
   versionNotes,
   versionProblems,
-} from "../../../rollout/walk/versions";
+} from "../../../rollout/restarts/versions";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../world";
 
 const of = (version: string) => plainSpec(3, { version });

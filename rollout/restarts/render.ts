@@ -42,7 +42,7 @@ function isPlain(stage: Stage): boolean {
   return stage.peer === "plain" && stage.client === "plain";
 }
 
-/** Renders the workload on one stage of a walk. */
+/** Renders the workload on one stage of an update. */
 export function renderStage(rendering: Rendering, stage: Stage, intermediate: boolean): KubeObject {
   const { owner, trustRevision } = rendering;
   const template = { stage, ...(!isPlain(stage) && trustRevision && { trustRevision }) };

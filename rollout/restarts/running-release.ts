@@ -4,7 +4,7 @@ import type { LiveWorkload } from "../ports";
 
 /**
  * The spec for restarts that only change the CAs that members trust. If the config also asks for another minor release
- * of etcd, these restarts keep the running release. The last walk changes the release, after the steps that prepare it.
+ * of etcd, these restarts keep the running release. The last rolling restart changes the release, after the steps that prepare it.
  * `previous`: the spec of the last update.
  */
 export function runningRelease(

@@ -1,4 +1,4 @@
-/** The order of members within a pass. */
+/** The order of members within a rolling restart. */
 
 interface Candidate {
   name: string;

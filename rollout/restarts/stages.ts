@@ -12,11 +12,11 @@ export function sameStage(a: Stage, b: Stage): boolean {
 }
 
 /**
- * The stages of the passes. Two members are never more than one stage apart.
+ * The stages of the rolling restarts. Two members are never more than one stage apart.
  *
  * A single member has no peers: it goes directly to the target, with one interruption instead of two.
  */
-export function stagesToWalk(running: Stage[], target: Stage, replicas: number): Stage[] {
+export function stagesBetween(running: Stage[], target: Stage, replicas: number): Stage[] {
   const direct = replicas === 1 || running.every((stage) => adjacent(stage, target));
   return direct ? [target] : [between(running, target), target];
 }

@@ -1,8 +1,8 @@
 import { BRIDGE, PLAIN, type Stage, TLS } from "../../../manifests";
 import { recordedText } from "../../../rollout/plan";
-import type { MemberState } from "../../../rollout/walk/member-states";
-import { type PlanInput, planRollout } from "../../../rollout/walk/plan";
-import { nextToRestart, transferee } from "../../../rollout/walk/turns";
+import type { MemberState } from "../../../rollout/restarts/member-states";
+import { type PlanInput, planRollout } from "../../../rollout/restarts/plan";
+import { nextToRestart, transferee } from "../../../rollout/restarts/turns";
 
 const url = (ordinal: number, scheme: string) => `${scheme}://db-${ordinal}:2380`;
 const hash = (stage: Stage) => `${stage.peer}/${stage.client}`;
@@ -29,7 +29,7 @@ function plan(pods: MemberState[], target: Stage, more: Partial<PlanInput> = {})
 
 /** Steps in short: `1 restart db-2`. */
 const short = (pods: MemberState[], target: Stage, more: Partial<PlanInput> = {}) =>
-  plan(pods, target, more).passes.flatMap(({ rolling: { number }, steps }) =>
+  plan(pods, target, more).rollingRestarts.flatMap(({ rolling: { number }, steps }) =>
     steps.map(({ kind, member }) => [number, kind, member].filter(Boolean).join(" ")),
   );
 
@@ -196,7 +196,9 @@ test("if the cluster did not answer, the registered URLs follow from the stages"
 });
 
 test("every pass except the last is marked as intermediate", () => {
-  expect(plan(three(PLAIN), TLS).passes.map(({ rolling, intermediate }) => [rolling.to.peer, intermediate])).toEqual([
+  expect(
+    plan(three(PLAIN), TLS).rollingRestarts.map(({ rolling, intermediate }) => [rolling.to.peer, intermediate]),
+  ).toEqual([
     ["bridge", true],
     ["tls", false],
   ]);

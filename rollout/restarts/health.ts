@@ -1,7 +1,7 @@
-import { type CodedProblem, type EtcdSpec, type FailureCode, peerUrl, type Scheme } from "../../config";
-import { type Cluster, CORRUPT, lastingProblem, observe, Refusal, wordsFor } from "../cluster";
-import { fixedByRestart, hasLostData, lostDataCode, waitsForCertificate, waitsForConfigMap } from "../data";
-import { evaluateGate, NO_SPACE, type Verdict } from "../members";
+import { type CodedProblem, type FailureCode, peerUrl, type Scheme } from "../../config";
+import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
+import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
+import { NO_SPACE, readHealth, type Verdict } from "../members";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
 
@@ -11,12 +11,12 @@ import { isCutOff } from "./next-step";
  * alarms that the update itself ends.
  */
 export async function refuseUnhealthy(cluster: Cluster, leaving?: string[], tolerated: string[] = []): Promise<void> {
-  const verdict = await lastingProblem(cluster.ports.clock, () => whatShuts(cluster, leaving, tolerated));
-  if (verdict) throw new Refusal([unhealthy(cluster.spec, verdict)]);
+  const verdict = await lastingProblem(cluster.ports.clock, () => whyUnhealthy(cluster, leaving, tolerated));
+  if (verdict) throw new Refusal([unhealthy(cluster, verdict)]);
 }
 
-/** Why the gate is shut; undefined if it is open, or if the update itself opens it. */
-async function whatShuts(
+/** Why the cluster is not healthy; undefined if it is, or if the update itself heals it. */
+async function whyUnhealthy(
   cluster: Cluster,
   leaving: string[] | undefined,
   tolerated: string[],
@@ -26,37 +26,37 @@ async function whatShuts(
   const down = memberStates(spec, latest).filter(({ ready }) => !ready);
   const target = { peerUrl: (ordinal: number, scheme: Scheme) => peerUrl(spec, ordinal, scheme) };
   // Members that are only registered under a wrong URL are no problem: the update registers them first, and then asks
-  // the gate.
+  // the health check.
   if (down.length > 0 && down.every((member) => isCutOff(member, target))) return undefined;
   if (await waitsForConfigMap(cluster, latest.pods)) return undefined;
   if (await waitsForCertificate(cluster, latest.pods)) return undefined;
   // If one member is down, the update may be what fixes it.
   const exempt = leaving ? down.find(({ name }) => name === leaving[0])?.name : await fixedByRestart(cluster, down);
-  const verdict = await evaluateGate(cluster, exempt, tolerated);
-  return verdict.open ? undefined : verdict;
+  const verdict = await readHealth(cluster, exempt, tolerated);
+  return verdict.isHealthy ? undefined : verdict;
 }
 
-function unhealthy(spec: EtcdSpec, verdict: Verdict): CodedProblem {
+function unhealthy(cluster: Cluster, verdict: Verdict): CodedProblem {
   return {
-    code: codeFor(spec, verdict),
+    code: codeFor(cluster, verdict),
     path: "etcd:name",
-    value: spec.name,
+    value: cluster.spec.name,
     rule: `members cannot be restarted, defragmented, added or removed while the cluster is not healthy: ${verdict.reasons.join("; ")}`,
-    fix: fixFor(spec, verdict),
+    fix: fixFor(cluster, verdict),
   };
 }
 
-function codeFor(spec: EtcdSpec, { reasons, alarms = [], seen }: Verdict): FailureCode {
+function codeFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): FailureCode {
   if (reasons.length === 1 && alarms.includes(NO_SPACE)) return "ETCD_DATABASE_FULL";
   if (alarms.includes(CORRUPT)) return "ETCD_DATA_CORRUPT";
-  return seen?.pods.some(hasLostData) ? lostDataCode(spec) : "ETCD_QUORUM_AT_RISK";
+  return seen?.pods.some(hasLostData) ? cluster.platform.lostDataCode : "ETCD_QUORUM_AT_RISK";
 }
 
-function fixFor(spec: EtcdSpec, { reasons, alarms = [], seen }: Verdict): string {
+function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): string {
   if (reasons.length === 1 && alarms.includes(NO_SPACE))
     return "Set etcd:maintenance.defragment to a new value in an update of its own, then run this update again";
   if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";
-  if (!spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
+  if (!cluster.spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
     return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
-  return `Fix these members first (${wordsFor(spec).inspection}), then run the update again`;
+  return `Fix these members first (${cluster.platform.words.inspection}), then run the update again`;
 }

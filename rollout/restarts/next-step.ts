@@ -4,20 +4,20 @@ import type { RestartAction } from "../plan";
 import type { MemberState } from "./member-states";
 import { nextToRestart, toRegisterFirst, transferee } from "./turns";
 
-/** The target of a pass. */
-export interface PassTarget {
+/** The target of a rolling restart. */
+export interface RestartTarget {
   to: Stage;
-  /** Hash of the pass's template. */
+  /** Hash of the new template. */
   hash: string;
   peerUrl: (ordinal: number, scheme: Scheme) => string;
 }
 
-/** The progress of a pass. */
-export interface PassState {
+/** The progress of a rolling restart. */
+export interface RestartState {
   members: MemberState[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
-  /** Whether this pass has set its template. */
+  /** Whether this rolling restart has set its template. */
   templateSet: boolean;
 }
 
@@ -27,15 +27,15 @@ export interface PassState {
  */
 type When = "immediately" | "before the template" | "in turn";
 
-/** The next step of a pass, and when it may be done. */
+/** The next step of a rolling restart, and when it may be done. */
 export type NextStep = RestartAction & { when: When };
 
 /**
- * The next step of a pass in this state; undefined if the pass is finished. This function alone defines the order of
- * the steps. A preview applies it repeatedly to the observed state (`after`). A walk observes the cluster, does the
+ * The next step of a rolling restart in this state; undefined if the rolling restart is finished. This function alone defines the order of
+ * the steps. A preview applies it repeatedly to the observed state (`after`). An update observes the cluster, does the
  * step, and observes again.
  */
-export function nextStep(state: PassState, target: PassTarget): NextStep | undefined {
+export function nextStep(state: RestartState, target: RestartTarget): NextStep | undefined {
   const { members, leader } = state;
   const cutOff = members.find((member) => isCutOff(member, target));
   if (cutOff) {
@@ -54,7 +54,7 @@ export function nextStep(state: PassState, target: PassTarget): NextStep | undef
   return next && { ...turnOf(next, state, target), when: "in turn" };
 }
 
-function turnOf(next: MemberState, { members, leader }: PassState, target: PassTarget): RestartAction {
+function turnOf(next: MemberState, { members, leader }: RestartState, target: RestartTarget): RestartAction {
   const heir = next.name === leader ? transferee(members, next.name) : undefined;
   if (heir) return { kind: "move-leader", member: next.name, heir: heir.name };
   // If no member is ready, no member can accept the registration.
@@ -64,7 +64,7 @@ function turnOf(next: MemberState, { members, leader }: PassState, target: PassT
 }
 
 /** The state after a step. */
-export function after(state: PassState, step: RestartAction, target: PassTarget): PassState {
+export function after(state: RestartState, step: RestartAction, target: RestartTarget): RestartState {
   switch (step.kind) {
     case "template":
       return { ...state, templateSet: true };
@@ -78,7 +78,7 @@ export function after(state: PassState, step: RestartAction, target: PassTarget)
   }
 }
 
-function done(member: MemberState, { kind }: RestartAction, { to, hash, peerUrl }: PassTarget): MemberState {
+function done(member: MemberState, { kind }: RestartAction, { to, hash, peerUrl }: RestartTarget): MemberState {
   const url = (scheme: Scheme) => peerUrl(member.ordinal, scheme);
   if (kind === "register-both") return { ...member, peerUrls: [url("http"), url("https")] };
   if (kind === "register-final") return { ...member, peerUrls: [url(peerScheme(to))] };
@@ -86,25 +86,25 @@ function done(member: MemberState, { kind }: RestartAction, { to, hash, peerUrl 
 }
 
 /** Peer URLs of a member. If the cluster did not answer, they follow from the stage of the member's pod. */
-function urlsOf({ peerUrls, ordinal, stage }: MemberState, peerUrl: PassTarget["peerUrl"]): string[] {
+function urlsOf({ peerUrls, ordinal, stage }: MemberState, peerUrl: RestartTarget["peerUrl"]): string[] {
   return peerUrls ?? [peerUrl(ordinal, peerScheme(stage))];
 }
 
-/** Whether the member's pod was created from the pass's template. */
-function hasTemplate({ templateHash }: MemberState, { hash }: PassTarget): boolean {
+/** Whether the member's pod was created from the new template. */
+function hasTemplate({ templateHash }: MemberState, { hash }: RestartTarget): boolean {
   return templateHash === hash;
 }
 
 /**
- * Whether the member is registered under the URL that it uses on the pass's stage, so that the others find it after its
+ * Whether the member is registered under the URL that it uses on the new stage, so that the others find it after its
  * restart.
  */
-function hasTargetUrl(member: MemberState, { to, peerUrl }: PassTarget): boolean {
+function hasTargetUrl(member: MemberState, { to, peerUrl }: RestartTarget): boolean {
   return urlsOf(member, peerUrl).includes(peerUrl(member.ordinal, peerScheme(to)));
 }
 
 /** Whether the member is registered under its final URL alone. */
-export function hasOnlyTargetUrl(member: MemberState, target: PassTarget): boolean {
+export function hasOnlyTargetUrl(member: MemberState, target: RestartTarget): boolean {
   return urlsOf(member, target.peerUrl).length === 1 && hasTargetUrl(member, target);
 }
 
@@ -112,6 +112,6 @@ export function hasOnlyTargetUrl(member: MemberState, target: PassTarget): boole
  * Whether the member listens on a URL under which it is not registered: its pod was recreated before its turn. The
  * other members then cannot find it.
  */
-export function isCutOff(member: MemberState, { peerUrl }: Pick<PassTarget, "peerUrl">): boolean {
+export function isCutOff(member: MemberState, { peerUrl }: Pick<RestartTarget, "peerUrl">): boolean {
   return !urlsOf(member, peerUrl).includes(peerUrl(member.ordinal, peerScheme(member.stage)));
 }

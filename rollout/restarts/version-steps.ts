@@ -1,6 +1,6 @@
 import { describeProblem, type Minor, minorOf, minorsBetween, nextMinor } from "../../config";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type Journal, type Observation, overdue } from "../cluster";
-import { evaluateGate } from "../members";
+import { readHealth } from "../members";
 import { displayText, type VersionStep } from "../plan";
 import type { Plan } from "./plan";
 import {
@@ -42,7 +42,7 @@ export const SILENT_MS = 30_000;
 const POLL = { intervalMs: 500 };
 
 /**
- * Finishes a change of version after the walk. This includes steps that could not be planned before, because no member
+ * Finishes a change of version after the update. This includes steps that could not be planned before, because no member
  * answered.
  */
 export async function settleVersion(cluster: Cluster, planned: VersionStep[], journal: Journal): Promise<void> {
@@ -122,8 +122,8 @@ function awaitStep(cluster: Cluster, step: VersionStep, reasonOf: ReasonOf): Pro
 }
 
 async function setDowngrade(cluster: Cluster, to: Minor | undefined): Promise<string> {
-  const verdict = await evaluateGate(cluster);
-  if (!verdict.open) return verdict.reasons.join("; ");
+  const verdict = await readHealth(cluster);
+  if (!verdict.isHealthy) return verdict.reasons.join("; ");
   await cluster.askAny(await cluster.pods(), (address) =>
     cluster.ports.etcd.setDowngrade(address, to, CALL_DEADLINE_MS),
   );
@@ -171,7 +171,7 @@ async function settle(cluster: Cluster, live: LiveVersions, to: Minor): Promise<
 
 /**
  * Waits until the cluster's version is at most one minor release away from the target, as members require. After an
- * upgrade, the cluster follows within seconds. Members that do not answer are ignored: the walk may be what fixes them.
+ * upgrade, the cluster follows within seconds. Members that do not answer are ignored: the update may be what fixes them.
  */
 async function awaitNeighbour(cluster: Cluster): Promise<void> {
   const target = minorOf(cluster.spec.version);

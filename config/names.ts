@@ -192,10 +192,17 @@ export function rootIssuerName({ name }: Pick<IssuerSpec, "name">): string {
   return `${name}-root`;
 }
 
+export function memberServiceHost(spec: Identity, ordinal: number): string {
+  return qualifiedName(spec, memberName(spec, ordinal));
+}
+
 /** The URL of the Service, unless the members are on hosts, and those of all members. */
 export function endpointsOf(spec: EtcdSpec): string[] {
+  const scheme = spec.tls ? "https" : "http";
   const members = Array.from({ length: spec.replicas }, (_, ordinal) =>
-    clientUrl(spec, ordinal, spec.tls ? "https" : "http"),
+    spec.service?.stableEndpoints
+      ? `${scheme}://${memberServiceHost(spec, ordinal)}:${CLIENT_PORT}`
+      : clientUrl(spec, ordinal, scheme),
   );
   return spec.hosts ? members : [serviceUrl(spec), ...members];
 }

@@ -198,6 +198,8 @@ export interface ServiceSpec {
   type?: "NodePort" | "LoadBalancer";
   /** Whether each member has a Service of its own. */
   perMember?: true;
+  /** Whether clients get these Services as their endpoints. */
+  stableEndpoints?: true;
   annotations?: Record<string, string>;
   labels?: Record<string, string>;
   /** Of the client Service only. */

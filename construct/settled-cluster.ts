@@ -1,6 +1,6 @@
 import { ApiObject } from "cdk8s";
 import { Construct } from "constructs";
-import { applicationSecrets, certificateOf, clientUrl, type EtcdSpec, serviceUrl, trustBundleName } from "../config";
+import { applicationSecrets, certificateOf, type EtcdSpec, endpointsOf, trustBundleName } from "../config";
 import { allObjects, type MissingObject, missingObjects, settledObjects } from "./objects";
 
 export interface Settled {
@@ -30,13 +30,12 @@ export class SettledCluster extends Construct {
 
   constructor(scope: Construct, id: string, { spec, trusted, isNew }: Settled) {
     super(scope, id);
-    const { name, tls, workload, replicas } = spec;
+    const { name, tls, workload } = spec;
     const all = allObjects(spec, settledObjects(spec, trusted), isNew);
     this.objects = all.map((object) => new ApiObject(this, `${object.kind}-${object.metadata.name}`, object));
     this.workload = this.node.findChild(`${workload.kind}-${name}`) as ApiObject;
     this.missing = missingObjects(spec, trusted);
-    const members = Array.from({ length: replicas }, (_, ordinal) => clientUrl(spec, ordinal, tls ? "https" : "http"));
-    this.endpoints = [serviceUrl(spec), ...members];
+    this.endpoints = endpointsOf(spec);
     this.clientSecretName = certificateOf(tls, "client")?.secretName;
     this.clientSecretNames = applicationSecrets(spec);
     const hasBundle = trusted !== undefined || this.missing.some(({ kind }) => kind === "ConfigMap");

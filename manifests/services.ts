@@ -37,16 +37,17 @@ export class ClientService extends ApiObject {
   }
 }
 
-/** Connects clients to one member, if it is ready. For clients outside, which cannot use the members' DNS names. */
+/** Connects clients to one member, if it is ready. Only `perMember` exposes it like the Service of all members. */
 export class MemberService extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
     const name = memberName(spec, ordinal);
+    const isExposed = spec.service?.perMember;
     super(scope, id, {
       apiVersion: "v1",
       kind: "Service",
-      metadata: clientMetadata(spec, name),
+      metadata: isExposed ? clientMetadata(spec, name) : metadata(spec, name),
       spec: {
-        ...clientSettings(spec),
+        ...(isExposed ? clientSettings(spec) : { type: "ClusterIP", ...ipFamilies(spec) }),
         selector: { ...memberSelector(spec), [POD_NAME]: name },
         ports: [port("client", CLIENT_PORT)],
       } satisfies core.v1.ServiceSpec,

@@ -22,7 +22,7 @@ import type {
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
 import { finishSpec } from "./finish";
-import { kubernetesSans, qualifiedSans } from "./sans";
+import { kubernetesSans, qualifiedSans, withMemberServices } from "./sans";
 import { settingsSpec } from "./settings";
 
 export interface ParsedConfig {
@@ -78,7 +78,11 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
     },
     pod: whatIsSet<PodSpec>(config.pod, { automountServiceAccountToken: false, liveness: "read" }),
     jobs: whatIsSet<JobsSpec>(config.jobs, {}),
-    service: whatIsSet<ServiceSpec>(config.service, { type: DEFAULT_SERVICE_TYPE, perMember: false }),
+    service: whatIsSet<ServiceSpec>(config.service, {
+      type: DEFAULT_SERVICE_TYPE,
+      perMember: false,
+      stableEndpoints: false,
+    }),
     networkPolicy: config.networkPolicy,
     monitoring: monitoringSpec(config.monitoring),
     backup: config.backup && backupSpec(config.backup, identity),
@@ -88,9 +92,12 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
     extraEnv: config.extraEnv,
     tls:
       tls &&
-      tlsSpec(tls, identity, (alias) =>
-        tls.qualifiedNamesOnly ? qualifiedSans(alias, identity) : kubernetesSans(alias, identity, replicas),
-      ),
+      tlsSpec(tls, identity, (alias) => {
+        const sans = tls.qualifiedNamesOnly
+          ? qualifiedSans(alias, identity)
+          : kubernetesSans(alias, identity, replicas);
+        return alias === "server" && config.service?.stableEndpoints ? withMemberServices(sans, identity) : sans;
+      }),
     auth: config.auth,
     maintenance: maintenanceSpec(config.maintenance),
     migrate: config.migrate && {

@@ -16,7 +16,7 @@ export type Part = (typeof PARTS)[number];
 /** What the README shows. */
 const DEFAULT_PARTS: Part[] = ["preview", "changes", "restart"];
 export const USERS_ROUND_TRIP_MS = 100;
-export const DNS_CACHE_SECONDS = 5;
+export const DNS_CACHE_SECONDS = 30;
 
 export interface Settings {
   parts: Part[];

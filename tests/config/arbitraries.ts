@@ -170,6 +170,7 @@ export const rawConfig = fc
       fc.constantFrom(
         {},
         { type: "ClusterIP", perMember: false, labels: {} },
+        { stableEndpoints: true },
         { perMember: true, ipFamilyPolicy: "PreferDualStack" },
         { type: "NodePort", nodePort: 30079, annotations: { "example.org/zone": "a" } },
         { type: "LoadBalancer", loadBalancerSourceRanges: ["203.0.113.0/24"], externalTrafficPolicy: "Local" },

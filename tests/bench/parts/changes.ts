@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { endpointsOf, parseSpec } from "../../../config";
 import { makeIssuer } from "../../e2e/harness/certificates/issuers";
 import { setDnsCache } from "../../e2e/harness/cluster/dns-cache";
 import { restarts } from "../../e2e/harness/evidence/timeline";
@@ -18,14 +19,17 @@ import { rotating } from "./rotate";
 export async function changes(lab: Lab): Promise<void> {
   const scenario = await alone(lab, "changes");
   await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
-  const stack = await lab.deploy(scenario, etcdProgram(clusterArgs(scenario)));
+  const argsWith = (tls?) => ({ ...clusterArgs(scenario, tls), service: { stableEndpoints: true } });
+  const endpoints = endpointsOf(parseSpec(argsWith()).spec);
+  const stack = await lab.deploy(scenario, etcdProgram(argsWith()));
   const series = [ADD, NEW_ISSUER, ROTATE, REMOVE].map((change) => ({ change, samples: [] as Loaded[] }));
   for (let run = 0; run < lab.settings.runs; run++) {
     for (const { change, samples } of series) {
       const name = `${change.name}-${run}`;
       const tls = tlsOf(change.after);
-      stack.program = etcdProgram(clusterArgs(scenario, change === ROTATE ? { ...tls, rotate: name } : tls));
-      const measure = () => loaded(scenario, name, change, () => stack.upBesideClients(USERS_ROUND_TRIP_MS));
+      stack.program = etcdProgram(argsWith(change === ROTATE ? { ...tls, rotate: name } : tls));
+      const measure = () =>
+        loaded(scenario, name, { ...change, endpoints }, () => stack.upBesideClients(USERS_ROUND_TRIP_MS));
       samples.push(await (change === ROTATE ? rotating(scenario, measure) : measure()));
       lab.record(changeRow(change.title, samples));
     }

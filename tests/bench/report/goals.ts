@@ -44,7 +44,11 @@ export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: L
 
 export function changeRow(title: string, samples: Loaded[]): TimeRow {
   const row = loadedRow(title, samples);
-  row.counts.push(["lost writes", row.load.lost, 0], ["failed writes", row.load.failedRetrying, 0]);
+  row.counts.push(
+    ["lost writes", row.load.lost, 0],
+    ["failed writes", row.load.failedRetrying, 0],
+    ["longest request in ms", Math.round(row.load.longestMs), 250],
+  );
   return row;
 }
 

@@ -66,7 +66,7 @@ function headlines(results: Result[]): string {
   ]);
   const [near, far] = previews.map(({ samplesMs }) => seconds(median(samplesMs)));
   return paragraphs(
-    `Two clients write to three members behind a DNS cache of ${DNS_CACHE_SECONDS} s, and Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
+    `Clients write to three members with \`service.stableEndpoints\`, behind a DNS cache of ${DNS_CACHE_SECONDS} s, and Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
 ${runs === "1" ? "Each row is a single run." : `Times are medians of ${runs} runs, and the figures of the writes cover all runs.`}`,
     table(["change", "time", "pod restarts", ...HARM, "lost writes"], cells),
     far && `A \`pulumi preview\` without changes takes ${far} from there, and ${near} beside the cluster.`,

@@ -86,6 +86,7 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.sidecars": { value: [{ name: "proxy", image: "localhost/proxy" }] },
   "pod.volumes": { value: [{ name: "scratch", emptyDir: {} }] },
   "service.type": { value: "NodePort" },
+  "service.stableEndpoints": { value: true },
   "service.perMember": { value: true },
   "service.annotations": { value: { team: "db" } },
   "service.labels": { value: { team: "db" } },

@@ -11,6 +11,8 @@ export interface EtcdUser {
 /** Config of a client. The Go client reads the same file. */
 export interface WriterConfig {
   members: { name: string; address: string }[];
+  /** What a writer connects to. Default: the members. */
+  endpoints?: WriterConfig["members"];
   /** Files, which may be created later: every new connection reads them again. */
   credentials: { ca: string; certificate: string; key: string };
   /** Required if etcd's authentication is on. */

@@ -31,10 +31,10 @@ export class Link {
 
   /** @throws if the credential files do not exist yet. */
   constructor(
-    config: Pick<WriterConfig, "members" | "credentials" | "user">,
+    config: Pick<WriterConfig, "members" | "endpoints" | "credentials" | "user">,
     readonly scheme: Scheme,
   ) {
-    const hosts = config.members.map(({ address }) => `${scheme}://${address}`);
+    const hosts = (config.endpoints ?? config.members).map(({ address }) => `${scheme}://${address}`);
     const options = {
       ...(scheme === "https" && { credentials: readCredentials(config.credentials) }),
       ...(config.user && { auth: userOf(config.user) }),
@@ -77,7 +77,7 @@ export async function accepts(
 ): Promise<boolean> {
   let link: Link | undefined;
   try {
-    link = new Link({ ...config, members: [member] }, scheme);
+    link = new Link({ ...config, endpoints: [member] }, scheme);
     await link.status(1000);
     return true;
   } catch {

@@ -19,6 +19,8 @@ import (
 type Config struct {
 	Members     []Member    `json:"members"`
 	Credentials Credentials `json:"credentials"`
+	// What a writer connects to. Default: the members.
+	Endpoints []Member `json:"endpoints"`
 	// Required if etcd's authentication is on.
 	User *User `json:"user,omitempty"`
 	// Prefix of all keys.
@@ -67,6 +69,9 @@ func loadConfig(path string) (*Config, error) {
 	}
 	if len(config.Members) == 0 {
 		return nil, fmt.Errorf("%s: has no members", path)
+	}
+	if len(config.Endpoints) == 0 {
+		config.Endpoints = config.Members
 	}
 	return config, nil
 }

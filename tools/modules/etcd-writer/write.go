@@ -120,7 +120,7 @@ func (w *writer) reloadWhenChanged(ctx context.Context, stamp string) {
 
 func (w *writer) open(scheme string) (*link, error) {
 	report := func(err error) { w.ledger.note("tls", err.Error()) }
-	client, err := w.config.connect(w.config.Members, access{scheme: scheme, onTLSError: report})
+	client, err := w.config.connect(w.config.Endpoints, access{scheme: scheme, onTLSError: report})
 	return &link{client: client, scheme: scheme}, err
 }
 

@@ -20,9 +20,11 @@ export interface ClientSettings {
   members: { name: string; address: string }[];
   /** With it, only the client without retries writes, and knows no other address. */
   service?: { name: string; address: string };
+  /** Sets of endpoints. Each has its own writers, and all of one kind share the rate. Default: the members. */
+  routes?: ClientSettings["members"][] | undefined;
   credentials: CredentialFiles;
-  /** Required if etcd's authentication is on. */
   onlyGo?: boolean | undefined;
+  /** Required if etcd's authentication is on. */
   user?: EtcdUser;
   start: Scheme;
   destination: Scheme;
@@ -43,7 +45,7 @@ export class Clients {
   readonly #folder: string;
   readonly #runFile: string;
   readonly #prefix: string;
-  #commands: { go: BackgroundCommand; node?: BackgroundCommand; leader: BackgroundCommand } | undefined;
+  #commands: Record<string, BackgroundCommand> | undefined;
   #heartbeat: NodeJS.Timeout | undefined;
 
   constructor(environment: Environment, settings: ClientSettings, folder: string, prefix: string) {
@@ -54,8 +56,11 @@ export class Clients {
     this.#prefix = prefix;
   }
 
-  get #writers(): WriterResult["name"][] {
-    return this.#settings.service || this.#settings.onlyGo ? ["go"] : ["go", "node"];
+  get #writers() {
+    const { service, onlyGo, members, routes = [service ? [service] : members] } = this.#settings;
+    return routes.flatMap((endpoints, index) =>
+      (service || onlyGo ? ["go"] : ["go", "node"]).map((kind) => ({ kind, name: kind + (index || ""), endpoints })),
+    );
   }
 
   /** Starts the clients, and waits until each has logged something. */
@@ -66,14 +71,17 @@ export class Clients {
     this.#heartbeat.unref();
     const tsNode = require.resolve("ts-node/register/transpile-only");
     const main = join(repository, "tests", "e2e", "writer", "main.ts");
+    const programs = { go: [etcdWriter, "write"], node: [process.execPath, "-r", tsNode, main] };
     this.#commands = {
-      go: this.#run("go", [etcdWriter, "write", this.#configure("go")]),
-      ...(this.#writers.includes("node") && {
-        node: this.#run("node", [process.execPath, "-r", tsNode, main, this.#configure("node")]),
-      }),
+      ...Object.fromEntries(
+        this.#writers.map(({ kind, name, endpoints }) => [
+          name,
+          this.#run(name, [...programs[kind], this.#configure(name, endpoints)]),
+        ]),
+      ),
       leader: this.#run("leader", [etcdWriter, "leader", this.#configure("leader")]),
     };
-    for (const name of [...this.#writers, "leader" as const]) {
+    for (const name of Object.keys(this.#commands)) {
       await eventually(`the ${name} client to work`, 30_000, () => this.#works(name));
     }
   }
@@ -85,7 +93,7 @@ export class Clients {
         throw new Error(`the ${name} client ended with code ${command.code}: ${tail(command.output)}`);
     }
     return {
-      writers: this.#writers.map((name) => this.#result(name)),
+      writers: this.#writers.map(({ name, kind }) => this.#result(name, kind)),
       samples: parseSamples(readFileSync(this.#file("leader", "log"), "utf8")),
     };
   }
@@ -111,13 +119,14 @@ export class Clients {
     return new BackgroundCommand([...this.#environment.inNetwork, ...command], env, this.#file(name, "output"));
   }
 
-  #configure(name: string): string {
-    const { service, onlyGo: _, ...settings } = this.#settings;
+  #configure(name: string, endpoints?: ClientSettings["members"]): string {
+    const { service, routes, onlyGo: _, ...settings } = this.#settings;
     const config: WriterConfig = {
       ...settings,
       ...(service && name === "go" && { members: [service] }),
       prefix: `${this.#prefix}${name}/`,
-      ratePerSecond: WRITES_PER_SECOND,
+      endpoints,
+      ratePerSecond: WRITES_PER_SECOND / (routes?.length ?? 1),
       log: this.#file(name, "log"),
       summary: this.#file(name, "summary"),
       runFile: this.#runFile,
@@ -132,7 +141,7 @@ export class Clients {
     return join(this.#folder, `${name}.${extension}`);
   }
 
-  #works(name: "go" | "node" | "leader"): boolean {
+  #works(name: string): boolean {
     const command = this.#commands?.[name];
     if (command?.code !== undefined) {
       throw new Error(`it ended with code ${command.code}: ${tail(command.output)}`);
@@ -141,7 +150,7 @@ export class Clients {
     return existsSync(log) && statSync(log).size > 0;
   }
 
-  #result(name: "go" | "node"): WriterResult {
+  #result(name: string, kind: WriterResult["name"]): WriterResult {
     const summary = JSON.parse(readFileSync(this.#file(name, "summary"), "utf8")) as WriterSummary;
     const events = readFileSync(this.#file(name, "log"), "utf8")
       .split("\n")
@@ -153,6 +162,6 @@ export class Clients {
       throw new Error(`${name}: the log has ${acknowledgedKeys.length} writes, the summary ${summary.acknowledged}`);
     }
     const longestAnsweredMs = events.reduce((longest, { ok, ms }) => (ok ? Math.max(longest, ms) : longest), 0);
-    return { ...summary, name, acknowledgedKeys, failures, longestAnsweredMs };
+    return { ...summary, name: kind, acknowledgedKeys, failures, longestAnsweredMs };
   }
 }

@@ -111,6 +111,7 @@ architecture: node_modules/.installed ## Update the diagram of modules in docs/i
 	@node tools/architecture.ts
 
 .PHONY: kubernetes-schema
+kubernetes-schema: export PULUMI_ETCD_KUBERNETES = source
 kubernetes-schema: cluster ## Take the schema that synth validates with from the local Kubernetes.
 	node tools/kubernetes-schema.ts
 

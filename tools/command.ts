@@ -1,12 +1,15 @@
 import { spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
+import { createInterface } from "node:readline";
 import { UserError } from "./errors.ts";
 
 export interface CommandOptions {
   cwd?: string;
   env?: NodeJS.ProcessEnv;
   input?: string | Buffer;
+  /** Gets each line of stderr. A line for which it returns true is left out of the error. */
+  takeLine?: ((line: string) => boolean) | undefined;
 }
 
 /** Runs a command and returns its stdout. If it fails, the error contains the end of its output. */
@@ -18,8 +21,8 @@ export function output(command: string, args: string[], options: CommandOptions 
     child.stdout.on("data", (chunk: Buffer) => {
       stdout += chunk;
     });
-    child.stderr.on("data", (chunk: Buffer) => {
-      stderr += chunk;
+    createInterface({ input: child.stderr }).on("line", (line) => {
+      if (!options.takeLine?.(line)) stderr += `${line}\n`;
     });
     child.stdin.on("error", () => {}); // the command may end without reading its input
     child.stdin.end(options.input);

@@ -14,14 +14,43 @@ import { output } from "./command.ts";
 import { link } from "./files.ts";
 import { explainGo } from "./go-errors.ts";
 import type { GoTool } from "./go-tool-list.ts";
+import type { Progress } from "./work-list.ts";
 
 export const modulesRoot = join(import.meta.dirname, "modules");
+
+/** Large packages, mostly generated, in which the tools spend no time. Optimizing them would take longer than it ever saves. */
+const UNOPTIMIZED = [
+  "k8s.io/client-go/informers",
+  "k8s.io/client-go/listers",
+  "k8s.io/client-go/kubernetes",
+  "k8s.io/client-go/applyconfigurations",
+  "sigs.k8s.io/gateway-api",
+  "sigs.k8s.io/kustomize",
+  "helm.sh",
+  "github.com/cert-manager",
+  "github.com/quic-go",
+  "github.com/go-git",
+  "github.com/hashicorp",
+  "github.com/pulumi/pulumi/pkg/v3/cmd",
+  "github.com/pulumi/pulumi/pkg/v3/codegen",
+  "github.com/pulumi/pulumi/sdk/v3/go/pulumi",
+  "github.com/pulumi/pulumi-cloud-sdk",
+  "github.com/pulumi/pulumi-terraform-bridge",
+];
 
 export function flags(tool: GoTool): string[] {
   const variables = Object.entries(tool.variables ?? {}).map(([name, value]) => `-X ${name}=${value}`);
   // Debug information takes a tenth of the compiler's time, and nobody debugs these binaries.
   const withoutDebugging = "-gcflags=all=-dwarf=false";
-  return ["-trimpath", "-buildvcs=false", withoutDebugging, "-ldflags", ["-s -w", ...variables].join(" ")];
+  const unoptimized = UNOPTIMIZED.map((path) => `-gcflags=${path}/...=-dwarf=false -N -l`);
+  return [
+    "-trimpath",
+    "-buildvcs=false",
+    withoutDebugging,
+    ...unoptimized,
+    "-ldflags",
+    ["-s -w", ...variables].join(" "),
+  ];
 }
 
 /**
@@ -43,11 +72,18 @@ export async function prepare(tool: GoTool, folder: string): Promise<string> {
 }
 
 /** Builds the source of `prepare`, and deletes it. */
-export async function compile(tool: GoTool, folder: string, source: string): Promise<void> {
+export async function compile(tool: GoTool, folder: string, source: string, progress?: Progress): Promise<void> {
   const bin = join(folder, "bin");
   const packages = Object.keys(tool.packages);
+  const due = await dueWork(tool, source);
+  const left = (): number => [...due.values()].reduce((sum, weight) => sum + weight, 0);
+  const all = left();
   // With several packages, Go writes to a folder, and names each binary after its package.
-  await go(source, ["build", ...flags(tool), "-o", `${bin}/`, ...packages]);
+  await go(source, ["build", "-v", ...flags(tool), "-o", `${bin}/`, ...packages], (line) => {
+    const isPackage = due.delete(line);
+    if (isPackage) progress?.(1 - left() / all);
+    return isPackage;
+  });
   for (const [path, name] of Object.entries(tool.packages)) {
     renameSync(join(bin, nameOfBinary(path, source)), join(bin, name));
   }
@@ -57,6 +93,13 @@ export async function compile(tool: GoTool, folder: string, source: string): Pro
   // Scripts in Go's module cache are not executable.
   for (const name of readdirSync(bin)) chmodSync(join(bin, name), 0o755);
   rmSync(source, { recursive: true, force: true });
+}
+
+/** The packages that are not in Go's cache, each with a weight: compiling takes longer the more a package imports. */
+async function dueWork(tool: GoTool, source: string): Promise<Map<string, number>> {
+  const format = "{{if .Stale}}{{.ImportPath}} {{len .Deps}}{{end}}";
+  const listed = await go(source, ["list", "-deps", ...flags(tool), "-f", format, ...Object.keys(tool.packages)]);
+  return new Map([...listed.matchAll(/^(\S+) (\d+)$/gm)].map(([, path = "", count]) => [path, 300 + Number(count)]));
 }
 
 /** Go's name for the binary of a package: the last part of its path that is not a version. */
@@ -120,11 +163,11 @@ function copyWritable(from: string, to: string): void {
 }
 
 /** Runs Go with the user's caches and proxy, but without settings that change the result. */
-async function go(cwd: string, args: string[]): Promise<string> {
+async function go(cwd: string, args: string[], takeLine?: (line: string) => boolean): Promise<string> {
   // GOGC: use more memory, and less time for garbage collection.
   const env = { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOWORK: "off", GOGC: "400" };
   try {
-    return await output("go", args, { cwd, env });
+    return await output("go", args, { cwd, env, takeLine });
   } catch (error) {
     throw explainGo(error as Error);
   }

@@ -25,7 +25,7 @@ export interface GoTool {
   seconds: number;
 }
 
-const kubernetesCommands = [
+export const kubernetesCommands = [
   "kube-apiserver",
   "kube-controller-manager",
   "kube-proxy",
@@ -69,10 +69,18 @@ export const goTools: GoTool[] = [
     name: "cluster",
     module: "programs",
     packages: Object.fromEntries(
-      ["kubernetes", "cert-manager-controller", "coredns", "local-volume-provisioner", "cluster-pki", "pause"].map(
-        (name) => [`./${name}`, name],
-      ),
+      ["cert-manager-controller", "coredns", "local-volume-provisioner", "cluster-pki", "pause"].map((name) => [
+        `./${name}`,
+        name,
+      ]),
     ),
+    copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
+    seconds: 300,
+  },
+  {
+    name: "kubernetes",
+    module: "programs",
+    packages: { "./kubernetes": "kubernetes" },
     names: { kubernetes: kubernetesCommands },
     variables: {
       "k8s.io/component-base/version.gitVersion": "v1.37.2",
@@ -80,8 +88,7 @@ export const goTools: GoTool[] = [
       "k8s.io/component-base/version.gitMinor": "37",
     },
     labels: [{ variable: "k8s.io/component-base/version.gitVersion", module: "k8s.io/kubernetes" }],
-    copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
-    seconds: 600,
+    seconds: 500,
   },
   // It needs a module with another path, and shares most packages with the programs above.
   { name: "cert-manager-webhook", packages: { ".": "cert-manager-webhook" }, seconds: 30 },
@@ -118,7 +125,7 @@ export const goTools: GoTool[] = [
     ],
     stubs: true,
     edits: [...forNewerLibraries, ...asReleased],
-    seconds: 330,
+    seconds: 230,
   },
   {
     name: "pulumi-resource-tls",
@@ -134,7 +141,7 @@ export const goTools: GoTool[] = [
       },
     ],
     stubs: true,
-    seconds: 150,
+    seconds: 100,
   },
   // Only for tests: the plugin as it was before it created objects with a POST.
   {

@@ -6,6 +6,7 @@ import { UserError } from "./errors.ts";
 import { compile, flags, modulesRoot, prepare } from "./go-build.ts";
 import { type GoTool, goTools } from "./go-tool-list.ts";
 import { demandTrueLabels } from "./version-labels.ts";
+import type { Progress } from "./work-list.ts";
 
 export function goTool(name: string): GoTool {
   const tool = goTools.find((candidate) => candidate.name === name);
@@ -29,10 +30,10 @@ function binaryNames({ packages, names = {} }: GoTool): string[] {
   return [...Object.values(packages), ...Object.values(names).flat()];
 }
 
-export async function buildGoTool(tool: GoTool): Promise<void> {
+export async function buildGoTool(tool: GoTool, progress?: Progress): Promise<void> {
   await cached(tool.name, goToolKey(tool), async (folder) => {
     demandTrueLabels(tool, moduleFolder(tool));
-    await compile(tool, folder, await prepare(tool, folder));
+    await compile(tool, folder, await prepare(tool, folder), progress);
   });
 }
 

@@ -12,7 +12,7 @@ import { type ClusterOptions, describeLacks, up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
 import { UserError } from "./errors.ts";
 import { buildEtcd3Image } from "./etcd3-image.ts";
-import { binary } from "./go-tools.ts";
+import { kubernetesBinary } from "./kubernetes.ts";
 import { machineImageFolder } from "./machine-image.ts";
 import { selectRows } from "./pairs.ts";
 import { elapsed, report } from "./progress.ts";
@@ -129,8 +129,12 @@ async function hosts(): Promise<Tally> {
 
 /** Uses the Pulumi CLI, but no cluster. */
 async function apiserver(): Promise<Tally> {
-  await ensureTools(["cluster", ...pulumiTools]);
-  const env = { ...process.env, ...(await environment()), PULUMI_ETCD_KUBE_APISERVER: binary("kube-apiserver") };
+  await ensureTools(["kubernetes", ...pulumiTools]);
+  const env = {
+    ...process.env,
+    ...(await environment()),
+    PULUMI_ETCD_KUBE_APISERVER: kubernetesBinary("kube-apiserver"),
+  };
   await registerPlugins(testEnvironment(env));
   return onMachines("kube-apiserver", ["--runInBand", ...projects("apiserver")], [], env);
 }

@@ -19,17 +19,18 @@ import { link } from "./files.ts";
 import { prepare } from "./go-build.ts";
 import { type GoTool, goTools } from "./go-tool-list.ts";
 import { buildGoTool, goTool, goToolFolder } from "./go-tools.ts";
+import { fetchKubernetes, kubernetesFolder, PACKAGED_VERSION, usesPackagedKubernetes } from "./kubernetes.ts";
 import { buildMachineImage, machineImageFolder } from "./machine-image.ts";
 import { step } from "./progress.ts";
 import { recordTime } from "./tool-times.ts";
 import { fetchVault, vaultFolder } from "./vault.ts";
-import { WorkList } from "./work-list.ts";
+import { type Progress, WorkList } from "./work-list.ts";
 
 interface Tool {
   name: string;
   action: string;
   folder: () => string;
-  make: () => Promise<void>;
+  make: (progress?: Progress) => Promise<void>;
   /** Estimate without any caches, in seconds of one core. */
   seconds: number;
 }
@@ -76,6 +77,14 @@ const prometheus: Tool = {
 
 const vault: Tool = { name: "vault", action: "fetching Vault", folder: vaultFolder, make: fetchVault, seconds: 20 };
 
+const packagedKubernetes: Tool = {
+  name: "kubernetes",
+  action: `fetching Kubernetes ${PACKAGED_VERSION} from conda-forge`,
+  folder: kubernetesFolder,
+  make: fetchKubernetes,
+  seconds: 20,
+};
+
 const machineImage: Tool = {
   name: "machine-image",
   action: "building the image of machines with systemd",
@@ -89,11 +98,12 @@ function allTools(): Tool[] {
 }
 
 function asTool(tool: GoTool): Tool {
+  if (tool.name === "kubernetes" && usesPackagedKubernetes()) return packagedKubernetes;
   return {
     name: tool.name,
     action: `building ${Object.values(tool.packages).join(", ")}`,
     folder: () => goToolFolder(tool),
-    make: () => buildGoTool(tool),
+    make: (progress) => buildGoTool(tool, progress),
     seconds: tool.seconds,
   };
 }
@@ -106,7 +116,7 @@ export function toolNames(): string[] {
 export const pulumiTools = ["pulumi-language-nodejs", "pulumi", "pulumi-resource-tls"];
 
 /** Tools for the local cluster. */
-export const clusterTools = ["debian", "cluster", "cert-manager-webhook", "etcd"];
+export const clusterTools = ["debian", "cluster", "kubernetes", "cert-manager-webhook", "etcd"];
 
 /** Further tools for the tests. */
 export const testTools = [
@@ -161,8 +171,8 @@ export async function fetchAll(folder: string): Promise<void> {
  * resolves symbolic links before it looks for the language host in its own folder.
  */
 export async function commandsFolder(): Promise<string> {
-  const sources = ["cluster", "etcd", "pulumi-language-nodejs", "pulumi"].map((name) => goToolFolder(goTool(name)));
-  const built = sources.filter((folder) => existsSync(folder));
+  const sources = ["etcd", "pulumi-language-nodejs", "pulumi"].map((name) => goToolFolder(goTool(name)));
+  const built = [kubernetesFolder(), ...sources].filter((folder) => existsSync(folder));
   return cached("commands", hash(...built), async (folder) => {
     for (const source of built) {
       for (const name of readdirSync(join(source, "bin"))) {

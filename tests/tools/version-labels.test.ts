@@ -11,7 +11,7 @@ const check = (tool) => demandTrueLabels(tool, join(root, "tools", "modules", to
 const pulumi = tools.find(({ name }) => name === "pulumi");
 
 test("every tool reports the version of its source, or one that is declared", () => {
-  expect(labelled.map(({ name }) => name)).toEqual(expect.arrayContaining(["cluster", "pulumi"]));
+  expect(labelled.map(({ name }) => name)).toEqual(expect.arrayContaining(["kubernetes", "pulumi"]));
   for (const tool of labelled) expect(() => check(tool)).not.toThrow();
 });
 

@@ -1,6 +1,8 @@
 import { join } from "node:path";
 import { debianEnvironment, firewallFolder } from "../debian.ts";
+import { kubernetesCommands } from "../go-tool-list.ts";
 import { binary } from "../go-tools.ts";
+import { kubernetesBinary } from "../kubernetes.ts";
 import { vaultFolder } from "../vault.ts";
 import { asSeenInside, inside } from "./inside.ts";
 import { fixed, type Node, type Settings } from "./settings.ts";
@@ -146,10 +148,14 @@ export function vault({ nodeAddress, vaultToken }: Settings): Component[] {
   ];
 }
 
-/** PULUMI_ETCD_KUBERNETES: a folder with the programs of another release of Kubernetes. */
+/** PULUMI_ETCD_KUBERNETES: `source`, or a folder with the programs of another release of Kubernetes. */
 function go(name: string, flags: Record<string, string>): Component {
   const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-  const other =
-    /^kube(let|-apiserver|-controller-manager|-scheduler|-proxy)$/.test(name) && process.env.PULUMI_ETCD_KUBERNETES;
-  return { name, command: other ? join(other, name) : asSeenInside(binary(name)), args };
+  if (!kubernetesCommands.includes(name)) return { name, command: asSeenInside(binary(name)), args };
+  const other = process.env.PULUMI_ETCD_KUBERNETES;
+  return {
+    name,
+    command: other && other !== "source" ? join(other, name) : asSeenInside(kubernetesBinary(name)),
+    args,
+  };
 }

@@ -1,14 +1,14 @@
 import { output } from "../command.ts";
-import { binary } from "../go-tools.ts";
+import { kubernetesBinary } from "../kubernetes.ts";
 import { paths } from "./clone.ts";
 
 export function kubectl(...args: string[]): Promise<string> {
-  return output(binary("kubectl"), args, { env: environment() });
+  return output(kubernetesBinary("kubectl"), args, { env: environment() });
 }
 
 export function apply(...objects: object[]): Promise<string> {
   const list = { apiVersion: "v1", kind: "List", items: objects };
-  return output(binary("kubectl"), ["apply", "--server-side", "-f", "-"], {
+  return output(kubernetesBinary("kubectl"), ["apply", "--server-side", "-f", "-"], {
     env: environment(),
     input: JSON.stringify(list),
   });

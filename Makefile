@@ -15,7 +15,8 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: architecture bench help demo demo-down test test-full test-faults record-states test-quick test-cold test-fetch lint format typecheck test-unit test-hosts test-systemd test-monitoring test-network simulate test-e2e cluster cluster-petsets cluster-down build schema docs env test-apiserver test-applications test-host-faults test-pairs test-petsets test-zones test-large cluster-zones cluster-vault test-vault
+.PHONY: help demo demo-down test-quick test test-e2e test-hosts test-release release-report docs lint format typecheck simulate bench
+.PHONY: cluster cluster-petsets cluster-zones cluster-vault cluster-down env build architecture schema record-states
 
 help: ## List the targets.
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 20
@@ -26,8 +27,42 @@ demo: build ## Run a three-member etcd with mTLS on a local Kubernetes, or on yo
 demo-down: ## Remove everything that the demo has created; takes the same KUBECONFIG.
 	@node tools/demo.ts down
 
-test: build ## Lint, type check, unit tests and end-to-end tests; the last line is the result.
+test-quick: build ## Lint, type check, unit tests and simulation: everything that needs no cluster.
+	@node tools/test.ts lint typecheck unit simulation
+
+test: build ## The same, and one case of each kind on Kubernetes and on hosts; the last line is the result.
 	@node tools/test.ts
+
+export PULUMI_ETCD_E2E_ROWS := $(ROWS)
+
+test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, network, zones or large; or FILE=PATH.
+	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
+
+test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/host-faults/NAME.test.ts.
+	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,hosts)) $(FILE)
+
+test-release: build ## Every test that has not passed on this code yet; a part with SUITE=A,B or FILE=PATH.
+	@node tools/test.ts --release $(SUITE) $(FILE)
+
+# Short forms, which the help leaves out.
+$(addprefix test-,faults pairs petsets applications vault network zones large systemd host-faults apiserver monitoring install fetch): build
+	@node tools/test.ts $(@:test-%=%) $(FILE)
+
+test-unit: build
+	@node tools/test.ts unit simulation
+
+test-full: build
+	@PULUMI_ETCD_E2E_FULL=1 node tools/test.ts hosts main operations pairs
+
+test-cold:
+	@node tools/cold.ts
+
+release-report: node_modules/.installed ## Write the results of test-release to docs/reports/release.md.
+	@node tools/testing/release-report.ts
+
+docs: build ## Record the previews and reports in docs/ from a run of SUITE or FILE; by default of the suite main.
+	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md \
+		PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
 lint: node_modules/.installed ## Lint, and check formatting, also of Go, and import rules.
 	@npm run --silent lint
@@ -39,49 +74,8 @@ format: node_modules/.installed ## Fix formatting and lint errors.
 typecheck: build ## Check types, including those of tools/.
 	npm run --silent typecheck
 
-test-unit: build ## Unit tests and simulation, without a cluster.
-	@node tools/test.ts unit simulation
-
-test-fetch: build ## Fetch the sources of all tools with empty caches, without building them.
-	@node tools/test.ts fetch
-
-.PHONY: test-install
-test-install: build ## Install the package as the README says, with each release of npm and pnpm, and upgrade earlier projects.
-	@node tools/test.ts install
-
-test-quick: build ## Lint, type check and unit tests: everything that needs no cluster.
-	@node tools/test.ts lint typecheck unit simulation
-
-test-cold: ## `make demo` and `make test-quick` in a fresh clone with empty caches; writes docs/reports/cold-start.md.
-	@node tools/cold.ts
-
-test-hosts: build ## Tests of etcd on hosts, which this machine simulates with SSH servers.
-	@node tools/test.ts hosts
-
-test-systemd: build ## Tests on machines with systemd, in containers, with some faults; writes docs/reports/hosts-faults.md.
-	@PULUMI_ETCD_HOST_FAULTS_REPORT=docs/reports/hosts-faults.md node tools/test.ts systemd host-faults \
-		tests/host-faults/one-of-each.test.ts tests/host-faults/members-full.test.ts
-
-test-host-faults: build ## All faults during updates of such machines; one file with FILE=tests/host-faults/NAME.test.ts.
-	@node tools/test.ts host-faults $(FILE)
-
-test-apiserver: build ## A kube-apiserver while its etcd's certificates and CA change; writes docs/reports/apiserver.md.
-	@node tools/test.ts apiserver
-
-test-applications: build ## Applications that read their certificates once, while TLS changes; one file with FILE=tests/e2e/applications/NAME.test.ts.
-	@node tools/test.ts applications $(FILE)
-
-test-monitoring: build ## Tests of metrics and alerts with a real Prometheus, which is built once.
-	@node tools/test.ts monitoring
-
 simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; in pieces with FILE="PATH-PREFIX ...".
 	@node tools/simulate.ts $(FILE)
-
-test-e2e: build ## End-to-end tests on a real cluster; one file with FILE=tests/e2e/NAME.test.ts.
-	@node tools/test.ts e2e $(FILE)
-
-test-pairs: build ## Every pair of certificate source, users, workload, etcd version and operation; some rows with ROWS=2,JWT.
-	@PULUMI_ETCD_E2E_ROWS="$(ROWS)" node tools/test.ts pairs
 
 bench: build ## Time previews and TLS changes; more with PARTS=far,clusters; updates docs/reports/speed.md and the README.
 	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) node tools/test.ts bench
@@ -118,35 +112,11 @@ kubernetes-schema: cluster ## Take the schema that synth validates with from the
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.
 	node dist/config/generate/write.js .
 
-docs: build ## Run the end-to-end tests of `make test`, and update the previews and the reports in docs/.
-	@UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts e2e
-
-test-full: build ## All end-to-end tests of operations, including long ones; updates the previews and the report in docs/.
-	@PULUMI_ETCD_E2E_FULL=1 UPDATE_DOCS=1 PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts hosts e2e
-
-test-faults: build ## All faults during updates: killed processes, lost pods and volumes, a stopped API server; updates docs/reports/faults.md.
-	@PULUMI_ETCD_E2E_FAULTS=1 PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts faults
-
 # The states of a release are never overwritten: use another folder for the next release.
 STATES ?= tests/components/states
 
 record-states: build ## Record stack states of this release as test fixtures; STATES=FOLDER.
 	@PULUMI_ETCD_E2E_STATES=$(abspath $(STATES)) node tools/test.ts states
-
-test-network: build ## Tests with NetworkPolicies, on a cluster that enforces them.
-	@node tools/test.ts network
-
-test-vault: build ## Certificates from a real Vault, with the role of docs/vault.md; needs micromamba.
-	@node tools/test.ts vault
-
-test-zones: build ## Faults on a cluster with three nodes in three zones; updates docs/reports/faults.md.
-	@PULUMI_ETCD_E2E_FAULTS_REPORT=docs/reports/faults.md node tools/test.ts zones
-
-test-large: build ## Operations on 4 GB of data with the default timeouts; needs 40 GB of disk.
-	@node tools/test.ts large
-
-test-petsets: build ## End-to-end tests of members that a PetSet runs; the controller is a stand-in; one file with FILE=tests/e2e/NAME.test.ts.
-	@PULUMI_ETCD_E2E_WORKLOAD=PetSet PULUMI_ETCD_E2E_REPORT=docs/reports/operations.md node tools/test.ts petsets $(FILE)
 
 node_modules/.installed: package.json package-lock.json
 	@echo "installing npm packages"

@@ -29,7 +29,7 @@ const PROJECTS = {
     "examples/application",
     "manifests/(backup|hosts|rclone)\\.test",
     "rollout/x509/temporary-ca",
-    "tools/test-run",
+    "tools/(test-run|release-results)",
   ],
   // The rest needs only Node.
   simulation: ["simulation/"],

@@ -7,6 +7,7 @@ import { output } from "./command.ts";
 import { measuredCommit } from "./commit.ts";
 import { emptyMachine } from "./empty-machine.ts";
 import { runMain, UserError } from "./errors.ts";
+import { usesPackagedKubernetes } from "./kubernetes.ts";
 import { duration, report } from "./progress.ts";
 import type { ToolTime } from "./tool-times.ts";
 
@@ -42,8 +43,8 @@ async function measure(): Promise<void> {
   } finally {
     spawnSync("make", ["demo-down"], { cwd: clone, env, stdio: "inherit" });
   }
-  writeFileSync(join(repository, "docs/reports/cold-start.md"), document(stages));
-  report(`${duration(total(stages))} in all: see docs/reports/cold-start.md`);
+  if (process.env.UPDATE_DOCS) writeFileSync(join(repository, "docs/reports/cold-start.md"), document(stages));
+  process.stdout.write(document(stages));
 }
 
 function run(command: string, env: NodeJS.ProcessEnv): Stage {
@@ -90,8 +91,8 @@ function document(stages: Stage[]): string {
   const lines = [["step", "time", "share", "cores busy"], ["---", "---:", "---:", "---:"], ...rows];
   return `# Cold start
 
-Made by \`make test-cold\`, which runs \`make demo\` and \`make test-quick\` in a fresh clone, with an empty HOME and empty
-caches of npm, Go and apt. Every tool is fetched and built. Code: ${measuredCommit(repository)}.
+Made by \`make test-cold UPDATE_DOCS=1\`, which runs \`make demo\` and \`make test-quick\` in a fresh clone, with an empty HOME and empty
+caches of npm, Go and apt. Kubernetes ${usesPackagedKubernetes() ? "came from conda-forge" : "was compiled"}. Code: ${measuredCommit(repository)}.
 
 [Stand-ins](../reference/support.md#stand-ins): the tools are those of the local cluster, with a trimmed Pulumi and cert-manager.
 

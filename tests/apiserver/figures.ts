@@ -5,7 +5,7 @@ import { seconds as inSeconds, tableHead, tableLine } from "../e2e/harness/repor
 import type { Tally } from "./config-maps";
 
 const PAGE = join(__dirname, "../../docs/reports/apiserver.md");
-const [BEGIN, END] = ["<!-- figures: written by make test-apiserver -->", "<!-- end of figures -->"];
+const [BEGIN, END] = ["<!-- figures: written by make docs SUITE=apiserver -->", "<!-- end of figures -->"];
 
 export interface Row {
   hosts: number;
@@ -31,6 +31,7 @@ const HEAD = [
 
 /** Writes lines into the table of the report, instead of those for the same numbers of hosts. */
 export function writeFigures(lines: string[]): void {
+  if (!process.env.UPDATE_DOCS) return;
   const text = readFileSync(PAGE, "utf8");
   const [from, to] = [text.indexOf(BEGIN) + BEGIN.length, text.indexOf(END)];
   if (from < BEGIN.length || to < from) throw new Error(`${PAGE} has no place for the figures`);

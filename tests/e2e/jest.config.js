@@ -1,27 +1,12 @@
 const { transform, transformIgnorePatterns } = require("../jest-common");
 
-// `make test` runs the files without "-full" in their names: one case of each kind. `make test-full` runs all
-// operations, `make test-faults` all faults. A file that is named on the command line always runs.
-const isNamed = process.argv.some((word) => word.endsWith(".test.ts"));
-const skipped = [
-  ...(isNamed || process.env.PULUMI_ETCD_E2E_FULL ? [] : ["tests/e2e/[^/]*-full\\.test\\.ts$", "tests/e2e/pairs/"]),
-  ...(isNamed || process.env.PULUMI_ETCD_E2E_FAULTS ? [] : ["tests/e2e/faults/[^/]*-full\\.test\\.ts$"]),
-  // These need a cluster of their own: one that enforces NetworkPolicies, has three zones or Vault, or has its volumes on disk.
-  ...(isNamed ? [] : ["tests/e2e/(network|zones|vault|large)/"]),
-  // These need an image that only `make test-applications` builds.
-  ...(isNamed ? [] : ["tests/e2e/applications/"]),
-];
-
-// Writes fixtures into the repository, so it runs only on demand.
-const recording = process.env.PULUMI_ETCD_E2E_STATES ? ["<rootDir>/tests/e2e/states/*.test.ts"] : [];
-
+// tools/testing/suites.ts names the files, and starts the cluster that they need.
 /** @type {import("jest").Config} */
 module.exports = {
   rootDir: "../..",
-  testMatch: ["", "faults/", "network/", "zones/", "vault/", "large/", "pairs/", "applications/"]
-    .map((folder) => `<rootDir>/tests/e2e/${folder}*.test.ts`)
-    .concat(recording),
-  testPathIgnorePatterns: ["/node_modules/", ...skipped],
+  testMatch: ["<rootDir>/tests/e2e/**/*.test.ts"],
+  // These write fixtures into the repository.
+  testPathIgnorePatterns: process.env.PULUMI_ETCD_E2E_STATES ? [] : ["tests/e2e/states/"],
   modulePathIgnorePatterns: ["<rootDir>/dist/"],
   transform,
   transformIgnorePatterns,
@@ -32,5 +17,6 @@ module.exports = {
   // By default one file at a time, so that the measured times belong to one case.
   maxWorkers: 1,
   testTimeout: 60_000,
+  reporters: ["default", "<rootDir>/tests/release-reporter.js"],
   verbose: true,
 };

@@ -12,5 +12,6 @@ module.exports = {
   testPathIgnorePatterns: ["/node_modules/"],
   globalTeardown: "<rootDir>/tests/host-faults/harness/report.ts",
   testSequencer: "<rootDir>/tests/host-faults/harness/longest-first.js",
+  reporters: ["default", "<rootDir>/tests/release-reporter.js"],
   verbose: true,
 };

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { kubeDbDefinition } from "../../tools/cluster/petset-definition";
@@ -17,10 +17,10 @@ test("a tool that cannot be made fails the tests that need it", () => {
   expect(run.stderr).toMatch(/hosts: FAILED.*no such package/s);
 });
 
-test("an unknown part is refused before any other runs", () => {
+test("an unknown suite is refused before any other runs", () => {
   const run = spawnSync(process.execPath, [join(tools, "test.ts"), "lint", "unti"], { encoding: "utf8" });
   expect(run).toMatchObject({ status: 2, stdout: "" });
-  expect(run.stderr).toMatch(/"unti" is not a part of the tests.* unit,/);
+  expect(run.stderr).toMatch(/"unti" is not a suite.* unit,/);
 });
 
 test("a folder without KubeDB's definition is refused instead of being passed over", () => {
@@ -39,3 +39,12 @@ test("a command in the background has the lowest priority, and Ctrl-C ends it wi
   expect(await once(parent, "close")).toEqual([null, "SIGINT"]);
   expect(String(printed)).toBe("19\n");
 }, 120_000);
+
+test("every end-to-end file belongs to a suite of the release", () => {
+  const script = `
+    const { SUITES } = await import(${JSON.stringify(join(tools, "testing/suites.ts"))});
+    console.log(JSON.stringify(Object.values(SUITES).flatMap(({ files = [] }) => files)));`;
+  const listed = JSON.parse(spawnSync(process.execPath, ["--input-type=module", "-e", script]).stdout);
+  const all = globSync("tests/{e2e,host-faults}/**/*.test.ts", { cwd: join(tools, "..") });
+  expect(new Set(listed)).toEqual(new Set(all.filter((file) => !file.includes("/states/"))));
+});

@@ -5,8 +5,8 @@ import { type FaultRow, faultTable } from "../../e2e/harness/reports/fault-repor
 
 const introduction = (commit: string): string => `# Faults on hosts
 
-\`make test-systemd\` measured these updates of [hosts](../hosts.md) once, at commit ${commit}, on ${availableParallelism()} cores.
-\`make test-host-faults\` tests more faults. A case that breaks off has no row.
+\`make docs SUITE=host-faults\` measured these updates of [hosts](../hosts.md) once, at commit ${commit}, on ${availableParallelism()} cores.
+A case that breaks off has no row.
 
 [Stand-ins](../reference/support.md#stand-ins): the hosts are Debian containers with systemd that share one kernel and clock.
 The tests run without the Pulumi CLI.

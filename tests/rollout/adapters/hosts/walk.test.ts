@@ -13,7 +13,7 @@ jest.setTimeout(300_000);
 const ADDRESSES = ["127.0.0.11", "127.0.0.12", "127.0.0.13"];
 const PLAIN: ClientWay = { scheme: "http" };
 
-/** These tests take minutes each and run only in `make test-full`. */
+/** These tests take minutes each and run only in `make test-release`. */
 const long: typeof test | ((...test: unknown[]) => void) = process.env.PULUMI_ETCD_E2E_FULL ? test : () => undefined;
 
 describeWithHosts("three hosts with real sshd and etcd; a small supervisor instead of systemd", () => {

@@ -1,0 +1,54 @@
+import { missingAbilities } from "../cluster/capabilities.ts";
+import { down } from "../cluster/down.ts";
+import { type ClusterOptions, describeLacks, up } from "../cluster/up.ts";
+import { environment, givenKubeconfig, runningCluster } from "../environment.ts";
+import { report } from "../progress.ts";
+import { failure, none, sum, type Tally } from "../tally.ts";
+import { testEnvironment } from "../test-environment.ts";
+import { clusterTools, ensureTools, pulumiTools, testTools } from "../tools.ts";
+import { filesAtOnce, jest } from "./jest.ts";
+
+/** Files that disturb every cluster of the machine, for example by stopping the API server. They run last, one at a time. */
+const ALONE = /(faults\/(api-server|certificates|issuers|starts)|dns-cache)-full|states\//;
+
+const USES_BUCKET = /(restore|storage)-full/;
+
+const endToEndArgs = (paths: string[]) => ["--config", "tests/e2e/jest.config.js", ...paths];
+
+/** Uses the cluster of PULUMI_ETCD_KUBECONFIG, or the local one. That is removed afterwards, unless it was running before. */
+export async function endToEnd(paths: string[], options: ClusterOptions = { petSets: true }): Promise<Tally> {
+  if (givenKubeconfig()) {
+    await ensureTools([...pulumiTools, ...testTools]);
+    return onCluster(paths);
+  }
+  const lacks = missingAbilities();
+  if (lacks.length > 0) return withoutCluster(describeLacks(lacks), paths);
+  const storage = paths.some((path) => USES_BUCKET.test(path)) ? ["rclone"] : [];
+  await ensureTools([...clusterTools, ...pulumiTools, ...testTools, ...storage]);
+  const found = runningCluster() !== undefined;
+  await up(options);
+  try {
+    return await onCluster(paths);
+  } finally {
+    if (!found) await down();
+  }
+}
+
+async function onCluster(paths: string[]): Promise<Tally> {
+  const env = testEnvironment({ ...process.env, ...(await environment()) });
+  let tally = none;
+  for (const isAlone of [false, true]) {
+    const chosen = paths.filter((path) => ALONE.test(path) === isAlone);
+    const args = [...endToEndArgs(chosen), isAlone ? "--runInBand" : filesAtOnce];
+    if (chosen.length > 0) tally = sum(tally, await jest("end-to-end tests", args, env));
+  }
+  return tally;
+}
+
+/** Reports the cases as skipped. In CI that is a failure. */
+async function withoutCluster(reason: string, paths: string[]): Promise<Tally> {
+  report(`end-to-end tests skipped: ${reason}`);
+  const env = { ...process.env, PULUMI_ETCD_E2E: `skip: ${reason}` };
+  const skipped = await jest("end-to-end tests", endToEndArgs(paths), env);
+  return process.env.CI ? sum(skipped, failure("in CI the end-to-end tests must not be skipped")) : skipped;
+}

@@ -1,0 +1,51 @@
+import { repository } from "../cluster/clone.ts";
+import { output } from "../command.ts";
+import { measuredCommit } from "../commit.ts";
+import { runningCluster } from "../environment.ts";
+import { UserError } from "../errors.ts";
+import { report } from "../progress.ts";
+import { none, sum, type Tally } from "../tally.ts";
+import { hasPassed, isCurrent, lastResults, record } from "./results.ts";
+import type { Suite } from "./suites.ts";
+
+/** These read the docs and all tests, so no earlier result holds for them. */
+const ALWAYS = ["lint", "typecheck", "unit"];
+
+/** Runs what has not passed on this code yet, with all long cases, and records each result at once. */
+export async function release(name: string, { files, run }: Suite): Promise<Tally> {
+  const earlier = ALWAYS.includes(name) ? [] : lastResults(repository, name, files);
+  const done = earlier.filter((result) => hasPassed(result) && isCurrent(repository, result));
+  const kept = { ...none, passed: done.reduce((all, { passed }) => all + passed, 0) };
+  if (done.length > 0) report(`${name}: ${kept.passed} tests have already passed on this code`);
+  if (done.length === (files?.length ?? 1)) return kept;
+
+  if (await output("git", ["status", "--porcelain", "--", ":(exclude)docs", ":(exclude)*.md"], { cwd: repository }))
+    throw new UserError("a result must name its commit: commit your changes first");
+  if (files?.[0]?.startsWith("tests/e2e/") && runningCluster())
+    throw new UserError("each suite of a release starts its own cluster: run make cluster-down first");
+
+  const subject = { suite: name, commit: measuredCommit(repository) };
+  const variables = {
+    PULUMI_ETCD_E2E_FULL: "1",
+    PULUMI_ETCD_E2E_ROWS: "",
+    PULUMI_ETCD_RELEASE: JSON.stringify(subject),
+    ...(name === "main" && { PULUMI_ETCD_KUBERNETES: "source" }),
+  };
+  const started = Date.now();
+  const due = files?.filter((file) => !done.some((result) => result.file === file)) ?? [];
+  const tally = await withVariables(variables, () => run(due));
+  const seconds = Math.round((Date.now() - started) / 1000);
+  if (!files) record({ ...subject, seconds, passed: tally.passed, failed: tally.failures.length + tally.skipped });
+  return sum(kept, tally);
+}
+
+async function withVariables<T>(variables: NodeJS.ProcessEnv, work: () => Promise<T>): Promise<T> {
+  const before = { ...process.env };
+  Object.assign(process.env, variables);
+  try {
+    return await work();
+  } finally {
+    for (const name of Object.keys(variables)) delete process.env[name];
+    Object.assign(process.env, before);
+  }
+}

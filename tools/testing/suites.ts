@@ -1,0 +1,136 @@
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { repository } from "../cluster/clone.ts";
+import type { ClusterOptions } from "../cluster/up.ts";
+import { environment, givenKubeconfig } from "../environment.ts";
+import { UserError } from "../errors.ts";
+import { buildEtcd3Image } from "../etcd3-image.ts";
+import { kubernetesBinary } from "../kubernetes.ts";
+import { machineImageFolder } from "../machine-image.ts";
+import { selectRows } from "../pairs.ts";
+import { systemdAnalyze } from "../systemd-analyze.ts";
+import { sum, type Tally } from "../tally.ts";
+import { testEnvironment } from "../test-environment.ts";
+import { ensureTools, pulumiTools, testTools } from "../tools.ts";
+import { endToEnd } from "./end-to-end.ts";
+import { check, filesAtOnce, jest, projects } from "./jest.ts";
+
+export interface Suite {
+  /** Present if its files can run, and be resumed, one by one. */
+  files?: string[];
+  /** `behind`: other suites, which get the processor first. */
+  run(files: string[], behind?: Promise<unknown>): Promise<Tally>;
+}
+
+const parallel = "--maxWorkers=100%";
+
+const filesOf = (pattern: string): string[] => globSync(`tests/${pattern}.test.ts`, { cwd: repository }).sort();
+
+function onKubernetes(pattern: string, options?: ClusterOptions): Suite {
+  return { files: filesOf(`e2e/${pattern}`), run: (files) => endToEnd(files, options) };
+}
+
+/** Every test belongs to one of them. A release runs them in this order. */
+export const SUITES: Record<string, Suite> = {
+  lint: { run: () => check("lint", ["npm", "run", "--silent", "lint"]) },
+  typecheck: { run: () => check("type check", ["npm", "run", "--silent", "typecheck"]) },
+  unit: { run: unit },
+  simulation: { run: (_, behind) => simulation(behind) },
+  main: onKubernetes("{,faults/}!(*-full)"),
+  operations: onKubernetes("*-full"),
+  faults: onKubernetes("faults/*-full"),
+  pairs: { files: filesOf("e2e/pairs/*"), run: pairs },
+  petsets: { files: filesOf("e2e/volumes-full"), run: onPetSets },
+  applications: {
+    files: filesOf("e2e/applications/*"),
+    run: (files) => endToEnd(files, { images: [buildEtcd3Image()] }),
+  },
+  vault: { files: filesOf("e2e/vault/*"), run: vault },
+  // A given cluster must enforce NetworkPolicies by itself.
+  network: onKubernetes("network/*", { networkPolicies: true }),
+  zones: onKubernetes("zones/*", { zones: true }),
+  large: onKubernetes("large/*", { volumesOnDisk: true }),
+  hosts: { run: hosts },
+  systemd: { run: () => onMachines("systemd", ["--runInBand", ...projects("systemd")]) },
+  "host-faults": {
+    files: filesOf("host-faults/*"),
+    run: (files) =>
+      onMachines(
+        "faults on hosts",
+        ["--config", "tests/host-faults/jest.config.js", ...files, filesAtOnce],
+        ["etcd-3.6"],
+      ),
+  },
+  apiserver: { run: apiserver },
+  monitoring: { run: monitoring },
+  install: { run: () => jest("installations", ["--runInBand", "--verbose", ...projects("install")], process.env) },
+  fetch: { run: () => jest("an empty machine", projects("fetch"), process.env) },
+};
+
+/** These use the harness of the tests to write figures and fixtures. */
+export const RECORDERS: Record<string, Suite> = {
+  bench: { run: () => endToEnd(["--testMatch=<rootDir>/tests/bench/run.ts"], {}) },
+  states: onKubernetes("states/*", {}),
+};
+
+async function unit(): Promise<Tally> {
+  await ensureTools(["etcd", ...testTools]);
+  const env = { ...testEnvironment(), PULUMI_ETCD_SYSTEMD_ANALYZE: await systemdAnalyze() };
+  const tally = await jest("unit tests", [...projects("unit", "slow", "programs"), parallel, "--silent"], env);
+  return sum(tally, await jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment()));
+}
+
+/** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
+function simulation(behind?: Promise<unknown>): Promise<Tally> {
+  const limit = ["--env=./tests/processor-limit.js", "--testTimeout=1800000"];
+  return jest("simulated world", [parallel, ...limit, ...projects("simulation")], process.env, { behind });
+}
+
+async function hosts(): Promise<Tally> {
+  await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
+  const long = process.env.PULUMI_ETCD_E2E_FULL ? ["hosts-full"] : [];
+  return jest("hosts", [filesAtOnce, ...projects("hosts", ...long)], testEnvironment());
+}
+
+/** Uses the Pulumi CLI, but no cluster. */
+async function apiserver(): Promise<Tally> {
+  await ensureTools(["kubernetes", ...pulumiTools]);
+  const env = {
+    ...process.env,
+    ...(await environment()),
+    PULUMI_ETCD_KUBE_APISERVER: kubernetesBinary("kube-apiserver"),
+  };
+  return onMachines("kube-apiserver", ["--runInBand", ...projects("apiserver")], [], env);
+}
+
+/** The machines and the tests have a network of their own, which ends with the tests. */
+async function onMachines(title: string, args: string[], tools: string[] = [], env = process.env): Promise<Tally> {
+  await ensureTools(["etcd", "machine-image", ...tools]);
+  const image = { PULUMI_ETCD_MACHINE_IMAGE: join(machineImageFolder(), "root") };
+  return jest(title, args, { ...testEnvironment(env), ...image }, { within: ["unshare", "--net"] });
+}
+
+/** Like the tests of hosts, these use fixed ports on loopback addresses. */
+async function monitoring(): Promise<Tally> {
+  await ensureTools(["etcd", "prometheus", "test-programs"]);
+  return jest("monitoring", ["--runInBand", ...projects("monitoring")], testEnvironment());
+}
+
+/** Jest fails a file without tests, so only the files of the selected rows run. */
+function pairs(files: string[]): Promise<Tally> {
+  const rows = selectRows(process.env.PULUMI_ETCD_E2E_ROWS ?? "");
+  const paths = new Set(rows.map(({ workload }) => `tests/e2e/pairs/${workload.toLowerCase()}.test.ts`));
+  return endToEnd(files.filter((file) => paths.has(file)));
+}
+
+async function vault(files: string[]): Promise<Tally> {
+  if (givenKubeconfig()) throw new UserError("Vault runs only in the local cluster: leave out KUBECONFIG");
+  // First, so that nobody waits for the builds only to hear that micromamba is missing.
+  await ensureTools(["vault"]);
+  return endToEnd(files, { vault: true });
+}
+
+async function onPetSets(files: string[]): Promise<Tally> {
+  process.env.PULUMI_ETCD_E2E_WORKLOAD = "PetSet";
+  return endToEnd(files).finally(() => delete process.env.PULUMI_ETCD_E2E_WORKLOAD);
+}

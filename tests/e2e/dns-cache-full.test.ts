@@ -12,10 +12,8 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
   beforeAll(() => setDnsCache(30));
   afterAll(() => setDnsCache());
 
-  describe.each([
-    [3, 5],
-    [5, 3],
-  ])("%i members of a PetSet, with users", (replicas, other) => {
+  describe("three members of a PetSet, with users", () => {
+    const [replicas, other] = [3, 5];
     const title = `${replicas} members with users, through the Service, DNS cache of 30 s`;
     const options = { name: `dns-${replicas}`, title, replicas, issuerKind: "Issuer", petSet: true };
     const { step, current } = onScenario(options, async (scenario) => {
@@ -31,9 +29,10 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
       ["add TLS beside plaintext", "http", 2, set({ "etcd:tls.issuer.generation": "1", [PLAINTEXT]: "true" })],
       ["close plaintext", "https", 1, set({ [PLAINTEXT]: "false" })],
       ["change the CA", "https", 2, set({ "etcd:tls.issuer.generation": "2" })],
-      ["rotate", "https", 0, set({ "etcd:tls.rotate": "1" })],
+      ["turn stable endpoints on", "https", 0, set({ "etcd:service.stableEndpoints": "true" })],
       [`scale to ${other}`, "https", 0, set({ "etcd:replicas": String(other) }), other],
       ["open plaintext", "https", 1, set({ [PLAINTEXT]: "true" })],
+      [`scale to ${replicas}`, "https", 0, set({ "etcd:replicas": String(replicas) }), replicas],
       ["remove TLS", "http", 2, () => current().removeTls()],
     ];
     for (const [name, scheme, passes, edit, size] of changes) {

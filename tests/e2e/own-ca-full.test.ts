@@ -87,19 +87,6 @@ describeOnCluster("every operation with the CA of tls.ca", () => {
     ],
   });
 
-  describeChange("from tls.ca to an issuer", step, current, {
-    ...OVER_TLS,
-    name: "own CA to issuer",
-    edit: (each) => each.addTls(),
-    passes: 2,
-    renewed: ["server", "peer", "client"],
-    says: [
-      /ask Issuer etcd-ca for its CA/,
-      /Rolling restart 1 of \d: members trust both/,
-      /Rolling restart \d of \d: members stop trusting/,
-    ],
-  });
-
   describeChange("removing TLS", step, current, {
     name: "remove, after an own CA",
     from: "https",

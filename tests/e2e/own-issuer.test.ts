@@ -1,4 +1,12 @@
-import { type Change, describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import {
+  type Change,
+  describeChange,
+  describeCreation,
+  describeOnCluster,
+  isRelease,
+  OVER_TLS,
+  onScenario,
+} from "./harness";
 import { deployProxy, removeProxy, writeThrough } from "./harness/applications/grpc-proxy";
 import { copySecret, expectUnrefused, refusedHandshakes } from "./harness/applications/handshakes";
 import { logsDuring, type PodLog, repeatDuring } from "./harness/applications/pod-logs";
@@ -87,30 +95,32 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     expect(await portsOpenTo(current(), "former-orders")).toEqual([]);
   });
 
-  describeChange("rotation", step, current, {
-    ...OVER_TLS,
-    name: "rotate",
-    edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
-    around: throughProxy,
-    passes: 0,
-    renewed: ["server", "peer", "client"],
-    furtherObjects: ownIssuerObjects(2, "orders"),
-  });
+  if (isRelease) {
+    describeChange("rotation", step, current, {
+      ...OVER_TLS,
+      name: "rotate",
+      edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
+      around: throughProxy,
+      passes: 0,
+      renewed: ["server", "peer", "client"],
+      furtherObjects: ownIssuerObjects(2, "orders"),
+    });
 
-  test("the proxy is restarted once for the rotation, and none of its handshakes is refused", async () => {
-    await removeProxy(current(), "storefront");
-    expectUnrefused(logs, "storefront", 2);
-  });
+    test("the proxy is restarted once for the rotation, and none of its handshakes is refused", async () => {
+      await removeProxy(current(), "storefront");
+      expectUnrefused(logs, "storefront", 2);
+    });
 
-  describeChange("removing TLS", step, current, {
-    name: "remove",
-    from: "https",
-    to: "http",
-    edit: (each) => each.removeTls(),
-  });
+    describeChange("removing TLS", step, current, {
+      name: "remove",
+      from: "https",
+      to: "http",
+      edit: (each) => each.removeTls(),
+    });
 
-  step("leaves no issuer of its own", async () => {
-    const issuers = await current().kube.list("cert-manager.io/v1", "Issuer", current().namespace);
-    expect(issuers.map(({ metadata }) => metadata.name).sort()).toEqual(["etcd-ca", "etcd-ca-bootstrap"]);
-  });
+    step("leaves no issuer of its own", async () => {
+      const issuers = await current().kube.list("cert-manager.io/v1", "Issuer", current().namespace);
+      expect(issuers.map(({ metadata }) => metadata.name).sort()).toEqual(["etcd-ca", "etcd-ca-bootstrap"]);
+    });
+  }
 });

@@ -63,7 +63,7 @@ describeOnCluster("a protected cluster", () => {
       const before = await identities();
       expect(before.length).toBeGreaterThanOrEqual(5);
       const printed = await failureOf(() => current().stack.destroy());
-      expect(printed).toContain("protect");
+      expect(printed).toMatch(/cannot be deleted\s+because it is protected/);
       expect(printed).toContain(`Protection::${CLUSTER}`);
       expect(await identities()).toEqual(before);
     },
@@ -78,7 +78,9 @@ describeOnCluster("a protected cluster", () => {
       await stack.set({ "etcd:backup.schedule": "0 0 1 1 *", "etcd:backup.volume.size": "256Mi" });
       await stack.up({ skipPreview: true });
       const before = await stack.resourceCount();
-      expect(await failureOf(() => stack.destroy("--skip-preview"))).toContain("protect");
+      expect(await failureOf(() => stack.destroy("--skip-preview"))).toMatch(
+        /cannot be deleted\s+because it is protected/,
+      );
       expect(await stack.resourceCount()).toBe(before);
       expect(await kube.list("batch/v1", "CronJob", namespace)).toHaveLength(1);
       stack.restoreConfig(config);

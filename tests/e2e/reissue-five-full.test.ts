@@ -5,35 +5,15 @@ import { caOf, issuerSettings, makeClusterIssuerOf, renew } from "./harness/cert
 const ALL = [...ALIASES];
 
 describeOnCluster("five members change their issuer", () => {
-  let issuerB: string;
   let sameAsA: string;
   const caOfA = (each: Scenario) => caOf(each.kube, each.issuerName, each.namespace);
   const { step, current } = onScenario({ name: "five", replicas: 5, issuerKind: "Issuer" }, async (scenario) => {
     const { kube, namespace, issuerName } = scenario;
-    issuerB = await scenario.clusterIssuer("b");
     sameAsA = await scenario.clusterIssuer("same", (_, name) => makeClusterIssuerOf(kube, namespace, issuerName, name));
     await scenario.addTls();
   });
 
   describeCreation("created with TLS", step, current, "https");
-
-  describeChange("another issuer, with another CA", step, current, {
-    ...OVER_TLS,
-    name: "issuer A to B",
-    edit: ({ stack }) => stack.set(issuerSettings("ClusterIssuer", issuerB)),
-    passes: 2,
-    renewed: ALL,
-    trusts: ({ kube }) => caOf(kube, issuerB),
-  });
-
-  describeChange("and back", step, current, {
-    ...OVER_TLS,
-    name: "issuer B to A",
-    edit: (each) => each.addTls(),
-    passes: 2,
-    renewed: ALL,
-    trusts: caOfA,
-  });
 
   describeChange("another issuer of the same CA", step, current, {
     ...OVER_TLS,

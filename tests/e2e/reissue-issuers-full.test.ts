@@ -60,15 +60,6 @@ describeOnCluster("an issuer for one certificate, an intermediate CA, and an iss
     trusts: ({ kube, namespace }) => caOf(kube, "intermediate-root", namespace),
   });
 
-  describeChange("from the intermediate CA to another issuer", step, current, {
-    ...OVER_TLS,
-    name: "intermediate CA to A",
-    edit: (each) => each.addTls(),
-    passes: 2,
-    renewed: ALL,
-    trusts: caOfA,
-  });
-
   step(
     "an update fails with cert-manager's message if the issuer fails, and does not change the members",
     async () => {

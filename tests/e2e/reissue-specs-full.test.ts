@@ -10,36 +10,32 @@ interface Field extends Pick<Change, "name" | "renewed" | "secretNames"> {
 
 const FIELDS: Field[] = [
   {
-    name: "subject",
-    set: { "subject.organizations[0]": "Example", "subject.localities[0]": "Portland" },
-    shows: ({ subject }) => expect(subject).toMatch(/L=Portland[\s\S]*O=Example/),
-  },
-  {
-    name: "ipAddresses",
-    set: { "ipAddresses[0]": "10.32.0.1" },
-    shows: ({ names }) => expect(names).toContain("IP Address:10.32.0.1"),
-  },
-  {
-    name: "uris",
-    set: { "uris[0]": "spiffe://example.org/etcd" },
-    shows: ({ names }) => expect(names).toContain("URI:spiffe://example.org/etcd"),
-  },
-  {
-    name: "emailAddresses",
-    set: { "emailAddresses[0]": "etcd@example.org" },
-    shows: ({ names }) => expect(names).toContain("email:etcd@example.org"),
+    name: "subject and names",
+    set: {
+      "subject.organizations[0]": "Example",
+      "subject.localities[0]": "Portland",
+      "dnsNames[0]": "etcd.example.org",
+      "ipAddresses[0]": "10.32.0.1",
+      "uris[0]": "spiffe://example.org/etcd",
+      "emailAddresses[0]": "etcd@example.org",
+    },
+    shows: ({ subject, names }) => {
+      expect(subject).toMatch(/L=Portland[\s\S]*O=Example/);
+      for (const name of [
+        "DNS:etcd.example.org",
+        "IP Address:10.32.0.1",
+        "URI:spiffe://example.org/etcd",
+        "email:etcd@example.org",
+      ])
+        expect(names).toContain(name);
+    },
   },
   { name: "duration", set: { duration: "48h" }, shows: ({ hours }) => expect(hours).toBeCloseTo(48, 0) },
   // The certificate does not contain this.
   { name: "renewBefore", set: { renewBefore: "12h" }, renewed: [] },
   {
-    name: "privateKey.algorithm",
-    set: { "privateKey.algorithm": "ECDSA" },
-    shows: ({ key }) => expect(key).toBe("ec prime256v1"),
-  },
-  {
-    name: "privateKey.size",
-    set: { "privateKey.size": "384" },
+    name: "privateKey",
+    set: { "privateKey.algorithm": "ECDSA", "privateKey.size": "384", "privateKey.encoding": "PKCS8" },
     shows: ({ key }) => expect(key).toBe("ec secp384r1"),
   },
   {

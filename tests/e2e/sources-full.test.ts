@@ -5,13 +5,11 @@ import { makeIssuer } from "./harness/certificates/issuers";
 
 const WORDS: Record<Source, string> = { issuer: "an issuer", ca: "tls.ca", secrets: "tls.secrets" };
 
-/** Every change of the source, except from tls.ca to an issuer, which is part of own-ca-full.test.ts. */
+/** From and to each source. The simulation has all pairs. */
 const MOVES: [from: Source, to: Source][] = [
   ["issuer", "ca"],
   ["ca", "secrets"],
   ["secrets", "issuer"],
-  ["issuer", "secrets"],
-  ["secrets", "ca"],
 ];
 
 describeOnCluster("certificates from another source", () => {

@@ -59,7 +59,7 @@ describeOnCluster("three members", () => {
     // The same token again does nothing: further updates are part of every change.
   });
 
-  // Only the preview: tls-settings-full.test.ts carries such a change out.
+  // Only the preview: reissue-specs-full.test.ts carries such a change out.
   if (process.env.UPDATE_DOCS)
     step("the preview of another certificate spec is recorded", async () => {
       const { stack } = current();

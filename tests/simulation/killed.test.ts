@@ -42,10 +42,13 @@ describe.each(isWhole ? AFTERWARDS : AFTERWARDS.slice(0, 1))("killed at every st
       "asked to go back: %s",
       async (revert) => {
         const schedule = { replicas, change, revert, budget: true, durations: [20] };
-        const steps = await killEverywhere((kill) => {
-          const faults = [kill, ...after.map((fault) => ({ ...fault, change: kill.change }))];
-          return liveThrough({ ...schedule, faults }, tally);
-        });
+        const steps = await killEverywhere(
+          (kill) => {
+            const faults = [kill, ...after.map((fault) => ({ ...fault, change: kill.change }))];
+            return liveThrough({ ...schedule, faults }, tally);
+          },
+          ["add", "remove"].includes(change) && replicas === 3 ? 1 : THINNING,
+        );
         expect(steps).toBeGreaterThan(1);
       },
       600_000,

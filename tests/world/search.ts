@@ -6,6 +6,9 @@ import { type Change, type Schedule, schedule } from "./schedule";
 import { SIZE_FAULTS } from "./sizes";
 import { Tally } from "./tally";
 
+/** `make test` takes a third of what a release tries. */
+export const THINNING = process.env.PULUMI_ETCD_E2E_FULL || process.env.ROLLOUT_SCHEDULES ? 1 : 3;
+
 /** In each of the files that search. `make simulate` searches longer. */
 const SCHEDULES = 200;
 
@@ -51,7 +54,7 @@ export async function liveThrough(drawn: Schedule, tally: Tally): Promise<Scenar
 
 /** `schedules`: how many, unless ROLLOUT_SCHEDULES says so. tests/same-examples.js sets the seed. */
 export function searchParameters<Drawn>(schedules = SCHEDULES): fc.Parameters<[Drawn]> {
-  const { ROLLOUT_SCHEDULES = String(schedules), ROLLOUT_PATH } = process.env;
+  const { ROLLOUT_SCHEDULES = String(Math.ceil(schedules / THINNING)), ROLLOUT_PATH } = process.env;
   return {
     numRuns: Number(ROLLOUT_SCHEDULES),
     ...(ROLLOUT_PATH !== undefined && { path: ROLLOUT_PATH }),

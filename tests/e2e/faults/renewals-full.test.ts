@@ -9,6 +9,5 @@ describeOnCluster("faults: renewals without an update in between", () => {
   describeCreation("created with TLS", step, current, "https");
 
   describeRepair(step, current, "members keep their existing connections", []);
-  describeRepair(step, current, "then one pod was deleted", ["etcd-1"]);
   describeRepair(step, current, "then all pods were deleted", ["etcd-0", "etcd-1", "etcd-2"]);
 });

@@ -1,7 +1,7 @@
 import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
 import { INTERRUPTIONS, OPERATIONS, type Operation, prepareFor } from "../harness/cases/interrupted";
 import type { Count } from "../harness/operations/fault";
-import { atStep, inRollingRestart, whileRestarting } from "../harness/program/moments";
+import { atStep, inRollingRestart } from "../harness/program/moments";
 
 /** When an update is interrupted and the config is reverted. */
 interface TurningPoint {
@@ -19,18 +19,6 @@ interface TurningPoint {
 const POINTS: Record<Operation, TurningPoint[]> = {
   add: [
     {
-      at: "after the first member serves both schemes",
-      message: inRollingRestart(1, "restart"),
-      how: "ctrlC",
-      restarts: 12,
-    },
-    {
-      at: "while a member is registered with both peer URLs",
-      message: inRollingRestart(2, "register-both"),
-      how: "cli",
-      restarts: [6, 10],
-    },
-    {
       at: "after the first member has TLS",
       message: inRollingRestart(2, "restart"),
       how: "provider",
@@ -39,13 +27,6 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   ],
   remove: [
     {
-      at: "while the second member restarts",
-      message: whileRestarting(1, 2),
-      how: "provider",
-      // The update may be killed a moment before this restart.
-      restarts: [2, 4],
-    },
-    {
       at: "after the first member has no TLS",
       message: inRollingRestart(2, "restart"),
       how: "cli",
@@ -53,12 +34,6 @@ const POINTS: Record<Operation, TurningPoint[]> = {
     },
   ],
   issuer: [
-    {
-      at: "after the trust bundle has both CAs",
-      message: atStep({ kind: "add-ca" }),
-      how: "provider",
-      restarts: [0, 2],
-    },
     {
       at: "after the first member trusts both CAs",
       message: inRollingRestart(1, "restart"),

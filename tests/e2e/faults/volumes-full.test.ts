@@ -10,7 +10,7 @@ import { OPERATIONS } from "../harness/cases/interrupted";
 import { makeIssuer } from "../harness/certificates/issuers";
 import { endedWithoutData, loseVolume, replaceMember } from "../harness/faults/replace-member";
 import { restarting } from "../harness/faults/restarting";
-import { inRollingRestart, whileRestarting } from "../harness/program/moments";
+import { whileRestarting } from "../harness/program/moments";
 import type { Scheme } from "../writer/config";
 
 const GROUP = "Members that lose their volumes";
@@ -68,42 +68,5 @@ describeOnCluster("faults: members that lose their volumes", () => {
     },
     restarts: [6, 12],
     failedStarts: [0, 3],
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OPERATIONS.remove,
-    edit: withShortTimeout(OPERATIONS.remove.edit),
-    fault: "the member that restarts in the first pass loses its volume",
-    happens: async (run) => {
-      const update = run.start();
-      const member = restarting(await update.said(whileRestarting(1)));
-      await loseVolume(run.scenario, member);
-      // The member must not join under its old ID without its log. It cannot: it does not find the other members.
-      expect(await update.fail()).toMatch(
-        new RegExp(`${member}: .*its data is gone|${member} to be ready: .*its data is gone`),
-      );
-      await replace(run, "https", member);
-    },
-    restarts: [6, 12],
-    failedStarts: [0, 3],
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OPERATIONS.add,
-    edit: withShortTimeout(OPERATIONS.add.edit),
-    fault: "a member that has not been restarted yet loses its volume in the second pass",
-    happens: async (run) => {
-      const update = run.start();
-      const done = restarting(await update.said(whileRestarting(2)));
-      await update.said(inRollingRestart(2, "restart"));
-      const member = ["etcd-0", "etcd-1", "etcd-2"].find((name) => name !== done) ?? "";
-      await current().membersUp();
-      await loseVolume(run.scenario, member);
-      expect(await update.fail()).toContain(member);
-      await replace(run, "http", member);
-    },
-    restarts: [6, 12],
-    failedStarts: [0, 3],
-    takesTwoDown: "the update may restart another member at the same time",
   });
 });

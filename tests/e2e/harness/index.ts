@@ -2,7 +2,7 @@
 export { describeChange, describeCreation } from "./cases/change";
 export { describeFault } from "./cases/fault";
 export { onScenario } from "./cases/on-scenario";
-export { describeOnCluster, type Step, steps } from "./cases/suite";
+export { describeOnCluster, isRelease, type Step, steps } from "./cases/suite";
 export { setDnsCache } from "./cluster/dns-cache";
 export { eventually } from "./eventually";
 export { type Change, OVER_TLS } from "./operations/change";

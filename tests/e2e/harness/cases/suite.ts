@@ -45,3 +45,6 @@ export function notTried(reason: string): Error {
   error.stack = error.message;
   return error;
 }
+
+/** Whether to run the cases that `make test` leaves out, because it has another of their kind. */
+export const isRelease = Boolean(process.env.PULUMI_ETCD_E2E_FULL);

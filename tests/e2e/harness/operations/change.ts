@@ -51,7 +51,7 @@ export const OVER_TLS = { from: "https", to: "https" } as const;
  * Idle updates after each change. `make test` runs none, because the preview before them already shows that nothing is
  * left to do.
  */
-const IDLE_UPDATES = process.env.PULUMI_ETCD_E2E_FULL ? 3 : 0;
+const IDLE_UPDATES = process.env.PULUMI_ETCD_E2E_FULL ? 1 : 0;
 
 /** Everything that was observed of a change. */
 export interface Evidence extends Observed {

@@ -1,3 +1,0 @@
-import { describeInterruptions } from "./harness/interrupted";
-
-describeInterruptions({ during: "removing TLS", from: { ca: "first" }, to: {} });

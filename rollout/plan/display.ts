@@ -26,6 +26,10 @@ function displayWords(step: PlanStep): string {
       return "prepare the members' new settings";
     case "call-off":
       return `cancel the request for ${step.source}, and delete its test copy`;
+    case "install-certificate":
+      return step.folder === undefined
+        ? "install the new certificates; members restart only if their CA or their settings change"
+        : recordedWords(step);
     default:
       return recordedWords(step);
   }

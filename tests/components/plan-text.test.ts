@@ -1,5 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import { wrap, wrapWarning } from "../../config";
+import { displayText } from "../../rollout/plan";
 import { planDifference, planLines } from "../e2e/harness/program/plan-lines";
 import { plainSpec, Scenario, tlsSpec } from "../world";
 import { up } from "../world/program";
@@ -46,7 +47,7 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["clients must load both CAs", tls(), tls({ ...OTHER_ISSUER, pauseCAChange: true })],
   ["nor `reloads` for orders\n", tls({ clients: CLIENTS }), tls({ ...OTHER_ISSUER, clients: CLIENTS })],
   ['rollout.lockTimeout: absent => "60s"', tls(), tls({}, { rollout: { lockTimeout: "1m" } })],
-  ["scale up: add db-3 as a learner", plainSpec(3), plainSpec(5)],
+  [displayText({ during: "scale-up", kind: "add", member: "db-3" }), plainSpec(3), plainSpec(5)],
 ])("a preview says %j", async (part, from, to) => expect(await printed(from, to)).toContain(part));
 
 test("an edited image is the purpose of the restart that reverts it", async () => {

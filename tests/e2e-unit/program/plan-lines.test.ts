@@ -1,3 +1,4 @@
+import { displayText, restartingText } from "../../../rollout/plan";
 import {
   doneSteps,
   planDifference,
@@ -52,23 +53,22 @@ test("if the leader changed, order and moves may differ, but no other step", () 
   expect(planDifference(PLANNED, reordered.slice(0, -1), true)).toBeDefined();
 });
 
+const ASK = displayText({ kind: "ask-issuer", issuer: { kind: "Issuer", name: "etcd-ca" } });
+const BEGUN = restartingText("etcd-0", 1, 1, 1);
+const DONE = `${displayText({ during: "rolling-restart", rolling: { to: {} }, kind: "restart", member: "etcd-0" }, 1)}: serving again after 3.6 s`;
 const PROGRESS = `Updating (stack):
 
  +  pulumi-nodejs:dynamic/etcd:TrustBundle etcd creating (0s) 
- +  pulumi-nodejs:dynamic/etcd:TrustBundle etcd creating (0s) ask Issuer etcd-ca for its CA
- +  pulumi-nodejs:dynamic/etcd:TrustBundle etcd created (0.77s) ask Issuer etcd-ca for its CA
+ +  pulumi-nodejs:dynamic/etcd:TrustBundle etcd creating (0s) ${ASK}
+ +  pulumi-nodejs:dynamic/etcd:TrustBundle etcd created (0.77s) ${ASK}
  +  kubernetes:cert-manager.io/v1:Certificate etcd-peer-cert creating (0s) Skipping await logic
  ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (0s) [diff: +settled~operation,plan,spec]
- ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (1m1s) [diff: +settled~plan]; rolling restart 1: restarting etcd-0 (1 of 1)
- ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (4s) [diff: ~plan]; rolling restart 1: restart etcd-0: serving again after 3.6 s
+ ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (1m1s) [diff: +settled~plan]; ${BEGUN}
+ ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (4s) [diff: ~plan]; ${DONE}
 `;
 
 test("reads the progress messages of an update without duplicates", () => {
-  expect(progressMessages(PROGRESS)).toEqual([
-    "ask Issuer etcd-ca for its CA",
-    "rolling restart 1: restarting etcd-0 (1 of 1)",
-    "rolling restart 1: restart etcd-0: serving again after 3.6 s",
-  ]);
+  expect(progressMessages(PROGRESS)).toEqual([ASK, BEGUN, DONE]);
 });
 
 test("a restart that has only begun is not a completed step", () => {
@@ -79,9 +79,9 @@ test("a restart that has only begun is not a completed step", () => {
 });
 
 test("the message of a reissued certificate may have a reason", () => {
-  const message = "reissue Certificate etcd-peer-cert: it expired on Jan 1 2026";
+  const message = `${displayText({ kind: "reissue", certificate: "etcd-peer-cert" })}: it has expired`;
   expect(doneSteps(` ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (2s) [diff: ~plan]; ${message}\n`)).toEqual([
-    message,
+    "reissue Certificate etcd-peer-cert: it has expired",
   ]);
 });
 

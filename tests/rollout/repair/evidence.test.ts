@@ -36,13 +36,19 @@ function observation(seen: Seen): Observation {
     get: async (_: string, __: string, ___: string, name: string) =>
       name === "data-db-1" ? (gone ? undefined : { metadata: claim }) : { metadata: MARKED },
   };
-  const cluster = Object.assign(new Cluster((seen.hosts ? {} : { kube }) as unknown as Ports, spec), {
-    vitals: async ({ name }: LivePod) => {
-      if (name !== "db-1") return seen.others ?? up;
-      if (vitals === "silent") throw new Failure("no-answer", "no connection");
-      return vitals;
+  const cluster = Object.assign(
+    new Cluster((seen.hosts ? {} : { kube }) as unknown as Ports, {
+      ...spec,
+      ...(seen.hosts && { hosts: { members: [] } }),
+    }),
+    {
+      vitals: async ({ name }: LivePod) => {
+        if (name !== "db-1") return seen.others ?? up;
+        if (vitals === "silent") throw new Failure("no-answer", "no connection");
+        return vitals;
+      },
     },
-  });
+  );
   const object = { spec: { template: { spec: { containers: [{ image }] } } } };
   return { cluster, pods, workload: { updateRevision: "r2", object } } as unknown as Observation;
 }

@@ -49,8 +49,8 @@ const FIRST_TO_TLS = (pass: number, ordinal: number) => [
 ];
 
 test("clients that use TLS already are never served plaintext while peers get TLS", () => {
-  const { passes } = plan(three({ peer: "plain", client: "tls" }), TLS);
-  expect(passes.map(({ rolling }) => rolling.to)).toEqual([{ peer: "bridge", client: "tls" }, TLS]);
+  const { rollingRestarts } = plan(three({ peer: "plain", client: "tls" }), TLS);
+  expect(rollingRestarts.map(({ rolling }) => rolling.to)).toEqual([{ peer: "bridge", client: "tls" }, TLS]);
 });
 
 test.each<[string, string[], string[]]>([

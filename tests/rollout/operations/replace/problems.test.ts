@@ -1,10 +1,11 @@
 import { describeProblem, parseHosts } from "../../../../config";
+import { Cluster } from "../../../../rollout/cluster";
 import { HostSeat } from "../../../../rollout/operations/replace/host-seat";
 import { membershipProblem, silentProblem } from "../../../../rollout/operations/replace/replacement-problems";
 
 const hosts = [0, 1, 2].map((ordinal) => ({ name: `db-${ordinal}`, address: `10.0.0.${ordinal + 1}` }));
 const specOf = (config) => parseHosts({ name: "db", hosts, ...config }, []).spec;
-const clusterOf = (spec, ports) => ({ spec, ports, ofSize: () => clusterOf(spec, ports) });
+const clusterOf = (spec, ports = {}) => new Cluster(ports, spec);
 const added = { token: "db-2", reason: "new" };
 
 test("the problems of a new host are told as those of its entry, not of a replacement", () => {

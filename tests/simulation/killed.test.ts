@@ -1,3 +1,4 @@
+import { THINNING } from "../world/search";
 import "../world/quick";
 import { type Change, type Fault, killEverywhere, liveThrough, Tally } from "../world";
 

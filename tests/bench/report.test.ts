@@ -65,6 +65,7 @@ test("a run replaces only its own rows, and the README gets the median time and 
   expect(speed.match(/^(\| preview|The row).*/gm)).toEqual([
     expect.stringMatching(/, 0 ms \| 1.9 s .* new \|$/),
     expect.stringMatching(/, 100 ms \| 8.8 s .* old \|$/),
+    'The row "add TLS" misses the goal for longest request in ms, with 5000 instead of at most 250.',
     'The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
   ]);
   expect(readme).toContain("| add TLS | 62 s | 6 | 3,000 | 1 | 0 | 5,000 ms | 0 |");

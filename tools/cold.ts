@@ -42,9 +42,10 @@ async function measure(): Promise<void> {
     for (const command of ["make demo", "make test-quick"]) stages.push(run(command, env));
   } finally {
     spawnSync("make", ["demo-down"], { cwd: clone, env, stdio: "inherit" });
+    // Also after a failure, since the stages before it took long.
+    if (stages.length > 0) process.stdout.write(document(stages));
   }
   if (process.env.UPDATE_DOCS) writeFileSync(join(repository, "docs/reports/cold-start.md"), document(stages));
-  process.stdout.write(document(stages));
 }
 
 function run(command: string, env: NodeJS.ProcessEnv): Stage {

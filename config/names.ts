@@ -192,17 +192,11 @@ export function rootIssuerName({ name }: Pick<IssuerSpec, "name">): string {
   return `${name}-root`;
 }
 
-export function memberServiceHost(spec: Identity, ordinal: number): string {
-  return qualifiedName(spec, memberName(spec, ordinal));
-}
-
 /** The URL of the Service, unless the members are on hosts, and those of all members. */
 export function endpointsOf(spec: EtcdSpec): string[] {
-  const scheme = spec.tls ? "https" : "http";
+  if (spec.service?.stableEndpoints) return [serviceUrl(spec)];
   const members = Array.from({ length: spec.replicas }, (_, ordinal) =>
-    spec.service?.stableEndpoints
-      ? `${scheme}://${memberServiceHost(spec, ordinal)}:${CLIENT_PORT}`
-      : clientUrl(spec, ordinal, scheme),
+    clientUrl(spec, ordinal, spec.tls ? "https" : "http"),
   );
   return spec.hosts ? members : [serviceUrl(spec), ...members];
 }

@@ -198,7 +198,7 @@ export interface ServiceSpec {
   type?: "NodePort" | "LoadBalancer";
   /** Whether each member has a Service of its own. */
   perMember?: true;
-  /** Whether clients get these Services as their endpoints. */
+  /** Whether `endpoints` leaves the pods out. */
   stableEndpoints?: true;
   annotations?: Record<string, string>;
   labels?: Record<string, string>;

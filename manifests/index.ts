@@ -78,8 +78,7 @@ export function renderServices(spec: EtcdSpec): KubeObject[] {
 
 /** The members' own Services, in the order of the members; none unless the config asks for them. */
 export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
-  const { perMember, stableEndpoints } = spec.service ?? {};
-  const ordinals = Array.from({ length: perMember || stableEndpoints ? spec.replicas : 0 }, (_, ordinal) => ordinal);
+  const ordinals = Array.from({ length: spec.service?.perMember ? spec.replicas : 0 }, (_, ordinal) => ordinal);
   return synthesize((scope) => {
     for (const ordinal of ordinals) new MemberService(scope, `member-${ordinal}`, spec, ordinal);
   });

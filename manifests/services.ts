@@ -37,17 +37,16 @@ export class ClientService extends ApiObject {
   }
 }
 
-/** Connects clients to one member, if it is ready. Only `perMember` exposes it like the Service of all members. */
+/** Connects clients to one member, if it is ready. For clients outside, which cannot use the members' DNS names. */
 export class MemberService extends ApiObject {
   constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
     const name = memberName(spec, ordinal);
-    const isExposed = spec.service?.perMember;
     super(scope, id, {
       apiVersion: "v1",
       kind: "Service",
-      metadata: isExposed ? clientMetadata(spec, name) : metadata(spec, name),
+      metadata: clientMetadata(spec, name),
       spec: {
-        ...(isExposed ? clientSettings(spec) : { type: "ClusterIP", ...ipFamilies(spec) }),
+        ...clientSettings(spec),
         selector: { ...memberSelector(spec), [POD_NAME]: name },
         ports: [port("client", CLIENT_PORT)],
       } satisfies core.v1.ServiceSpec,

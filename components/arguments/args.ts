@@ -578,8 +578,8 @@ export interface ServiceArgs {
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
   /** Whether each member also gets a Service of its own, `<name>-0` and so on, for clients outside that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
-  /** Whether the output `endpoints` names a Service for each member instead of its pod. The address of a Service outlives a restart, so no client waits for a DNS cache. The server certificate gets these names, and no member restarts for it. The Services are of type ClusterIP, unless `perMember` is set. Default: false. */
-  stableEndpoints?: boolean | undefined;
+  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false. */
+  stableEndpoints?: pulumi.Input<boolean> | undefined;
   /** Additional annotations, such as those that set up a load balancer. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
   /** Additional labels. */

@@ -107,9 +107,7 @@ function decidingOnly(args: Args): Args {
   return {
     ...{ name, replicas, createNamespace, protect, adopt, namespace: plain },
     ...(kind !== undefined && { workload: { kind } }),
-    ...(service != null && {
-      service: { perMember: (service as Args).perMember, stableEndpoints: (service as Args).stableEndpoints },
-    }),
+    ...(service != null && { service: { perMember: (service as Args).perMember } }),
     ...(networkPolicy != null && { networkPolicy: {} }),
     ...(monitoring != null && { monitoring: decidingMonitoring(monitoring as Args) }),
     ...(backup != null && { backup: decidingBackup(backup as Args) }),

@@ -3,7 +3,7 @@ import { allowedNameProblems, electionKey, electionTimes } from "../rules";
 import { certificateOf, certificateSource, leafPath, ownCertificates } from "../source";
 import type { EtcdSpec } from "../types";
 import { jumpProblem, minorOf } from "../versions";
-import { configKey, diffSpecs } from "./diff";
+import { configKey } from "./diff";
 import { hostListProblems } from "./hosts";
 import { isCertificateChange, isProtocolChange, isRotation } from "./kinds";
 import { migrationProblems } from "./migration";
@@ -26,8 +26,6 @@ const FIXED: [field: RegExp, why: string][] = [
 export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): Iterable<ConfigProblem> {
   const others = changesWithoutSize(old, next, changes);
   yield* fixedProblems(old, next, others);
-  const clash = endpointsProblem(old, next);
-  if (clash) return yield clash;
   yield* sizeProblems(old, next, others);
   if (old.createNamespace && !next.createNamespace && old.namespace === next.namespace) {
     const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
@@ -85,26 +83,6 @@ function* versionProblems(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   if (other === undefined) return;
   const rule = "must be changed in a separate update, because it changes the minor release of etcd";
   yield problem("version", next.version, rule, `Change it in one update and etcd:${other} in another`);
-}
-
-/** The key changes the server certificate, so the rules for that would blame `dnsNames`, which the user has not set. */
-function endpointsProblem(old: EtcdSpec, next: EtcdSpec): ConfigProblem | undefined {
-  const value = next.service?.stableEndpoints;
-  if (!old.tls || !next.tls || old.service?.stableEndpoints === value) return undefined;
-  if (value && next.tls.pauseCAChange) {
-    const rule =
-      "cannot be turned on while etcd:tls.pauseCAChange is set, because members then keep a certificate without the new names";
-    return problem("service.stableEndpoints", value, rule, "Turn it on before or after the change of the CA");
-  }
-  const [other] = [
-    old.replicas !== next.replicas && "replicas",
-    minorOf(old.version) !== minorOf(next.version) && "version",
-    isRotation(old, next) && "tls.rotate",
-    diffSpecs(old, next).find(isProtocolChange)?.path,
-  ].filter(Boolean);
-  if (!other) return undefined;
-  const rule = "must be changed in a separate update, because it changes the names in the server certificate";
-  return problem("service.stableEndpoints", value, rule, `Change it in one update and etcd:${other} in another`);
 }
 
 /** Fields that Kubernetes does not change in an existing Service. */

@@ -39,7 +39,7 @@ export const service = section({
   stableEndpoints: flag()
     .optional()
     .describe(
-      "Whether the output `endpoints` names a Service for each member instead of its pod. The address of a Service outlives a restart, so no client waits for a DNS cache. The server certificate gets these names, and no member restarts for it. The Services are of type ClusterIP, unless `perMember` is set. Default: false.",
+      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false.",
     ),
   annotations: annotations().optional().describe("Additional annotations, such as those that set up a load balancer."),
   labels: labels().optional().describe("Additional labels."),

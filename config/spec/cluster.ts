@@ -22,7 +22,7 @@ import type {
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
 import { finishSpec } from "./finish";
-import { kubernetesSans, qualifiedSans, withMemberServices } from "./sans";
+import { kubernetesSans, qualifiedSans } from "./sans";
 import { settingsSpec } from "./settings";
 
 export interface ParsedConfig {
@@ -92,12 +92,9 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
     extraEnv: config.extraEnv,
     tls:
       tls &&
-      tlsSpec(tls, identity, (alias) => {
-        const sans = tls.qualifiedNamesOnly
-          ? qualifiedSans(alias, identity)
-          : kubernetesSans(alias, identity, replicas);
-        return alias === "server" && config.service?.stableEndpoints ? withMemberServices(sans, identity) : sans;
-      }),
+      tlsSpec(tls, identity, (alias) =>
+        tls.qualifiedNamesOnly ? qualifiedSans(alias, identity) : kubernetesSans(alias, identity, replicas),
+      ),
     auth: config.auth,
     maintenance: maintenanceSpec(config.maintenance),
     migrate: config.migrate && {

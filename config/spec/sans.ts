@@ -1,12 +1,5 @@
 import { MAX_REPLICAS } from "../input";
-import {
-  clientServiceName,
-  headlessServiceName,
-  type Identity,
-  memberDnsNames,
-  memberServiceHost,
-  namespaceDomain,
-} from "../names";
+import { clientServiceName, headlessServiceName, type Identity, memberDnsNames, namespaceDomain } from "../names";
 import type { Alias } from "../types";
 
 /** Names and addresses that a certificate must have for the cluster to work. */
@@ -39,12 +32,6 @@ export function qualifiedSans(alias: Alias, spec: Identity): RequiredSans {
   const { dnsNames } = kubernetesSans(alias, spec, MAX_REPLICAS);
   const isFull = (name: string): boolean => name.endsWith(`.${namespaceDomain(spec)}`) && !name.startsWith("*");
   return { dnsNames: dnsNames.filter(isFull), ipAddresses: [] };
-}
-
-/** For every possible member, because those that leave need their names after the certificate was reissued. */
-export function withMemberServices(sans: RequiredSans, spec: Identity): RequiredSans {
-  const names = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => memberServiceHost(spec, ordinal));
-  return { ...sans, dnsNames: [...sans.dnsNames, ...names] };
 }
 
 function serviceNames(service: string, spec: Identity): string[] {

@@ -4,8 +4,8 @@ import {
   type CodedProblem,
   certificateName,
   certificateOf,
+  clientServiceName,
   type EtcdSpec,
-  endpointsOf,
   memberHost,
 } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
@@ -104,13 +104,11 @@ function wrongWith(
  */
 function lackingNames(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): string[] {
   const members = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
-  const endpoints = endpointsOf(spec).map((url) => new URL(url).hostname);
+  const service = `${clientServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
   const exact = new Set(leaf.subjectAltName?.split(", "));
   if (alias === "peer") return members.filter((name) => !exact.has(`DNS:${name}`));
   if (alias !== "server") return [];
-  return [...new Set([...members, ...endpoints])].filter(
-    (name) => leaf.checkHost(name, { subject: "never" }) === undefined,
-  );
+  return [...members, service].filter((name) => leaf.checkHost(name, { subject: "never" }) === undefined);
 }
 
 /**

@@ -32,3 +32,5 @@ export const CHANGES: Change[] = [ADD, NEW_ISSUER, REMOVE];
 export const PLAIN_RESTART = "ordinary rolling update of a StatefulSet";
 
 export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);
+
+export const WITH_PODS = "change the CA, without that key";

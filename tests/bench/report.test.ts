@@ -80,7 +80,7 @@ test("the README and the report show the recorded results", () => {
 });
 
 test("parts are selected by name, and the default is what the README shows", () => {
-  expect(readSettings({})).toEqual({ parts: ["preview", "changes", "restart"], runs: 3 });
+  expect(readSettings({})).toEqual({ parts: ["preview", "changes", "pods", "restart"], runs: 3 });
   expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);
   expect(() => readSettings({ PULUMI_ETCD_BENCH_PARTS: "previews" })).toThrow('no part "previews"');
   expect(() => readSettings({ PULUMI_ETCD_BENCH_RUNS: "0" })).toThrow("RUNS");

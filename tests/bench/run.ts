@@ -5,7 +5,7 @@ import { describeOnCluster } from "../e2e/harness";
 import { repository } from "../e2e/harness/cluster/environment";
 import { lockedVersion } from "../e2e/harness/program/locked";
 import { Lab } from "./lab";
-import { changes, restart } from "./parts/changes";
+import { changes, pods, restart } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
 import { dns } from "./parts/dns";
 import { preview } from "./parts/preview";
@@ -21,6 +21,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   far,
   tls,
   changes,
+  pods,
   restart,
   dns,
   rolling,

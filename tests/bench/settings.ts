@@ -4,6 +4,7 @@ export const PARTS = [
   "rotate",
   "far",
   "changes",
+  "pods",
   "restart",
   "tls",
   "dns",
@@ -14,7 +15,7 @@ export const PARTS = [
 export type Part = (typeof PARTS)[number];
 
 /** What the README shows. */
-const DEFAULT_PARTS: Part[] = ["preview", "changes", "restart"];
+const DEFAULT_PARTS: Part[] = ["preview", "changes", "pods", "restart"];
 export const USERS_ROUND_TRIP_MS = 100;
 export const DNS_CACHE_SECONDS = 30;
 

@@ -92,6 +92,6 @@ describeStack("a stack is destroyed, lost or mistaken", (stack) => {
         for (const line of (await stack.refusal(change, early)).split("\n"))
           expect(line).toMatch(new RegExp(`^etcd:${Object.keys(change)[0]}.* cannot be changed`));
     await stack.preview({ tls: {} }, true);
-    expect(stack.printed).toMatch(/^tls: absent => files on the hosts/);
+    expect(stack.printed).toMatch(/^ *tls: absent => files on the hosts/m);
   });
 });

@@ -84,7 +84,7 @@ describeStack(
         const hosts = stack.hostList({ 1: stack.entry(3, 1) });
         expect(await stack.refusal({ hosts, rollout: { recover: "etcd-0" } })).toMatch(/Write etcd-2 instead/);
         await stack.change({ hosts, rollout: { recover: "etcd-2" } });
-        expect(stack.printed).toMatch(/deletes the data directory of etcd-2, once a copy/);
+        expect(stack.printed).toMatch(/deletes the data directory of etcd-2, after a test restore has succeeded/);
       });
     });
 

@@ -118,13 +118,11 @@ function nameCauses(lost: string[], coming: Offer, former: EtcdSpec | undefined,
   const keep =
     qualifiedNamesOnly && !former?.tls?.qualifiedNamesOnly
       ? "leave `etcd:tls.qualifiedNamesOnly` out"
-      : former?.service?.stableEndpoints && !spec.service?.stableEndpoints
-        ? "keep `etcd:service.stableEndpoints`"
-        : secrets
-          ? `issue the certificate in Secret ${secrets.server} with these names as well`
-          : spec.hosts
-            ? "keep these names in the server certificate"
-            : "list these names in `etcd:tls.certificates[server]`";
+      : secrets
+        ? `issue the certificate in Secret ${secrets.server} with these names as well`
+        : spec.hosts
+          ? "keep these names in the server certificate"
+          : "list these names in `etcd:tls.certificates[server]`";
   return [
     {
       kind: "certificate/names",

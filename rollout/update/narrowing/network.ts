@@ -56,7 +56,6 @@ function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Caus
   };
   const namesMemberService: Cause["hits"] = async ({ endpoints }) =>
     (await endpoints()).some(({ host }) => memberOf(host, spec)?.hasService);
-  const hasMemberServices = (each: ServiceSpec): boolean => Boolean(each.perMember ?? each.stableEndpoints);
   const outside = "clients outside of Kubernetes";
   const stays = before.type !== undefined && after.type !== undefined;
   const families = ({ ipFamilyPolicy, ipFamilies }: ServiceSpec): number =>
@@ -81,19 +80,9 @@ function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Caus
       before.externalTrafficPolicy !== "Local" &&
       after.externalTrafficPolicy === "Local" &&
       cause("externalTrafficPolicy", "only nodes with a member answer", "clients that connect to another node"),
-    hasMemberServices(before) &&
-      !hasMemberServices(after) &&
-      cause(
-        before.perMember ? "perMember" : "stableEndpoints",
-        "the Services of the members are deleted",
-        "clients that use them",
-        namesMemberService,
-      ),
-    stays &&
-      before.perMember &&
+    before.perMember &&
       !after.perMember &&
-      after.stableEndpoints &&
-      cause("perMember", `the Services of the members stop being of type ${before.type}`, outside),
+      cause("perMember", "the Services of the members are deleted", "clients that use them", namesMemberService),
     families(before) > families(after) &&
       cause("ipFamilyPolicy", "the Services lose their second IP family", "clients that have only that family"),
   ].filter((each): each is Cause => Boolean(each));

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seconds, tableHead, tableLine } from "../../e2e/harness/reports/rows";
-import { ADD, NEW_ISSUER, PLAIN_RESTART, REMOVE, ROTATE } from "../changes";
+import { ADD, NEW_ISSUER, PLAIN_RESTART, REMOVE, ROTATE, WITH_PODS } from "../changes";
 import { DNS_CACHE_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
 import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
 
 const FIGURES = /(?<=<!-- written by make bench -->\n).*(?=<!-- end of figures -->)/s;
-const HEADLINES = [...[ADD, REMOVE, NEW_ISSUER, ROTATE].map(({ title }) => title), PLAIN_RESTART];
+const HEADLINES = [...[ADD, REMOVE, NEW_ISSUER, ROTATE].map(({ title }) => title), WITH_PODS, PLAIN_RESTART];
 const HARM = ["writes", "failed without retries", "failed with retries", "longest request"];
 
 /** Puts one row into the files of the repository at `root`. */
@@ -66,7 +66,7 @@ function headlines(results: Result[]): string {
   ]);
   const [near, far] = previews.map(({ samplesMs }) => seconds(median(samplesMs)));
   return paragraphs(
-    `Clients write to three members with \`service.stableEndpoints\`, behind a DNS cache of ${DNS_CACHE_SECONDS} s, and Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
+    `Two clients write to three members with \`service.stableEndpoints\`, behind a DNS cache of ${DNS_CACHE_SECONDS} s, and Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
 ${runs === "1" ? "Each row is a single run." : `Times are medians of ${runs} runs, and the figures of the writes cover all runs.`}`,
     table(["change", "time", "pod restarts", ...HARM, "lost writes"], cells),
     far && `A \`pulumi preview\` without changes takes ${far} from there, and ${near} beside the cluster.`,

@@ -86,7 +86,6 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.sidecars": { value: [{ name: "proxy", image: "localhost/proxy" }] },
   "pod.volumes": { value: [{ name: "scratch", emptyDir: {} }] },
   "service.type": { value: "NodePort" },
-  "service.stableEndpoints": { value: true },
   "service.perMember": { value: true },
   "service.annotations": { value: { team: "db" } },
   "service.labels": { value: { team: "db" } },
@@ -227,6 +226,7 @@ export const SAMPLES: Record<string, Sample> = {
 
 /** Keys and sections that change no rendered object, but steer what an update does. */
 export const STEERING: RegExp[] = [
+  /^service\.stableEndpoints$/,
   /^(protect|adopt)$/,
   /^(maintenance|migrate)\./,
   /^auth\.(secretName|enabled|users)/,

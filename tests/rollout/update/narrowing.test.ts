@@ -64,13 +64,6 @@ test.each<[string, EtcdSpec, EtcdSpec, string[]]>([
   ["loses db-1, db-2", plainSpec(), plainSpec(1), ["last"]],
   ["stops being a LoadBalancer", service({ type: "LoadBalancer" }), service({ type: "NodePort" }), []],
   ["admits only 192.0.2.0/25", ranges("192.0.2.0/24"), ranges("192.0.2.0/25"), []],
-  ["etcd:service.stableEndpoints", service({ stableEndpoints: true }), plainSpec(), ["own-service"]],
-  [
-    "Services of the members stop being",
-    service({ type: "NodePort", perMember: true }),
-    service({ type: "NodePort", stableEndpoints: true }),
-    [],
-  ],
   ["Services of the members are deleted", service({ perMember: true }), plainSpec(), ["own-service"]],
   ["NetworkPolicy begins", plainSpec(), policy(only("last")), ["own-service"]],
   ["NetworkPolicy admits fewer", policy(only("last"), only("b")), policy(only("b")), ["last"]],
@@ -88,7 +81,6 @@ test.each<[string, EtcdSpec, EtcdSpec]>([
   ["the end of a suite for another key", suites("RSA", "ECDSA"), suites("RSA")],
   ["fewer members that nobody names", tlsSpec(5), tlsSpec(3)],
   ["a load balancer", service({ type: "NodePort" }), service({ type: "LoadBalancer" })],
-  ["the same Services by another key", service({ perMember: true }), service({ stableEndpoints: true })],
   ["a wider range", ranges("192.0.2.0/25"), ranges("192.0.2.0/24")],
   ["a policy for all pods", policy(only("last")), policy({ podSelector: {} })],
 ])("%s cuts nobody off", async (_, from, to) => {

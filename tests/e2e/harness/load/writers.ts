@@ -20,11 +20,10 @@ export interface ClientSettings {
   members: { name: string; address: string }[];
   /** With it, only the client without retries writes, and knows no other address. */
   service?: { name: string; address: string };
-  /** Sets of endpoints. Each has its own writers, and all of one kind share the rate. Default: the members. */
-  routes?: ClientSettings["members"][] | undefined;
+  endpoints?: WriterConfig["endpoints"];
   credentials: CredentialFiles;
-  onlyGo?: boolean | undefined;
   /** Required if etcd's authentication is on. */
+  onlyGo?: boolean | undefined;
   user?: EtcdUser;
   start: Scheme;
   destination: Scheme;
@@ -45,7 +44,7 @@ export class Clients {
   readonly #folder: string;
   readonly #runFile: string;
   readonly #prefix: string;
-  #commands: Record<string, BackgroundCommand> | undefined;
+  #commands: { go: BackgroundCommand; node?: BackgroundCommand; leader: BackgroundCommand } | undefined;
   #heartbeat: NodeJS.Timeout | undefined;
 
   constructor(environment: Environment, settings: ClientSettings, folder: string, prefix: string) {
@@ -56,11 +55,8 @@ export class Clients {
     this.#prefix = prefix;
   }
 
-  get #writers() {
-    const { service, onlyGo, members, routes = [service ? [service] : members] } = this.#settings;
-    return routes.flatMap((endpoints, index) =>
-      (service || onlyGo ? ["go"] : ["go", "node"]).map((kind) => ({ kind, name: kind + (index || ""), endpoints })),
-    );
+  get #writers(): WriterResult["name"][] {
+    return this.#settings.service || this.#settings.onlyGo ? ["go"] : ["go", "node"];
   }
 
   /** Starts the clients, and waits until each has logged something. */
@@ -71,17 +67,14 @@ export class Clients {
     this.#heartbeat.unref();
     const tsNode = require.resolve("ts-node/register/transpile-only");
     const main = join(repository, "tests", "e2e", "writer", "main.ts");
-    const programs = { go: [etcdWriter, "write"], node: [process.execPath, "-r", tsNode, main] };
     this.#commands = {
-      ...Object.fromEntries(
-        this.#writers.map(({ kind, name, endpoints }) => [
-          name,
-          this.#run(name, [...programs[kind], this.#configure(name, endpoints)]),
-        ]),
-      ),
+      go: this.#run("go", [etcdWriter, "write", this.#configure("go")]),
+      ...(this.#writers.includes("node") && {
+        node: this.#run("node", [process.execPath, "-r", tsNode, main, this.#configure("node")]),
+      }),
       leader: this.#run("leader", [etcdWriter, "leader", this.#configure("leader")]),
     };
-    for (const name of Object.keys(this.#commands)) {
+    for (const name of [...this.#writers, "leader" as const]) {
       await eventually(`the ${name} client to work`, 30_000, () => this.#works(name));
     }
   }
@@ -93,7 +86,7 @@ export class Clients {
         throw new Error(`the ${name} client ended with code ${command.code}: ${tail(command.output)}`);
     }
     return {
-      writers: this.#writers.map(({ name, kind }) => this.#result(name, kind)),
+      writers: this.#writers.map((name) => this.#result(name)),
       samples: parseSamples(readFileSync(this.#file("leader", "log"), "utf8")),
     };
   }
@@ -119,14 +112,13 @@ export class Clients {
     return new BackgroundCommand([...this.#environment.inNetwork, ...command], env, this.#file(name, "output"));
   }
 
-  #configure(name: string, endpoints?: ClientSettings["members"]): string {
-    const { service, routes, onlyGo: _, ...settings } = this.#settings;
+  #configure(name: string): string {
+    const { service, onlyGo: _, ...settings } = this.#settings;
     const config: WriterConfig = {
       ...settings,
       ...(service && name === "go" && { members: [service] }),
       prefix: `${this.#prefix}${name}/`,
-      endpoints,
-      ratePerSecond: WRITES_PER_SECOND / (routes?.length ?? 1),
+      ratePerSecond: WRITES_PER_SECOND,
       log: this.#file(name, "log"),
       summary: this.#file(name, "summary"),
       runFile: this.#runFile,
@@ -141,7 +133,7 @@ export class Clients {
     return join(this.#folder, `${name}.${extension}`);
   }
 
-  #works(name: string): boolean {
+  #works(name: "go" | "node" | "leader"): boolean {
     const command = this.#commands?.[name];
     if (command?.code !== undefined) {
       throw new Error(`it ended with code ${command.code}: ${tail(command.output)}`);
@@ -150,7 +142,7 @@ export class Clients {
     return existsSync(log) && statSync(log).size > 0;
   }
 
-  #result(name: string, kind: WriterResult["name"]): WriterResult {
+  #result(name: "go" | "node"): WriterResult {
     const summary = JSON.parse(readFileSync(this.#file(name, "summary"), "utf8")) as WriterSummary;
     const events = readFileSync(this.#file(name, "log"), "utf8")
       .split("\n")
@@ -162,6 +154,6 @@ export class Clients {
       throw new Error(`${name}: the log has ${acknowledgedKeys.length} writes, the summary ${summary.acknowledged}`);
     }
     const longestAnsweredMs = events.reduce((longest, { ok, ms }) => (ok ? Math.max(longest, ms) : longest), 0);
-    return { ...summary, name: kind, acknowledgedKeys, failures, longestAnsweredMs };
+    return { ...summary, name, acknowledgedKeys, failures, longestAnsweredMs };
   }
 }

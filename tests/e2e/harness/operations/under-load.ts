@@ -20,8 +20,8 @@ export interface Load {
   retry?: Partial<RetryPolicy>;
   /** Whether one client without retries uses the Service, instead of two that name all members. */
   throughService?: boolean;
-  /** The output `endpoints`. One pair of clients then uses all of them, and another pair only the Service. */
-  endpoints?: string[];
+  /** The URLs that both clients write to. Default: those of the members. */
+  urls?: string[];
   /** For a trust bundle without a root, which the Node client refuses. */
   onlyGo?: boolean;
 }
@@ -47,7 +47,7 @@ export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promis
 async function withClients<T>(
   scenario: Scenario,
   name: string,
-  { from, to, retry, throughService, endpoints, onlyGo }: Load,
+  { from, to, retry, throughService, urls, onlyGo }: Load,
   operate: (folder: string) => Promise<T>,
 ): Promise<T & Observed> {
   const folder = join(scenario.folder, name);
@@ -55,12 +55,10 @@ async function withClients<T>(
   const prefix = `e2e/${name}/`;
   const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
-  const { user } = scenario;
-  const all = endpoints?.map((url) => ({ name: new URL(url).host.split(".")[0], address: new URL(url).host }));
-  const members = all?.slice(1) ?? scenario.members;
-  const routes = all && [all, [scenario.service]];
+  const { members, user } = scenario;
   const service = throughService ? scenario.service : undefined;
-  const access = { members, service, routes, onlyGo, credentials: mirror.files, ...(user && { user }) };
+  const endpoints = urls?.map((url) => ({ name: url, address: new URL(url).host }));
+  const access = { members, service, endpoints, onlyGo, credentials: mirror.files, ...(user && { user }) };
   const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
   const clients = new Clients(scenario.environment, settings, folder, prefix);
   try {
@@ -69,7 +67,12 @@ async function withClients<T>(
     const outcome = await operate(folder);
     const { writers, samples } = await clients.stop();
     watch.stop();
-    const { found, ...inspection } = await inspect(scenario, folder, prefix, service ? [service] : all?.slice(1));
+    const { found, ...inspection } = await inspect(
+      scenario,
+      folder,
+      prefix,
+      service || urls ? [scenario.service] : undefined,
+    );
     return {
       ...outcome,
       writers,

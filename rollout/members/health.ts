@@ -21,8 +21,8 @@ export interface Verdict {
   leaderId?: string;
   /** The voters that follow this leader, and the leader itself, as far as they were asked. */
   voters?: Voter[];
-  /** Whether it stays unhealthy until somebody acts. */
-  isLasting?: boolean;
+  /** Whether the alarm CORRUPT is raised, which lasts until somebody acts. */
+  isCorrupt?: boolean;
   /** What it is based on, so that callers need not read it again. A healthy verdict has it. */
   seen?: { workload: LiveWorkload; pods: LivePod[] };
 }
@@ -67,7 +67,7 @@ export async function readHealth(
 
 async function checkMembers(cluster: Cluster, pods: LivePod[], question: Question): Promise<Verdict> {
   const corruption = await readCorruption(cluster, pods);
-  if (corruption) return { ...unhealthy([corruptionText(corruption)]), alarms: [CORRUPT], isLasting: true };
+  if (corruption) return { ...unhealthy([corruptionText(corruption)]), alarms: [CORRUPT], isCorrupt: true };
   const podReasons = unreadyPods(cluster, pods, [question.exempt, ...question.removed]);
   if (podReasons.length > 0) return unhealthy(podReasons);
   try {

@@ -100,7 +100,7 @@ export class RollingRestarter {
       case "health":
         return health.reasons.join("; ");
       case "member-down":
-        return (health.isLasting ? health.reasons : unreadyPods(this.cluster, pods, [])).join("; ");
+        return (health.isCorrupt ? health.reasons : unreadyPods(this.cluster, pods, [])).join("; ");
       case "member-list":
         return silence!;
       case "next-observation":

@@ -42,7 +42,7 @@ export const SILENT_MS = 30_000;
 const POLL = { intervalMs: 500 };
 
 /**
- * Finishes a change of version after the update. This includes steps that could not be planned before, because no member
+ * Finishes a change of version after the restarts. This includes steps that could not be planned before, because no member
  * answered.
  */
 export async function settleVersion(cluster: Cluster, planned: VersionStep[], journal: Journal): Promise<void> {

@@ -47,6 +47,9 @@ const NOTHING: VersionPlan = { before: [], after: [] };
 /** An interrupted update may have left a downgrade enabled, which nobody sees while no member answers. */
 const ASK: VersionPlan = { before: [], after: [{ kind: "version-ask" }] };
 
+/** A new cluster has this version until its leader has reached every member, which a DNS cache can delay. */
+const UNDECIDED = "3.0";
+
 /** Plans the steps of a change of version. `restarts`: whether members will be restarted with the spec's version. */
 export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts: boolean): VersionPlan {
   if (live.members.length === 0) return restarts ? NOTHING : ASK;
@@ -58,8 +61,9 @@ export function planVersions({ version }: EtcdSpec, live: LiveVersions, restarts
     before.push({ kind: "version-downgrade", to: target });
   if (restarts && needsSnapshot(live, target)) before.push({ kind: "version-snapshot" });
   const arrives = restarts || downgrade === target || live.members.every(({ server }) => minorOf(server) === target);
+  const isNew = clusterRelease(live) === UNDECIDED;
   const differs =
-    expectedRelease(live, target) !== target || clusterRelease(live) !== target || downgrade !== undefined;
+    expectedRelease(live, target) !== target || (clusterRelease(live) !== target && !isNew) || downgrade !== undefined;
   return { before, after: arrives && differs ? [{ kind: "version-settle", to: target }] : [] };
 }
 

@@ -66,10 +66,11 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
 
 /** Tells at once, because a refusal ends the preview before its warnings are printed. */
 export async function warnWithoutQuorum(observation: KubeObservation): Promise<void> {
-  const { cluster, workload, pods, members, blamed } = observation;
+  const { cluster, workload, pods, members, blamed, silence } = observation;
   const { spec, ports } = cluster;
+  if (blamed) return ports.report.warn?.(`${silence}. See docs/recovery.md#etcd_data_corrupt`);
   const ready = pods.filter((pod) => pod.ready).length;
-  if (!workload?.replicas || members || blamed || 2 * ready > spec.replicas) return;
+  if (!workload?.replicas || members || 2 * ready > spec.replicas) return;
   const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
   const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);
   ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || "See docs/recovery.md#etcd_no_answer"}`);

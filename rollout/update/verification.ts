@@ -36,7 +36,8 @@ export function verifyMembership(cluster: Cluster, knocks = true): Promise<Membe
 async function awaitVerified(cluster: Cluster, knocks: boolean): Promise<MembershipFacts> {
   const look = async () => {
     cluster.forgetCredentials();
-    const { reasons, facts, changed } = await inspectMembership(cluster, knocks);
+    const { reasons, facts, changed, isCorrupt } = await inspectMembership(cluster, knocks);
+    if (isCorrupt) throw new FatalError("ETCD_DATA_CORRUPT", reasons.join("; "));
     if (changed !== undefined) throw new FatalError("ETCD_CHANGED_EXTERNALLY", changed);
     return reasons.length === 0 && facts ? { done: facts } : reasons.join("; ");
   };
@@ -48,8 +49,9 @@ export interface Inspection {
   /** All differences between the cluster and its spec. */
   reasons: string[];
   facts?: MembershipFacts;
-  /** The reason that says that the workload was changed after the walk, or that data is damaged. Waiting does not fix that. */
+  /** The reason that says that the workload was changed after the walk. Waiting does not fix that. */
   changed?: string;
+  isCorrupt?: true;
 }
 
 /**
@@ -74,8 +76,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
   const { spec } = cluster;
   cluster.prefetchCredentials();
   const verdict = await readHealth(cluster);
-  if (!verdict.isHealthy)
-    return { reasons: verdict.reasons, ...(verdict.isLasting && { changed: verdict.reasons[0] }) };
+  if (!verdict.isHealthy) return { reasons: verdict.reasons, ...(verdict.isCorrupt && { isCorrupt: true }) };
   const { workload, pods } = verdict.seen!;
   const old = pods.filter(({ revision }) => revision !== workload.updateRevision);
   const reasons = old.map((pod) => outdated(pod, workload));

@@ -77,11 +77,17 @@ describeOnCluster("a protected cluster", () => {
       const config = stack.saveConfig();
       await stack.set({ "etcd:backup.schedule": "0 0 1 1 *", "etcd:backup.volume.size": "256Mi" });
       await stack.up({ skipPreview: true });
-      const before = await stack.resourceCount();
+      // Pulumi drops the record of its built-in provider, which no resource uses.
+      const resources = async () =>
+        JSON.parse(await stack.exportState())
+          .deployment.resources.filter(({ type }) => type !== "pulumi:providers:pulumi")
+          .map(({ urn }) => urn)
+          .sort();
+      const before = await resources();
       expect(await failureOf(() => stack.destroy("--skip-preview"))).toMatch(
         /cannot be deleted\s+because it is protected/,
       );
-      expect(await stack.resourceCount()).toBe(before);
+      expect(await resources()).toEqual(before);
       expect(await kube.list("batch/v1", "CronJob", namespace)).toHaveLength(1);
       stack.restoreConfig(config);
       await stack.up({ skipPreview: true });

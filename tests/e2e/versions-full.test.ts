@@ -35,13 +35,18 @@ function describeVersions() {
   });
   expectVersion(step, current, V3_6);
 
+  // If the cluster began on the undecided version 3.0, a member that reads this from its log takes it for a downgrade, and writes a snapshot.
+  step("the members restart, which resets their count of snapshots", async () => {
+    await current().stack.set({ "etcd:rollout.restart": "1" });
+    await current().stack.up({ skipPreview: true });
+  });
+
   describeChange(`etcd ${V3_6} to ${V3_7}`, step, current, {
     ...OVER_TLS,
     name: "3.6 to 3.7",
     edit: (scenario) => toVersion(scenario, V3_7),
     passes: 1,
     renewed: [],
-    // Since the upgrade, the members have not written a snapshot.
     says: [`etcd ${V3_6} -> ${V3_7}`, SNAPSHOT, "wait until the cluster speaks etcd 3.7"],
   });
   expectVersion(step, current, V3_7);

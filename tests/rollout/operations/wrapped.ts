@@ -6,11 +6,15 @@ import type { UpdateResult } from "../../world/program";
 
 export type Wrap = (ports: Ports) => { kube?: Partial<Ports["kube"]>; etcd?: Partial<Ports["etcd"]> };
 
-/** One `pulumi up` in which some calls have other answers than those of the world. */
-export function upWith(scenario: Scenario, spec: EtcdSpec, wrap: Wrap): Promise<UpdateResult> {
+/** One `pulumi up`, or another command, in which some calls have other answers than those of the world. */
+export function upWith(scenario: Scenario, spec: EtcdSpec, wrap: Wrap, command = up): Promise<UpdateResult> {
   return scenario.faults.run((ports) => {
     const { kube = {}, etcd = {} } = wrap(ports);
-    return up({ ...ports, kube: override(ports.kube, kube), etcd: override(ports.etcd, etcd) }, spec, scenario.state);
+    return command(
+      { ...ports, kube: override(ports.kube, kube), etcd: override(ports.etcd, etcd) },
+      spec,
+      scenario.state,
+    );
   });
 }
 

@@ -235,3 +235,7 @@ test("the error names the version if the image contains another one", async () =
   });
   await expect(scenario.once(spec)).rejects.toThrow(/db-0 runs 3\.6\.17: if that is what the image contains/);
 });
+
+test("a new cluster whose leader has not heard every member's version yet needs no step", () => {
+  expect(planVersions(of("3.5.36"), live(on("3.5.36", { cluster: "3.0" })), false)).toEqual({ before: [], after: [] });
+});

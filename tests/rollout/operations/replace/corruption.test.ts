@@ -1,8 +1,9 @@
 import { statusErrors } from "../../../../rollout/adapters/etcd/status-errors";
 import "../../../world/quick";
 import type { EtcdSpec } from "../../../../config";
-import { Cluster } from "../../../../rollout/cluster";
+import { Cluster, codeOf } from "../../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../../world";
+import { preview } from "../../../world/program";
 import { deleteVolumes } from "../../../world/volumes";
 import { memberIds, replacing, upWith, type Wrap } from "../wrapped";
 
@@ -86,4 +87,16 @@ test.each([1, 2])("db-%i is replaced after somebody has removed it, as the advic
   });
   scenario.checkReached(spec);
   expect(memberIds(scenario)).toHaveLength(3);
+});
+
+test.each([
+  ["without TLS", plainSpec(), plainSpec(3, { rollout: { stepTimeout: "1m" } })],
+  ["with TLS", tlsSpec(), tlsSpec(3, {}, { rollout: { stepTimeout: "1m" } })],
+])("%s, a change that restarts nobody warns of the alarm, and fails with its code", async (_, from, to) => {
+  const scenario = await Scenario.settled(from);
+  const raised = alarm(memberIds(scenario)[1]!);
+  const { warnings } = await upWith(scenario, to, raised, preview);
+  const error = await upWith(scenario, to, raised).catch((caught) => caught);
+  expect(warnings).toContainEqual(expect.stringMatching(/CORRUPT is raised for db-1.*#etcd_data_corrupt/));
+  expect(codeOf(error)).toBe("ETCD_DATA_CORRUPT");
 });

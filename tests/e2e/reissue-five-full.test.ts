@@ -5,20 +5,21 @@ import { caOf, issuerSettings, makeClusterIssuerOf, renew } from "./harness/cert
 const ALL = [...ALIASES];
 
 describeOnCluster("five members change their issuer", () => {
-  let sameAsA: string;
   const caOfA = (each: Scenario) => caOf(each.kube, each.issuerName, each.namespace);
   const { step, current } = onScenario({ name: "five", replicas: 5, issuerKind: "Issuer" }, async (scenario) => {
     const { kube, namespace, issuerName } = scenario;
-    sameAsA = await scenario.clusterIssuer("same", (_, name) => makeClusterIssuerOf(kube, namespace, issuerName, name));
-    await scenario.addTls();
+    const sameAsA = await scenario.clusterIssuer("same", (_, name) =>
+      makeClusterIssuerOf(kube, namespace, issuerName, name),
+    );
+    await scenario.stack.set(issuerSettings("ClusterIssuer", sameAsA));
   });
 
   describeCreation("created with TLS", step, current, "https");
 
   describeChange("another issuer of the same CA", step, current, {
     ...OVER_TLS,
-    name: "Issuer to ClusterIssuer of one CA",
-    edit: ({ stack }) => stack.set(issuerSettings("ClusterIssuer", sameAsA)),
+    name: "ClusterIssuer to Issuer of one CA",
+    edit: (each) => each.addTls(),
     passes: 0,
     renewed: ALL,
     trusts: caOfA,

@@ -5,7 +5,8 @@ import { etcdctl } from "./harness/load/etcdctl";
 import { backUpOnRequest } from "./harness/operations/snapshots";
 import { runCommand } from "./harness/program/command";
 
-const ADMISSION = "admissionregistration.k8s.io/v1";
+const admissionApi = async (kube) =>
+  `admissionregistration.k8s.io/${/^v1\.3[45]\./.test(await kube.serverVersion()) ? "v1beta1" : "v1"}`;
 const UPSTREAM = "upstream.example.org";
 
 const KINDS = [
@@ -47,7 +48,7 @@ async function mirrorImages({ kube, namespace }: Scenario, registry: string) {
   const pull = 'JSONPatch{op: "add", path: "/spec/template/spec/imagePullSecrets", value: [{"name": "mirror"}]}';
   const metadata = { name: namespace };
   await kube.apply({
-    apiVersion: ADMISSION,
+    apiVersion: await admissionApi(kube),
     kind: "MutatingAdmissionPolicy",
     metadata,
     spec: {
@@ -67,7 +68,7 @@ async function mirrorImages({ kube, namespace }: Scenario, registry: string) {
     },
   });
   await kube.apply({
-    apiVersion: ADMISSION,
+    apiVersion: await admissionApi(kube),
     kind: "MutatingAdmissionPolicyBinding",
     metadata,
     spec: { policyName: namespace },
@@ -94,7 +95,7 @@ describeOnCluster("objects that others change, or that the state lacks", () => {
 
   afterAll(async () => {
     for (const kind of ["MutatingAdmissionPolicyBinding", "MutatingAdmissionPolicy"])
-      await current().kube.delete(ADMISSION, kind, current().namespace);
+      await current().kube.delete(await admissionApi(current().kube), kind, current().namespace);
   });
 
   step("somebody else's Service of the cluster's name is refused", async () => {

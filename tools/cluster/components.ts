@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { debianEnvironment, firewallFolder } from "../debian.ts";
 import { kubernetesCommands } from "../go-tool-list.ts";
 import { binary } from "../go-tools.ts";
-import { kubernetesBinary } from "../kubernetes.ts";
+import { kubernetesBinary, usesPackagedKubernetes } from "../kubernetes.ts";
 import { vaultFolder } from "../vault.ts";
 import { asSeenInside, inside } from "./inside.ts";
 import { fixed, type Node, type Settings } from "./settings.ts";
@@ -50,6 +50,12 @@ export function kubeApiserver(settings: Settings): Component {
     "service-account-key-file": inside.pki("service-accounts.pub"),
     "service-account-signing-key-file": inside.pki("service-accounts.key"),
     "allow-privileged": "true",
+    // Later releases have these policies by default.
+    ...(usesPackagedKubernetes() &&
+      !process.env.PULUMI_ETCD_KUBERNETES && {
+        "feature-gates": "MutatingAdmissionPolicy=true",
+        "runtime-config": "admissionregistration.k8s.io/v1beta1=true",
+      }),
   });
 }
 

@@ -44,7 +44,8 @@ describeOnCluster("faults: other operations than TLS", () => {
         { during: "scale-down", kind: "move-leader", member: "etcd-3" },
       ),
     ),
-    restarts: 0,
+    // A member that was stopped, but not removed yet, comes back until the next update.
+    restarts: [0, 1],
   });
 
   describeFault(GROUP, step, current, {

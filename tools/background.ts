@@ -17,11 +17,11 @@ export function spawnInBackground(
   foreground: Promise<unknown>,
 ): ChildProcess {
   const idle = succeeds("chrt", ["--idle", "0", "true"]) ? ["chrt", "--idle", "0"] : [];
-  const child = spawn("nice", ["-n", "19", ...idle, ...command], { ...options, detached: true });
+  const args = ["-n", "19", ...idle, ...command];
+  const child = endWithThisProcess(() => spawn("nice", args, { ...options, detached: true }));
   niceSession(child, 19);
   const hurry = (): void => niceSession(child, 0);
   foreground.then(hurry, hurry);
-  endWithThisProcess(child);
   return child;
 }
 
@@ -35,7 +35,7 @@ function niceSession({ pid, exitCode, signalCode }: ChildProcess, value: number)
 }
 
 /** The terminal's signals do not reach another session. */
-function endWithThisProcess(child: ChildProcess): void {
+function endWithThisProcess(start: () => ChildProcess): ChildProcess {
   const forget = (): void => {
     process.off("exit", end);
     for (const signal of SIGNALS) process.off(signal, onSignal);
@@ -49,7 +49,9 @@ function endWithThisProcess(child: ChildProcess): void {
     // A listener keeps the signal from ending this process.
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
-  process.on("exit", end);
+  // Before the start: a signal that finds no listener ends this process at once, and would leave the child running.
   for (const signal of SIGNALS) process.on(signal, onSignal);
-  child.on("exit", forget);
+  const child = start();
+  process.on("exit", end);
+  return child.on("exit", forget);
 }

@@ -31,7 +31,9 @@ test("a folder without KubeDB's definition is refused instead of being passed ov
 test("a command in the background has the lowest priority, and Ctrl-C ends it with its children", async () => {
   const script = `
     const { spawnInBackground } = await import(${JSON.stringify(join(tools, "background.ts"))});
-    spawnInBackground(["sh", "-c", "sleep 300 & nice; wait"], { stdio: "inherit" }, Promise.resolve());`;
+    // Holds the caller just after the start, as a busy machine can, so that the signal arrives there.
+    const foreground = { then: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000) };
+    spawnInBackground(["sh", "-c", "sleep 300 & nice; wait"], { stdio: "inherit" }, foreground);`;
   const parent = spawn(process.execPath, ["--input-type=module", "-e", script]);
   const [printed] = await once(parent.stdout, "data");
   parent.kill("SIGINT");

@@ -1,7 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
-import { issueStranger, ownIssuerObjects, portsOpenTo } from "./harness/certificates/admission";
-import { issuerSettings } from "./harness/certificates/issuers";
+import { issueStranger, portsOpenTo } from "./harness/certificates/admission";
 
 describeOnCluster("whom the ports admit", () => {
   const { step, current } = onScenario({ name: "admission", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
@@ -42,18 +41,16 @@ describeOnCluster("whom the ports admit", () => {
     passes: 2,
     renewed: ["client"],
   });
+});
 
-  describeChange("a move to tls.issuer", step, current, {
-    ...OVER_TLS,
-    name: "to tls.issuer",
-    edit: async ({ stack }) => {
-      await stack.unset("etcd:tls.issuerRef");
+describeOnCluster("the certificates of tls.issuer", () => {
+  const { step, current } = onScenario(
+    { name: "admission-own", replicas: 1, issuerKind: "Issuer" },
+    async ({ stack }) => {
       await stack.set({ "etcd:tls.issuer.generation": "1" });
+      await stack.up({ skipPreview: true });
     },
-    passes: 2,
-    renewed: ["server", "peer", "client"],
-    furtherObjects: ownIssuerObjects(1),
-  });
+  );
 
   step(
     "a certificate for an application restarts nothing, and may have no common name",
@@ -66,7 +63,7 @@ describeOnCluster("whom the ports admit", () => {
       const { data } = await kube.get("v1", "Secret", clientSecretNames.apisix, namespace);
       const leaf = new X509Certificate(Buffer.from(data["tls.crt"], "base64"));
       expect([leaf.subject, leaf.keyUsage]).toEqual(["", ["1.3.6.1.5.5.7.3.2"]]);
-      expect(await open(clientSecretNames.apisix)).toEqual([2379]);
+      expect(await portsOpenTo(current(), clientSecretNames.apisix)).toEqual([2379]);
       expect(await kube.identities(namespace, [["v1", "Pod"]])).toEqual(before);
     },
     180_000,
@@ -78,16 +75,5 @@ describeOnCluster("whom the ports admit", () => {
     await expect(stack.up({ skipPreview: true })).rejects.toThrow(/etcd:tls.issuer.generation to 2/);
     const ca = await kube.get("cert-manager.io/v1", "Certificate", "etcd-issuer-ca-1", namespace);
     expect(ca.spec.privateKey.algorithm).toBe("ECDSA");
-  });
-
-  describeChange("a move back to the shared issuer", step, current, {
-    ...OVER_TLS,
-    name: "to-issuer",
-    edit: async ({ stack }) => {
-      await stack.unset("etcd:tls");
-      await stack.set(issuerSettings("Issuer", "etcd-ca"));
-    },
-    passes: 2,
-    renewed: ["server", "peer", "client"],
   });
 });

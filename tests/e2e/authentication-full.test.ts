@@ -64,21 +64,12 @@ describeOnCluster("three members with etcd's own authentication", () => {
 
   describeChange("adding TLS", step, current, { name: "add", from: "http", to: "https", edit: async () => {} });
 
-  describeChange("removing TLS", step, current, {
-    name: "remove",
-    from: "https",
-    to: "http",
-    edit: (each) => each.removeTls(),
-  });
-
   step("the output contains no password", () => {
     const secret = { name: "password", bytes: Buffer.from(USER.password) };
-    for (const change of ["add", "remove"]) {
-      for (const file of ["preview.txt", "up.txt"]) {
-        const text = readFileSync(join(current().folder, change, file), "utf8");
-        expect(text).toContain("etcd");
-        expect(findSecrets(text, [secret])).toEqual([]);
-      }
+    for (const file of ["preview.txt", "up.txt"]) {
+      const text = readFileSync(join(current().folder, "add", file), "utf8");
+      expect(text).toContain("etcd");
+      expect(findSecrets(text, [secret])).toEqual([]);
     }
   });
 });

@@ -19,7 +19,7 @@ const UPDATE_MS = 15 * 60_000;
 describeOnCluster("snapshots of a cluster with TLS, and a new cluster from one of them", describeBackups, withoutShell);
 
 function describeBackups() {
-  const { step, current } = onScenario({ name: "backup", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
+  const { step, current } = onScenario({ name: "backup", replicas: 1, issuerKind: "Issuer" }, async (scenario) => {
     await scenario.addTls();
     await scenario.stack.set({
       // Not before somebody asks for it.

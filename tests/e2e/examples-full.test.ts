@@ -12,7 +12,7 @@ const INSTALL_MS = 600_000;
 const UPDATE_MS = 600_000;
 
 /** The examples are in folders of this project. */
-const project = () => Project.create({ main: "index.ts", program: "", packageManager: "npm" });
+const project = () => Project.create({ main: "index.ts", program: "", packageManager: "npm", linked: true });
 const kube = () => new Kube(environment().kubeconfig);
 
 describeOnCluster("the programs in examples/", () => {

@@ -21,7 +21,7 @@ function describeHosts() {
   beforeAll(async () => {
     hosts = new HostsCluster(testHosts(...ADDRESSES));
     await hosts.start();
-    project = await Project.create({ main: "index.ts", program: "", packageManager: "npm" });
+    project = await Project.create({ main: "index.ts", program: "", packageManager: "npm", linked: true });
     example = project.example("hosts");
     example.edit({ 'user: "debian"': 'user: "root"', "protect: true": "protect: false" });
     for (const [index, { address, access }] of hosts.hosts.entries()) {

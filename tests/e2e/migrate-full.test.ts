@@ -9,28 +9,8 @@ import type { Scheme } from "./writer/config";
 
 const UPDATE_MS = 15 * 60_000;
 
-describeOnCluster("the etcd of another StatefulSet is taken over while clients write", () => {
-  const { step, current } = onScenario({ name: "migrate", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
-    await startOld(scenario);
-    await scenario.stack.set({ "etcd:migrate.statefulSet": OLD });
-  });
-
-  describeMigration(step, current, "http");
-
-  step(
-    "the cluster then gets TLS like any other",
-    async () => {
-      const scenario = current();
-      await scenario.stack.unset("etcd:migrate");
-      await scenario.addTls();
-      await scenario.stack.up();
-      expect(await etcdctl(scenario, "https", "get", "order/1", "--print-value-only")).toBe("paid\n");
-    },
-    UPDATE_MS,
-  );
-});
-
-describeOnCluster("such an etcd with TLS is taken over, too", () => {
+// faults/migration-full.test.ts has one without TLS.
+describeOnCluster("the etcd of another StatefulSet is taken over while clients write over TLS", () => {
   const options = { name: "migrate-tls", replicas: 3, issuerKind: "Issuer" } as const;
   const { step, current } = onScenario(options, async (scenario) => {
     await startOld(scenario, "https");

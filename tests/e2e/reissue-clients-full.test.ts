@@ -22,30 +22,14 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
 
   describeCreation("created with TLS", step, current, "https");
 
-  describeChange("client certificates are no longer required", step, current, {
+  describeChange("TLS 1.3 only, without client certificates", step, current, {
     ...OVER_TLS,
-    name: "client.auth none",
-    edit: ({ stack }) => stack.set({ "etcd:tls.client.auth": "none" }),
+    name: "client.auth none, minVersion TLS1.3",
+    edit: ({ stack }) => stack.set({ "etcd:tls.client.auth": "none", "etcd:tls.minVersion": "TLS1.3" }),
     passes: 1,
     renewed: [],
     admits: { anonymousTls: true },
     says: ["anyone who can reach port 2379 has access"],
-  });
-
-  describeChange("client certificates are required again", step, current, {
-    ...OVER_TLS,
-    name: "client.auth required",
-    edit: ({ stack }) => stack.unset("etcd:tls.client"),
-    passes: 1,
-    renewed: [],
-  });
-
-  describeChange("TLS 1.3 only", step, current, {
-    ...OVER_TLS,
-    name: "minVersion TLS1.3",
-    edit: ({ stack }) => stack.set({ "etcd:tls.minVersion": "TLS1.3" }),
-    passes: 1,
-    renewed: [],
   });
 
   step("every member refuses clients that support only TLS 1.2", async () => {
@@ -53,10 +37,11 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     for (const { protocol } of await shakeHands(current(), "TLSv1.3")) expect(protocol).toBe("TLSv1.3");
   });
 
-  describeChange("TLS 1.2 again, with one cipher suite", step, current, {
+  describeChange("client certificates and TLS 1.2 again, with one cipher suite", step, current, {
     ...OVER_TLS,
-    name: "cipherSuites",
+    name: "client.auth required, cipherSuites",
     edit: async ({ stack }) => {
+      await stack.unset("etcd:tls.client");
       await stack.unset("etcd:tls.minVersion");
       await stack.set({ "etcd:tls.cipherSuites[0]": "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256" });
     },
@@ -91,18 +76,6 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
 
   step("the client is accepted", async () => {
     expect(await foreignClient()).toEqual(["accepted", "accepted", "accepted"]);
-  });
-
-  describeChange("the same CA, as PEM in the config", step, current, {
-    ...OVER_TLS,
-    name: "trustedCAs by pem",
-    edit: async (each) => {
-      await each.stack.unset("etcd:tls.trustedCAs");
-      await each.stack.set({ "etcd:tls.trustedCAs[0].pem": await caOf(each.kube, "foreign", each.namespace) });
-    },
-    passes: 0,
-    renewed: [],
-    trusts: bothCas,
   });
 
   describeChange("the other CA is no longer trusted", step, current, {

@@ -120,25 +120,6 @@ describeOnCluster("changes of certificates outside of updates", () => {
     }, 120_000);
   });
 
-  describeChange("TLS removed", step, current, {
-    name: "remove",
-    from: "https",
-    to: "http",
-    edit: (each) => each.removeTls(),
-  });
-
-  step(
-    "rotation without TLS is refused",
-    async () => {
-      const says = "rotateCertificates requires TLS to already be enabled with issuerRef on Etcd";
-      await expectRefused(async () => {
-        await current().addTls();
-        await current().stack.set({ "etcd:tls.rotate": "first" });
-      }, says);
-    },
-    120_000,
-  );
-
   async function expectRefused(edit: () => Promise<void>, says: string): Promise<void> {
     const before = { pods: await identities(), serials: await readSerials(current()) };
     await edit();

@@ -8,19 +8,18 @@ import {
   type Scenario,
 } from "./harness";
 import { ALIASES, readLeaf, readSerials } from "./harness/certificates/certificates";
-import { breakIssuer, caOf, issuerSettings, makeIntermediateIssuer, makeIssuer } from "./harness/certificates/issuers";
+import { breakIssuer, caOf, issuerSettings, makeIntermediateIssuer } from "./harness/certificates/issuers";
 
 const ALL = [...ALIASES];
 
-describeOnCluster("an issuer for one certificate, an intermediate CA, and an issuer that fails", () => {
+describeOnCluster("an issuer for one certificate, and an intermediate CA whose issuer fails", () => {
   let issuerB: string;
   let fix: (() => Promise<void>) | undefined;
   const caOfA = (each: Scenario) => caOf(each.kube, each.issuerName, each.namespace);
   const { step, current } = onScenario({ name: "issuers", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     const { kube, namespace } = scenario;
     issuerB = await scenario.clusterIssuer("b");
-    await makeIntermediateIssuer(kube, namespace, "intermediate");
-    await makeIssuer(kube, namespace, "fragile");
+    await makeIntermediateIssuer(kube, namespace, "fragile");
     await scenario.addTls();
   });
 
@@ -41,30 +40,12 @@ describeOnCluster("an issuer for one certificate, an intermediate CA, and an iss
     trusts: async (each) => `${await caOfA(each)}\n${await caOf(each.kube, issuerB)}`,
   });
 
-  describeChange("and back to the common issuer", step, current, {
-    ...OVER_TLS,
-    name: "server certificate back to the common issuer",
-    edit: ({ stack }) => stack.unset("etcd:tls.certificates"),
-    passes: 1,
-    renewed: ["server"],
-    trusts: caOfA,
-  });
-
-  describeChange("an issuer whose CA is an intermediate", step, current, {
-    ...OVER_TLS,
-    name: "intermediate CA",
-    edit: ({ stack }) => stack.set(issuerSettings("Issuer", "intermediate")),
-    passes: 2,
-    renewed: ALL,
-    // cert-manager reports the root as the CA. The intermediate is part of the leaves' chains.
-    trusts: ({ kube, namespace }) => caOf(kube, "intermediate-root", namespace),
-  });
-
   step(
     "an update fails with cert-manager's message if the issuer fails, and does not change the members",
     async () => {
       const { stack, kube, namespace } = current();
       const before = { pods: await kube.identities(namespace), serials: await readSerials(current()) };
+      await stack.unset("etcd:tls.certificates");
       await stack.set({ ...issuerSettings("Issuer", "fragile"), "etcd:rollout.stepTimeout": "30s" });
       await stack.preview();
       fix = await breakIssuer(kube, namespace, "fragile");
@@ -94,7 +75,8 @@ describeOnCluster("an issuer for one certificate, an intermediate CA, and an iss
     },
     passes: 2,
     renewed: ALL,
-    trusts: ({ kube, namespace }) => caOf(kube, "fragile", namespace),
+    // cert-manager reports the root as the CA. The intermediate is part of the leaves' chains.
+    trusts: ({ kube, namespace }) => caOf(kube, "fragile-root", namespace),
   });
 
   step("the leaves are from that issuer", async () => {

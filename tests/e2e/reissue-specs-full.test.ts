@@ -1,50 +1,19 @@
-import { type Change, describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { ALIASES, readLeaf, readSecret } from "./harness/certificates/certificates";
 
-/** A field of `tls.certificates[]`, and a check that the leaf has it. */
-interface Field extends Pick<Change, "name" | "renewed" | "secretNames"> {
-  set: Record<string, string>;
-  passes?: number;
-  shows?: (leaf: { subject: string; names: string; hours: number; key: string; usages: string[] }) => void;
-}
-
-const FIELDS: Field[] = [
-  {
-    name: "subject and names",
-    set: {
-      "subject.organizations[0]": "Example",
-      "subject.localities[0]": "Portland",
-      "dnsNames[0]": "etcd.example.org",
-      "ipAddresses[0]": "10.32.0.1",
-      "uris[0]": "spiffe://example.org/etcd",
-      "emailAddresses[0]": "etcd@example.org",
-    },
-    shows: ({ subject, names }) => {
-      expect(subject).toMatch(/L=Portland[\s\S]*O=Example/);
-      for (const name of [
-        "DNS:etcd.example.org",
-        "IP Address:10.32.0.1",
-        "URI:spiffe://example.org/etcd",
-        "email:etcd@example.org",
-      ])
-        expect(names).toContain(name);
-    },
-  },
-  { name: "duration", set: { duration: "48h" }, shows: ({ hours }) => expect(hours).toBeCloseTo(48, 0) },
-  // The certificate does not contain this.
-  { name: "renewBefore", set: { renewBefore: "12h" }, renewed: [] },
-  {
-    name: "privateKey",
-    set: { "privateKey.algorithm": "ECDSA", "privateKey.size": "384", "privateKey.encoding": "PKCS8" },
-    shows: ({ key }) => expect(key).toBe("ec secp384r1"),
-  },
-  {
-    name: "usages",
-    set: { "usages[0]": "code signing" },
-    shows: ({ usages }) => expect(usages).toContain("1.3.6.1.5.5.7.3.3"),
-  },
-  { name: "secretName", set: { secretName: "etcd-server-tls" }, passes: 1, secretNames: { server: "etcd-server-tls" } },
-];
+const FIELDS = {
+  "subject.organizations[0]": "Example",
+  "subject.localities[0]": "Portland",
+  "dnsNames[0]": "etcd.example.org",
+  "ipAddresses[0]": "10.32.0.1",
+  "uris[0]": "spiffe://example.org/etcd",
+  "emailAddresses[0]": "etcd@example.org",
+  duration: "48h",
+  "privateKey.algorithm": "ECDSA",
+  "privateKey.size": "384",
+  "privateKey.encoding": "PKCS8",
+  "usages[0]": "code signing",
+};
 
 describeOnCluster("each field of tls.certificates[]", () => {
   const { step, current } = onScenario({ name: "specs", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
@@ -54,26 +23,46 @@ describeOnCluster("each field of tls.certificates[]", () => {
 
   describeCreation("created with TLS", step, current, "https");
 
-  for (const { name, set, passes = 0, renewed, secretNames, shows } of FIELDS) {
-    describeChange(`${name} of the server certificate`, step, current, {
-      ...OVER_TLS,
-      name,
-      edit: ({ stack }) => stack.set(underServer(set)),
-      passes,
-      renewed: renewed ?? ["server"],
-      ...(secretNames && { secretNames }),
-    });
-    if (shows) step(`the leaf has the new ${name}`, async () => shows(await describeLeaf()));
-  }
+  describeChange("all that the server certificate contains", step, current, {
+    ...OVER_TLS,
+    name: "subject, names, duration, key and usages",
+    edit: ({ stack }) => stack.set(underServer(FIELDS)),
+    passes: 0,
+    renewed: ["server"],
+  });
+
+  step("the leaf has each of them", async () => {
+    const { subject, names, hours, key, usages } = await describeLeaf();
+    expect(subject).toMatch(/L=Portland[\s\S]*O=Example/);
+    for (const name of [
+      "DNS:etcd.example.org",
+      "IP Address:10.32.0.1",
+      "URI:spiffe://example.org/etcd",
+      "email:etcd@example.org",
+    ])
+      expect(names).toContain(name);
+    expect(hours).toBeCloseTo(48, 0);
+    expect(key).toBe("ec secp384r1");
+    expect(usages).toContain("1.3.6.1.5.5.7.3.3");
+  });
+
+  describeChange("renewBefore, which it does not contain", step, current, {
+    ...OVER_TLS,
+    name: "renewBefore",
+    edit: ({ stack }) => stack.set(underServer({ renewBefore: "12h" })),
+    passes: 0,
+    renewed: [],
+  });
 
   const secretNames = { server: "etcd-server-tls" };
 
-  describeChange("members that restart after every reissue", step, current, {
+  describeChange("another Secret, and members that restart after every reissue", step, current, {
     ...OVER_TLS,
-    name: "restartPolicy Always",
-    edit: ({ stack }) => stack.set({ "etcd:tls.restartPolicy": "Always" }),
+    name: "secretName, restartPolicy Always",
+    edit: ({ stack }) =>
+      stack.set({ ...underServer({ secretName: secretNames.server }), "etcd:tls.restartPolicy": "Always" }),
     passes: 1,
-    renewed: [],
+    renewed: ["server"],
     secretNames,
   });
 

@@ -1,44 +1,125 @@
-import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario, type Scenario } from "./harness";
-import type { Source } from "./harness/certificates/certificates";
-import { giveSecrets } from "./harness/certificates/given-secrets";
-import { makeIssuer } from "./harness/certificates/issuers";
+import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
+import { ALIASES, readSecret } from "./harness/certificates/certificates";
+import { given, giveSecrets } from "./harness/certificates/given-secrets";
+import { caOf, makeIssuer, renew } from "./harness/certificates/issuers";
+import { verifyByOpenssl } from "./harness/certificates/openssl";
+import { findSecrets } from "./harness/evidence/secret-scan";
+import { expire } from "./harness/program/state-time";
 
-const WORDS: Record<Source, string> = { issuer: "an issuer", ca: "tls.ca", secrets: "tls.secrets" };
+/** The simulation has the moves between all pairs of sources. */
+const MOVE = {
+  ...OVER_TLS,
+  passes: 2,
+  renewed: [...ALIASES],
+  says: [
+    /trust bundle: add /,
+    /Rolling restart 1 of \d: members trust both/,
+    /trust bundle: drop /,
+    /Rolling restart \d of \d: members stop trusting/,
+  ],
+};
 
-/** From and to each source. The simulation has all pairs. */
-const MOVES: [from: Source, to: Source][] = [
-  ["issuer", "ca"],
-  ["ca", "secrets"],
-  ["secrets", "issuer"],
-];
+describeOnCluster("certificates from tls.ca, then from Secrets of another owner, then from an issuer", () => {
+  const { step, current } = onScenario({ name: "sources", replicas: 3, issuerKind: "Issuer" });
 
-describeOnCluster("certificates from another source", () => {
-  const { step, current } = onScenario({ name: "sources", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
-    await makeIssuer(scenario.kube, scenario.namespace, "corp-a");
-    await scenario.addTls();
+  describeCreation("created without TLS", step, current, "http");
+
+  describeChange("adding TLS", step, current, {
+    name: "add, own CA",
+    from: "http",
+    to: "https",
+    edit: (each) => each.takeCertificatesFrom("ca", { "etcd:tls.ca.subject.organizations[0]": "Example" }),
+    says: ["trust bundle: add O=Example, CN=etcd CA"],
   });
 
-  describeCreation("created with an issuer", step, current, "https");
+  step("every certificate verifies under the CA", async () => {
+    for (const alias of ALIASES) {
+      const { "tls.crt": leaf = "", "ca.crt": ca = "" } = (await readSecret(current(), alias)) ?? {};
+      verifyByOpenssl(current().folder, leaf, ca);
+    }
+  });
 
-  async function move(each: Scenario, to: Source): Promise<void> {
-    if (to === "issuer") return each.addTls();
-    if (to === "ca") return each.takeCertificatesFrom("ca", { "etcd:tls.ca.generation": "1" });
-    return each.takeCertificatesFrom("secrets", await giveSecrets(each, "corp-a"));
-  }
+  step("the CA's key is in the state, encrypted, and nowhere else", async () => {
+    const { stack, kube, namespace } = current();
+    const pem = await stack.revealed("PrivateKey", "etcd-ca-1", "privateKeyPem");
+    const [begin = "", firstLine = ""] = pem.split("\n");
+    expect(begin).toBe("-----BEGIN EC PRIVATE KEY-----");
+    expect(firstLine).toHaveLength(64);
+    // The first line of a P-256 key has the private part. The other lines have the public key, which is no secret.
+    const key = { name: "the CA's key", bytes: Buffer.from(firstLine) };
+    expect(findSecrets(await stack.exportState(), [key])).toEqual([]);
+    expect(findSecrets(stack.printed, [key])).toEqual([]);
+    for (const kind of ["Secret", "ConfigMap"]) {
+      const objects = await kube.list("v1", kind, namespace);
+      expect(objects.length).toBeGreaterThan(0);
+      for (const { data = {} } of objects as { data?: Record<string, string> }[]) {
+        const texts = Object.values(data).map((value) => `${value}\n${Buffer.from(value, "base64").toString()}`);
+        expect(findSecrets(texts.join("\n"), [key])).toEqual([]);
+      }
+    }
+  });
 
-  for (const [from, to] of MOVES) {
-    describeChange(`from ${WORDS[from]} to ${WORDS[to]}`, step, current, {
-      ...OVER_TLS,
-      name: `from ${WORDS[from]} to ${WORDS[to]}`,
-      edit: (each) => move(each, to),
-      passes: 2,
-      renewed: ["server", "peer", "client"],
-      says: [
-        /trust bundle: add /,
-        /Rolling restart 1 of \d: members trust both/,
-        /trust bundle: drop /,
-        /Rolling restart \d of \d: members stop trusting/,
-      ],
-    });
-  }
+  describeChange("rotation", step, current, {
+    ...OVER_TLS,
+    name: "rotate, own CA",
+    edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "first" }),
+    passes: 0,
+    renewed: [...ALIASES],
+  });
+
+  describeChange("a certificate that is due for renewal", step, current, {
+    ...OVER_TLS,
+    name: "due leaf, own CA",
+    edit: (each) => expire(each, "LocallySignedCert", "etcd-peer"),
+    passes: 0,
+    renewed: ["peer"],
+    says: [/LocallySignedCert etcd-peer replace/, "wait until every member serves its new certificates"],
+  });
+
+  describeChange("a CA that is due for renewal", step, current, {
+    ...OVER_TLS,
+    name: "due CA, own CA",
+    edit: (each) => expire(each, "SelfSignedCert", "etcd-ca-1"),
+    // With the same key: members accept what it signs.
+    passes: 1,
+    renewed: [...ALIASES],
+    says: [
+      /SelfSignedCert etcd-ca-1 replace/,
+      /CN=etcd CA \(new certificate\)/,
+      /Rolling restart \d of \d: members stop trusting/,
+    ],
+  });
+
+  describeChange("a move to tls.secrets", step, current, {
+    ...MOVE,
+    name: "from tls.ca to tls.secrets",
+    edit: async (each) => {
+      await makeIssuer(each.kube, each.namespace, "corp-a");
+      await each.takeCertificatesFrom("secrets", await giveSecrets(each, "corp-a"));
+    },
+    trusts: ({ kube, namespace }) => caOf(kube, "corp-a", namespace),
+  });
+
+  describeChange("a certificate that its owner has renewed", step, current, {
+    ...OVER_TLS,
+    name: "renewal, given Secrets",
+    edit: ({ kube, namespace }) => renew(kube, namespace, given("server")),
+    passes: 0,
+    renewed: ["server"],
+    says: ["wait until every member serves its new certificates"],
+  });
+
+  describeChange("a move to an issuer", step, current, {
+    ...MOVE,
+    name: "from tls.secrets to an issuer",
+    edit: (each) => each.addTls(),
+  });
+
+  step("does not delete the Secrets of the other owner", async () => {
+    const { kube, namespace } = current();
+    const kept = await Promise.all(
+      (["server", "peer", "client"] as const).map((alias) => kube.get("v1", "Secret", given(alias), namespace)),
+    );
+    expect(kept).not.toContain(undefined);
+  });
 });

@@ -63,7 +63,12 @@ describeOnCluster("everyday work with Pulumi, without protect", () => {
   }
 
   long("a new cluster has no drift", async () => {
-    project = await Project.create({ main: "index.ts", program: programIn(current()), packageManager: "npm" });
+    project = await Project.create({
+      main: "index.ts",
+      program: programIn(current()),
+      packageManager: "npm",
+      linked: true,
+    });
     await renewToken();
     const { hostname: host, port } = new URL(JSON.parse(direct).clusters[0].cluster.server);
     relay = await startRelay({ host, port: Number(port) }, 0);

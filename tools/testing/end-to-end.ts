@@ -9,7 +9,7 @@ import { clusterTools, ensureTools, pulumiTools, testTools } from "../tools.ts";
 import { filesAtOnce, jest } from "./jest.ts";
 
 /** Files that disturb every cluster of the machine, for example by stopping the API server. They run last, one at a time. */
-const ALONE = /(faults\/(api-server|certificates|issuers|starts)|dns-cache)-full|states\//;
+const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\//;
 
 const USES_BUCKET = /(restore|storage)-full/;
 

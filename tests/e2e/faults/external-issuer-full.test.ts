@@ -28,33 +28,21 @@ describeOnCluster("faults: an issuer whose CA is not visible", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "rotating all certificates",
-    fault: "the issuer, which signs for one day whatever the request says, has a new CA since the last update",
-    edit: ({ stack }) => stack.set({ "etcd:tls.rotate": "once" }),
-    happens: async (run) => {
-      issuer?.renewCa();
-      const { stdout } = await run.scenario.stack.preview();
-      expect(stdout).toContain("ask StrictIssuer strict");
-      await run.start().succeed();
-    },
-    restarts: 6,
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "changing the names of a certificate",
     fault:
       "the issuer, which signs for one day whatever the request says, has a new CA; an update of Rollout alone comes first",
-    edit: ({ stack }) =>
-      stack.set({
+    happens: async (run) => {
+      const { stack } = run.scenario;
+      const [config, before] = [stack.saveConfig(), await readLeaf(run.scenario, "server")];
+      issuer?.renewCa();
+      await stack.set({
         "etcd:tls.certificates[0].alias": "server",
         "etcd:tls.certificates[0].dnsNames[0]": "more.example.org",
-      }),
-    happens: async (run) => {
-      issuer?.renewCa();
-      const before = await readLeaf(run.scenario, "server");
-      const printed = await run.scenario.stack.upRefused({ target: "**Rollout::etcd" });
-      expect(printed).toContain("without --target or --exclude");
+      });
+      expect(await stack.upRefused({ target: "**Rollout::etcd" })).toContain("without --target or --exclude");
       expect((await readLeaf(run.scenario, "server"))?.serialNumber).toBe(before?.serialNumber);
+      stack.restoreConfig(config);
+      await stack.set({ "etcd:tls.rotate": "once" });
+      expect((await stack.preview()).stdout).toContain("ask StrictIssuer strict");
       await run.start().succeed();
     },
     restarts: 6,

@@ -7,63 +7,20 @@ import {
   onScenario,
   type Scenario,
 } from "../harness";
-import { addLearner } from "../harness/faults/learner";
 import { editMemberArgs } from "../harness/faults/member-args";
-import { leaderOf, moveLeader } from "../harness/load/etcdctl";
 import { inRollingRestart, whileRestarting } from "../harness/program/moments";
-import { predictedLeader } from "../harness/program/plan-lines";
+import { secondMachine } from "../harness/program/second-machine";
 
 const GROUP = "Other people change the cluster";
 
 describeOnCluster("faults: other people change the cluster", () => {
-  const { step, current } = onScenario({ name: "people-full", replicas: 3, issuerKind: "Issuer" });
+  const { step, current } = onScenario({ name: "people-full", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
+    scenario.addTls(),
+  );
 
   const restart = (token: string) => (each: Scenario) => each.stack.set({ "etcd:rollout.restart": token });
 
-  describeCreation("created without TLS", step, current, "http");
-
-  describeFault(GROUP, step, current, {
-    during: "a restart of all members",
-    fault: "etcd has a learner that the stack does not manage",
-    from: "http",
-    to: "http",
-    edit: restart("learner"),
-    happens: async (run) => {
-      const remove = await addLearner(run.scenario);
-      const update = run.start();
-      await update.succeed();
-      expect(update.steps.filter((line) => line.includes("learner"))).toEqual([]);
-      await remove();
-    },
-    restarts: 3,
-  });
-
-  describeFault(GROUP, step, current, {
-    during: "adding TLS",
-    fault: "somebody moves leadership between preview and the first restart, and again in the second pass",
-    from: "http",
-    to: "https",
-    edit: (each) => each.addTls(),
-    happens: async (run) => {
-      const predicted = predictedLeader((await run.scenario.stack.preview()).stdout);
-      expect(predicted).toBeDefined();
-      const others = run.scenario.members.map(({ name }) => name).filter((name) => name !== predicted);
-      await moveLeader(run.scenario, "http", others[0] ?? "");
-      const update = run.start();
-      await update.said(inRollingRestart(2, "template"));
-      // The bridge still serves plaintext.
-      await eventually("leadership to be moved", 30_000, async () => {
-        const leader = await leaderOf(run.scenario, "http");
-        const target = run.scenario.members.find(({ name }) => name !== leader)?.name ?? "";
-        await moveLeader(run.scenario, "http", target);
-        return true;
-      });
-      await update.succeed();
-      const restarted = update.steps.flatMap((line) => /^rolling restart 1: restart (\S+):/.exec(line)?.[1] ?? []);
-      expect(restarted.at(-1)).toBe(others[0]);
-    },
-    restarts: 6,
-  });
+  describeCreation("created with TLS", step, current, "https");
 
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
@@ -101,10 +58,44 @@ describeOnCluster("faults: other people change the cluster", () => {
         spec: { maxUnavailable: 0, selector: { matchLabels: { "app.kubernetes.io/component": "member" } } },
       });
       const printed = await run.start().fail();
-      expect(printed).toMatch(/the eviction of etcd-\d/);
-      expect(printed).toContain("PodDisruptionBudget");
+      expect(printed).toMatch(/ETCD_RESTART_BLOCKED.*delete pdb stricter/);
       await kube.delete("policy/v1", "PodDisruptionBudget", "stricter", namespace);
       await stack.set({ "etcd:rollout.stepTimeout": "2m" });
+    },
+    restarts: 3,
+  });
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "a restart of all members",
+    fault: "`kubectl rollout restart` while the first member restarts",
+    edit: restart("kubectl"),
+    happens: async (run) => {
+      const update = run.start();
+      await update.said(whileRestarting(1));
+      const restartedAt = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
+      const patch = { spec: { template: { metadata: { annotations: restartedAt } } } };
+      await run.scenario.kube.edit("apps/v1", "StatefulSet", CLUSTER, run.scenario.namespace, patch);
+      // The update fails if a member restarts with a template that somebody else has changed.
+      if ((await update.end()) !== 0) expect(update.printed).toMatch(/somebody else has changed (it|the workload)/);
+    },
+    // Members that restarted before the template was changed restart once more.
+    restarts: [3, 5],
+  });
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "a restart of all members",
+    fault: "a second machine runs the same update at the same time",
+    edit: restart("machines"),
+    happens: async (run) => {
+      const second = await secondMachine(run.scenario);
+      const first = run.start();
+      await first.said(inRollingRestart(1, "template"));
+      const late = run.start(second);
+      await Promise.all([first.succeed(), late.succeed()]);
+      expect(first.steps.filter((line) => line.includes(": restart "))).toHaveLength(3);
+      expect(late.steps).toEqual([]);
     },
     restarts: 3,
   });

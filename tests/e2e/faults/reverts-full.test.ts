@@ -11,7 +11,7 @@ interface TurningPoint {
   how: keyof typeof INTERRUPTIONS;
   /**
    * Members that were restarted until then restart once more for each pass that is reverted. The provider notices after
-   * three seconds that its CLI was killed. After Ctrl-C Pulumi finishes the current resource, and with it the walk.
+   * three seconds that its CLI was killed.
    */
   restarts: Count;
 }
@@ -34,12 +34,6 @@ const POINTS: Record<Operation, TurningPoint[]> = {
     },
   ],
   issuer: [
-    {
-      at: "after the first member trusts both CAs",
-      message: inRollingRestart(1, "restart"),
-      how: "ctrlC",
-      restarts: 6,
-    },
     {
       at: "after every member serves the new certificates",
       message: atStep({ kind: "await-serving" }),

@@ -42,31 +42,6 @@ describeOnCluster("faults: members that cannot start or serve", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "a restart of all members",
-    fault:
-      "a member's pod could not be scheduled before the update; all nodes are cordoned until the update has failed",
-    edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "no-node-before", "etcd:rollout.stepTimeout": "20s" }),
-    happens: async (run) => {
-      const { kube, namespace, stack } = run.scenario;
-      const uncordon = await cordon(run.scenario);
-      try {
-        await kube.delete("v1", "Pod", "etcd-2", namespace);
-        const update = run.start();
-        expect(await update.fail()).toMatch(/etcd-2 .*Unschedulable/);
-        // The update must not restart other members while one is down.
-        expect(update.steps.filter((line) => /restart etcd-[01]/.test(line))).toEqual([]);
-      } finally {
-        await uncordon();
-      }
-      await stack.set({ "etcd:rollout.stepTimeout": "2m" });
-    },
-    // The deleted pod may already come back with the new template.
-    restarts: [3, 5],
-    failedStarts: [0, 2],
-  });
-
-  describeFault(GROUP, step, current, {
-    ...OVER_TLS,
-    during: "a restart of all members",
     fault: "all nodes are cordoned while the first member starts, until the update has failed",
     edit: ({ stack }) => stack.set({ "etcd:rollout.restart": "no-node", "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {

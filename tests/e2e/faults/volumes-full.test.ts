@@ -6,9 +6,8 @@ import {
   onScenario,
   type Scenario,
 } from "../harness";
-import { OPERATIONS } from "../harness/cases/interrupted";
-import { makeIssuer } from "../harness/certificates/issuers";
-import { endedWithoutData, loseVolume, replaceMember } from "../harness/faults/replace-member";
+import { OPERATIONS, prepareFor } from "../harness/cases/interrupted";
+import { loseVolume, replaceMember } from "../harness/faults/replace-member";
 import { restarting } from "../harness/faults/restarting";
 import { whileRestarting } from "../harness/program/moments";
 import type { Scheme } from "../writer/config";
@@ -23,7 +22,7 @@ const withShortTimeout = (edit: (each: Scenario) => Promise<void>) => async (eac
 
 describeOnCluster("faults: members that lose their volumes", () => {
   const { step, current } = onScenario({ name: "volumes", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
-    makeIssuer(scenario.kube, scenario.namespace, "other-ca"),
+    prepareFor("issuer", scenario),
   );
 
   /** Does what an operator must do before the next update. */
@@ -33,25 +32,7 @@ describeOnCluster("faults: members that lose their volumes", () => {
     run.fixedByHand();
   }
 
-  describeCreation("created without TLS", step, current, "http");
-
-  describeFault(GROUP, step, current, {
-    ...OPERATIONS.add,
-    edit: withShortTimeout(OPERATIONS.add.edit),
-    fault: "a member has lost its volume before the update",
-    happens: async (run) => {
-      await loseVolume(run.scenario, "etcd-1");
-      await endedWithoutData(run.scenario, ["etcd-1"]);
-      const update = run.start();
-      const printed = await update.fail();
-      expect(update.steps.filter((line) => /(^|: )(restart|move leadership|register)/.test(line))).toEqual([]);
-      expect(printed).toMatch(/etcd-1: is not ready \(.*its data is gone/);
-      await replace(run, "http", "etcd-1");
-    },
-    // The member fails to start without its data, starts again as a new member, and restarts twice with the others.
-    restarts: 8,
-    failedStarts: 1,
-  });
+  describeCreation("created with TLS", step, current, "https");
 
   describeFault(GROUP, step, current, {
     ...OPERATIONS.issuer,

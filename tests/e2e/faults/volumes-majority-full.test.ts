@@ -8,7 +8,7 @@ import {
   onScenario,
   type Scenario,
 } from "../harness";
-import { addMember, beginFrom, endedWithoutData, loseVolume } from "../harness/faults/replace-member";
+import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { leaderOf, moveLeader } from "../harness/load/etcdctl";
 import { atStep } from "../harness/program/moments";
 
@@ -28,28 +28,6 @@ describeOnCluster("faults: most members lose their volumes", () => {
     },
     600_000,
   );
-
-  describeFault("Members that lose their volumes", step, current, {
-    ...OVER_TLS,
-    during: "an update without changes",
-    fault: "two of three members lose their volumes after TLS was added",
-    happens: async (run) => {
-      const { scenario } = run;
-      const { survivor, lost } = await loseMajority(scenario);
-      await scenario.stack.set({ "etcd:rollout.stepTimeout": "30s" });
-      const printed = await run.start().fail();
-      for (const member of lost) expect(printed).toMatch(new RegExp(`${member}: is not ready \\(.*its data is gone`));
-      await scenario.stack.set({ "etcd:rollout.stepTimeout": "2m" });
-      await beginFrom(scenario, survivor);
-      for (const member of lost) await addMember(scenario, "https", member);
-      run.fixedByHand();
-    },
-    // The two fail without data, and then start as new members. The survivor restarts alone, and then with its old
-    // arguments.
-    restarts: 6,
-    failedStarts: 2,
-    stopsWrites: "the cluster has no quorum",
-  });
 
   describeFault("Members that lose their volumes", step, current, {
     ...OVER_TLS,

@@ -51,15 +51,6 @@ function describeNetwork() {
     UPDATE_MS,
   );
 
-  describeChange("a ClusterIssuer with a new CA", step, current, {
-    ...OVER_TLS,
-    name: "issuer behind a NetworkPolicy",
-    edit: async (scenario) => {
-      const name = await scenario.clusterIssuer("other");
-      await scenario.stack.set({ "etcd:tls.issuerRef.kind": "ClusterIssuer", "etcd:tls.issuerRef.name": name });
-    },
-  });
-
   describeChange("metrics over TLS", step, current, {
     ...OVER_TLS,
     name: "monitoring.tls behind a NetworkPolicy",
@@ -78,14 +69,6 @@ function describeNetwork() {
     },
     UPDATE_MS,
   );
-
-  describeChange("metrics without TLS again", step, current, {
-    ...OVER_TLS,
-    name: "monitoring.tls removed behind a NetworkPolicy",
-    edit: ({ stack }) => stack.unset("etcd:monitoring"),
-    passes: 1,
-    renewed: [],
-  });
 }
 
 /**

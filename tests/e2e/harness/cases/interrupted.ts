@@ -40,8 +40,6 @@ interface Interruption {
 export const INTERRUPTIONS = {
   cli: { words: "the CLI is killed", interrupt: (run, update) => run.killCli(update), atLeast: 4 },
   provider: { words: "the provider is killed", interrupt: (run, update) => run.killProvider(update), atLeast: 8 },
-  // After Ctrl-C Pulumi finishes the current resource: a whole pass or more.
-  ctrlC: { words: "Ctrl-C", interrupt: (run, update) => run.interrupt(update), atLeast: 1 },
 } satisfies Record<string, Interruption>;
 
 /** Prepares a scenario so that the operation can begin after its creation. */

@@ -138,13 +138,18 @@ export async function causeFault(scenario: Scenario, fault: Fault, group: string
       run.sweep();
     }
   });
-  report(fault, group, evidence);
+  report(scenario, fault, group, evidence);
   return evidence;
 }
 
-function report(fault: Fault, group: string, { writers, lost, pods, reached, aftermath }: FaultEvidence): void {
+function report(
+  { members }: Scenario,
+  fault: Fault,
+  group: string,
+  { writers, lost, pods, reached, aftermath }: FaultEvidence,
+): void {
   const retrying = writers.find(({ name }) => name === "node");
-  const names = [...new Set(pods.map(({ pod }) => pod.name))];
+  const names = members.map(({ name }) => name);
   recordFault({
     group,
     during: fault.during,

@@ -132,11 +132,11 @@ export class Machine {
   }
 
   async reboot(): Promise<void> {
-    const boot = () => this.inside("cat /proc/sys/kernel/random/boot_id");
-    const before = boot();
+    // Watched from outside: the shutdown stops every process inside, and a stopped nsenter would block it.
+    const before = this.#systemd();
     this.inside("systemctl reboot");
     await eventually(async () => {
-      if (boot() === before) throw new Error(`${this.name} has not ended`);
+      if (["", before].includes(this.#systemd())) throw new Error(`${this.name} has not ended`);
     }, BOOT_MS);
     await this.#answers();
   }

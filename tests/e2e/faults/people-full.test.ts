@@ -1,4 +1,5 @@
 import {
+  CLUSTER,
   describeCreation,
   describeFault,
   describeOnCluster,

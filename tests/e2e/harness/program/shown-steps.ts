@@ -39,7 +39,11 @@ function formOf(example, count?: string) {
   return { pattern: new RegExp(`^${source}(?<result>: .*)?$`), recorded: recorded + slot("result") };
 }
 
-const FORMS = STEPS.flatMap((step) => [formOf(step), formOf(step, slot("count"))]);
+// The examples of a recovery are those of hosts, whose volumes have another name.
+const FORMS = STEPS.flatMap((step) => (step.onHosts ? [step, { ...step, onHosts: false }] : [step])).flatMap((step) => [
+  formOf(step),
+  formOf(step, slot("count")),
+]);
 
 /** The step of a printed line in the words of the outputs, with the number of its rolling restart. Undefined if it is no step. */
 export function asRecorded(line: string): string | undefined {

@@ -1,6 +1,7 @@
 import { UserError } from "./errors.ts";
 import { report } from "./progress.ts";
 import { failure, none, sum, summary, type Tally } from "./tally.ts";
+import { Stopped } from "./testing/jest.ts";
 import { release } from "./testing/release.ts";
 import { RECORDERS, SUITES, type Suite } from "./testing/suites.ts";
 
@@ -61,7 +62,11 @@ async function runAll(suites: [string, Suite][]): Promise<Tally> {
   return sum(...(await Promise.all([foreground, SUITES.simulation!.run([], foreground)])));
 }
 
-const ran = await runAll(choose());
+const ran = await runAll(choose()).catch((error: unknown): never => {
+  if (!(error instanceof Stopped)) throw error;
+  report(error.message);
+  process.exit(1);
+});
 const mustNotSkip = isRelease || (process.env.CI && words.length === 0);
 const total =
   mustNotSkip && ran.skipped > 0 ? sum(ran, failure("in CI and for a release, no test may be skipped")) : ran;

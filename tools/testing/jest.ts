@@ -16,6 +16,8 @@ export async function check(title: string, command: string[]): Promise<Tally> {
   return status === 0 ? { ...none, passed: 1 } : failure(title);
 }
 
+export class Stopped extends Error {}
+
 /** Waits for the exit code. After Ctrl-C it throws, so that what the tests needed is removed before this process ends. */
 async function untilEnd(child: ChildProcess): Promise<number | null> {
   let signal: NodeJS.Signals | undefined;
@@ -26,7 +28,7 @@ async function untilEnd(child: ChildProcess): Promise<number | null> {
   process.on("SIGINT", stop).on("SIGTERM", stop);
   const [status] = (await once(child, "close")) as [number | null];
   process.off("SIGINT", stop).off("SIGTERM", stop);
-  if (signal) throw new Error(`the tests were stopped by ${signal}`);
+  if (signal) throw new Stopped(`the tests were stopped by ${signal}`);
   return status;
 }
 

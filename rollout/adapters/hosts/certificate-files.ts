@@ -1,7 +1,6 @@
 import type { HostsSpec } from "../../../config";
 import {
   type KubeObject,
-  leafFiles,
   memberBundleKey,
   normalizeTrust,
   TRUST_BUNDLE_KEY,
@@ -49,8 +48,7 @@ export class CertificateFiles implements HostsCertificates {
   }
 
   async writeLeafOn(names: string[], { secretName, material }: LeafSecret): Promise<void> {
-    const files = leafFiles(this.#spec, secretName, material);
-    await this.#each(async (host) => names.includes(host.name) && host.write(files, [secretName]));
+    await this.#each(async (host) => names.includes(host.name) && host.writeLeaf(secretName, material));
   }
 
   async removeLeaf(name: string): Promise<void> {

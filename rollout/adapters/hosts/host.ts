@@ -22,7 +22,7 @@ import {
   toolPath,
   type UnitPlace,
 } from "../../../manifests";
-import type { ExitCause, LivePod, Schedule } from "../../ports";
+import type { ExitCause, LivePod, Schedule, SecretMaterial } from "../../ports";
 import { type HttpAnswer, tryGet } from "../etcd";
 import { exitCause, lastError } from "../exit-reason";
 import { expandHome } from "../home";
@@ -30,7 +30,7 @@ import { ForeignMember, readRunning, runningScript } from "./adoption";
 import { stampOf } from "./copied-binary";
 import { HostError } from "./host-error";
 import { Readiness } from "./readiness";
-import { activateScript, inspectScript, sectionsOf, writeScript } from "./scripts";
+import { activateScript, inspectScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
 import { nameIn } from "./verified-name";
 
@@ -251,9 +251,13 @@ export class Host {
     };
   }
 
-  /** Writes files and creates the folders for them. `leaves`: names of the certificates among the files. */
-  async write(files: HostFile[], leaves: string[] = []): Promise<void> {
-    await this.ssh.run(writeScript(this.hosts, leaves, files));
+  /** Writes files and creates the folders for them. */
+  async write(files: HostFile[]): Promise<void> {
+    await this.ssh.run(writeScript(this.hosts, files));
+  }
+
+  async writeLeaf(name: string, leaf: SecretMaterial): Promise<void> {
+    await this.ssh.run(writeLeafScript(this.hosts, name, leaf));
   }
 
   /**

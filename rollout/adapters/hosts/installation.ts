@@ -1,6 +1,6 @@
 import { basename, dirname } from "node:path/posix";
 import type { CodedProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
-import { type Bootstrap, bootstrapFile, type HostFile, leafFiles, OWNER, trustFiles } from "../../../manifests";
+import { type Bootstrap, bootstrapFile, type HostFile, OWNER, trustFiles } from "../../../manifests";
 import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } from "../../ports";
 import { takeoverOf } from "./adoption";
 import { wipeScript } from "./data-scripts";
@@ -125,7 +125,7 @@ export class Installation implements HostsPort {
         const folder = basename(path);
         const { "tls.crt": certificate = "", "tls.key": key = "" } = files;
         if (path === trust) await host.write(trustFiles(this.#spec, files));
-        else await host.write(leafFiles(this.#spec, folder, { certificate, key }), [folder]);
+        else await host.writeLeaf(folder, { certificate, key });
       }),
     );
   }

@@ -6,6 +6,7 @@ import {
   type HostFile,
   type HostFolder,
   layoutOf,
+  leafFiles,
   leafFolder,
   makeFolder,
   makeUser,
@@ -15,7 +16,9 @@ import {
   shellScript,
   trialService,
 } from "../../../manifests";
+import type { SecretMaterial } from "../../ports";
 import { stampOf } from "./copied-binary";
+import { putTogether } from "./put-together";
 
 /** Begins a section in a script's output. */
 export const SECTION = "pulumi-etcd-section ";
@@ -137,14 +140,21 @@ export function lacksScript(hosts: HostsSpec, uploads: boolean): string {
 }
 
 /** Creates the user and the folders, then writes each file atomically. */
-export function writeScript(hosts: HostsSpec, leaves: string[], files: HostFile[]): string {
+export function writeScript(hosts: HostsSpec, files: HostFile[]): string {
+  return shellScript([...beforeWriting(hosts), ...files.flatMap(putFile)]);
+}
+
+export function writeLeafScript(hosts: HostsSpec, name: string, leaf: SecretMaterial): string {
+  const folder = leafFolder(hosts, name);
   return shellScript([
-    ...PUT,
-    ...makeUser(hosts),
-    ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder)),
-    ...leaves.flatMap((name) => makeFolder(leafFolder(hosts, name))),
-    ...files.flatMap(putFile),
+    ...beforeWriting(hosts),
+    ...makeFolder(folder),
+    ...putTogether(folder.path, leafFiles(hosts, name, leaf)),
   ]);
+}
+
+function beforeWriting(hosts: HostsSpec): string[] {
+  return [...PUT, ...makeUser(hosts), ...foldersOf(hosts).flatMap((folder) => ensureFolder(hosts, folder))];
 }
 
 /**

@@ -9,11 +9,14 @@ import {
   type Scenario,
 } from "../harness";
 import { makeIssuer } from "../harness/certificates/issuers";
+import { isUp } from "../harness/evidence/timeline";
 import { cutOff, kubectl, loseNode, memberOn, placesOf, withoutZones } from "../harness/faults/nodes";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
+import { restarting } from "../harness/faults/restarting";
 import { etcdctl, leaderOf, moveLeader } from "../harness/load/etcdctl";
 import { backUpOnRequest, newSnapshot } from "../harness/operations/snapshots";
-import { atStep, inRollingRestart } from "../harness/program/moments";
+import { eachMember } from "../harness/operations/users";
+import { atStep, inRollingRestart, whileRestarting } from "../harness/program/moments";
 
 const GROUP = "Three nodes in three zones";
 const NODES = ["node-1", "node-2", "node-3"];
@@ -92,23 +95,56 @@ function describeZones() {
     restarts: [6, 7],
   });
 
+  const restartAll = (token: string) => async (scenario: Scenario) => {
+    await lead(scenario, await memberOn(scenario, "node-3"));
+    await scenario.stack.set({ "etcd:rollout.restart": token });
+  };
+
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "a restart of all members",
-    fault: "the leader's node is cut off for 70 s after the first restart",
-    edit: async (scenario) => {
-      await lead(scenario, await memberOn(scenario, "node-3"));
-      await scenario.stack.set({ "etcd:rollout.restart": "1" });
-    },
+    fault: "the leader's node is cut off for 70 s between two restarts",
+    edit: restartAll("1"),
     happens: async (run) => {
+      const { scenario } = run;
       const update = run.start();
-      await update.said(inRollingRestart(1, "restart"));
-      const connect = await cutOff("node-3");
-      await sleep(70_000).finally(connect);
+      await scenario.memberDown(restarting(await update.said(whileRestarting(1))));
+      const connect = await update.suspended(() => scenario.membersUp().then(() => cutOff("node-3")));
+      try {
+        const before = await scenario.kube.identities(scenario.namespace);
+        await sleep(70_000);
+        expect(await scenario.kube.identities(scenario.namespace)).toEqual(before);
+      } finally {
+        await connect();
+      }
       await update.succeed();
     },
     restarts: 3,
-    takesTwoDown: "the next restart may have begun when the node is cut off",
+  });
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "the restart of a follower",
+    fault: "the leader's node is cut off until the two others accept writes",
+    edit: restartAll("2"),
+    happens: async (run) => {
+      const { scenario } = run;
+      const update = run.start();
+      const follower = restarting(await update.said(whileRestarting(1, 2)));
+      await scenario.memberDown(follower);
+      const connect = await cutOff("node-3");
+      const through = eachMember(scenario).find(({ members }) => members[0].name === follower);
+      await eventually(
+        "a write through the new pod",
+        60_000,
+        async () =>
+          (await scenario.pods()).some((pod) => pod.name === follower && isUp(pod)) &&
+          etcdctl(through, "https", "put", "quorum", "back"),
+      ).finally(connect);
+      await update.succeed();
+    },
+    restarts: 3,
+    stopsWrites: "two of three members are away until the follower is back",
   });
 
   describeFault(GROUP, step, current, {

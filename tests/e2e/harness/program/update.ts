@@ -52,9 +52,20 @@ export class Update {
 
   /** Kills the provider process alone, in which the walk runs. */
   killProvider(): void {
+    signal(this.#provider(), "SIGKILL");
+  }
+
+  /** Suspends the provider during `work`, for a fault that must come between two of its steps. */
+  async suspended<T>(work: () => Promise<T>): Promise<T> {
+    const provider = this.#provider();
+    signal(provider, "SIGSTOP");
+    return work().finally(() => signal(provider, "SIGCONT"));
+  }
+
+  #provider(): RunningProcess {
     const [provider] = this.#started().filter(({ command }) => /^\S*node\b/.test(command) && PROVIDER.test(command));
     if (!provider) throw new Error(`there is no provider process among ${JSON.stringify(this.#started())}`);
-    signal(provider, "SIGKILL");
+    return provider;
   }
 
   /** Sends the signal of Ctrl-C. */

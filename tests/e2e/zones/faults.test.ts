@@ -21,9 +21,10 @@ import { atStep, inRollingRestart, whileRestarting } from "../harness/program/mo
 const GROUP = "Three nodes in three zones";
 const NODES = ["node-1", "node-2", "node-3"];
 
-describeOnCluster("faults: three nodes in three zones", describeZones, withoutZones);
-
 describeOnCluster("a cordoned node", describeCordon, withoutZones);
+
+// Last, because it deletes a node.
+describeOnCluster("faults: three nodes in three zones", describeZones, withoutZones);
 
 function describeCordon() {
   const { step, current } = onScenario({ name: "cordon", replicas: 3, issuerKind: "Issuer" });

@@ -270,8 +270,8 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
   });
 
   long("TLS is removed without a failed write; the next update completes a killed one", async () => {
-    const client = next.issue("writer", []);
-    const writer = new Writer(ADDRESSES, [overTls(next, client), PLAIN], "remove/").start();
+    const client = old.issue("writer", []);
+    const writer = new Writer(ADDRESSES, [overTls(old, client), PLAIN], "remove/").start();
     const request = cluster.request({});
     let evictions = 0;
     const dies = cluster.up(request, (ports) => ({

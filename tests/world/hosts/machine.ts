@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import { bootstrapName, type HostSpec } from "../../../config";
+import { bootstrapName, type HostSpec, type HostsSpec } from "../../../config";
 import {
   annotationsIn,
   bootstrapIn,
@@ -7,10 +7,11 @@ import {
   type HostFile,
   isSameUnit,
   layoutOf,
+  leafFiles,
   TEMPLATE_HASH,
   TRUST_BUNDLE_KEY,
 } from "../../../manifests";
-import { Failure } from "../../../rollout/ports";
+import { Failure, type SecretMaterial } from "../../../rollout/ports";
 import { frozen } from "../frozen";
 import type { Pod, PodTemplate } from "../pods";
 import { MachineData } from "./data";
@@ -25,6 +26,7 @@ export type Command = [name: string, ...args: unknown[]] | string;
 /** Commands that change something on a host. */
 export const CHANGING = [
   "write",
+  "writeLeaf",
   "activate",
   "prune",
   "remove",
@@ -85,7 +87,8 @@ export class Machine {
   private readonly commands: Record<string, (...args: never[]) => unknown> = {
     inspect: () => this.inspect(),
     lacks: () => String(this.world.now() / 1000),
-    write: (_hosts: unknown, _leaves: string[], files: HostFile[]) => this.write(files),
+    write: (_hosts: unknown, files: HostFile[]) => this.write(files),
+    writeLeaf: (hosts: HostsSpec, name: string, leaf: SecretMaterial) => this.write(leafFiles(hosts, name, leaf)),
     activate: (_hosts: unknown, expected: string) => this.activate(expected),
     readFolder: (path: string) => this.folder(path),
     prune: (path: string, keep: string[]) =>

@@ -36,7 +36,9 @@ describeOnCluster("every stack in stacks/", () => {
         }
         const { stdout } = await stack.preview();
         expect(stdout).toMatch(/^ {4}\+ \d+ to create$/m);
-        expect(stdout).not.toMatch(/^ *warning: (?!using pulumi-resource-)/m);
+        const warnings = stdout.match(/^ *warning: (?!using pulumi-resource-).*/gm) ?? [];
+        // The update that turns on both users and mTLS says what they mean for clients that speak HTTP.
+        expect(warnings).toEqual(name === "production" ? [expect.stringContaining("etcd's HTTP gateway")] : []);
       } finally {
         await stack.remove();
       }

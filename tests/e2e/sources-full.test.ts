@@ -95,6 +95,7 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     name: "from tls.ca to tls.secrets",
     edit: async (each) => {
       await makeIssuer(each.kube, each.namespace, "corp-a");
+      await each.stack.unset("etcd:tls.rotate");
       await each.takeCertificatesFrom("secrets", await giveSecrets(each, "corp-a"));
     },
     trusts: ({ kube, namespace }) => caOf(kube, "corp-a", namespace),

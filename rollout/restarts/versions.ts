@@ -119,11 +119,12 @@ function mustDowngrade(live: LiveVersions, target: Minor): boolean {
 
 /**
  * etcd 3.7 cannot read the log entries that members of 3.5 write when they start, and a member reads all entries after
- * its last snapshot. 3.6 writes a snapshot after 10,000 entries, so a cluster with few writes, or one that was upgraded
- * recently, has none.
+ * its last snapshot. Having written a snapshot proves nothing: 3.6 also writes one early in the replay of its log.
  */
-export function needsSnapshot({ members }: LiveVersions, target: Minor): boolean {
-  return target === "3.7" && members.every(isOf36) && members.some(({ snapshots }) => snapshots === 0);
+export function needsSnapshot({ members, silent }: LiveVersions, target: Minor): boolean {
+  if (target !== "3.7" || !members.every(isOf36)) return false;
+  // The step needs every member, so it must not block the repair of an upgrade that has stopped at its first one.
+  return silent.length === 0 || members.some(({ snapshots }) => snapshots === 0);
 }
 
 function isOf36({ server }: MemberVersions): boolean {

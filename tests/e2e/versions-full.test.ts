@@ -17,13 +17,19 @@ describeOnCluster("upgrades and downgrades of etcd", describeVersions, withoutIm
 function describeVersions() {
   const { step, current } = onScenario({ name: "versions", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
     await scenario.addTls();
-    // By default etcd 3.6 writes a snapshot after 10,000 entries, which the clients reach on a slow machine.
+    // By default etcd 3.6 writes a snapshot after 10,000 entries, which would hide the entries of 3.5.
     await scenario.stack.set({ "etcd:extraArgs.snapshot-count": "100000" });
     await toVersion(scenario, V3_5);
   });
 
   describeCreation(`created with etcd ${V3_5} and TLS`, step, current, "https");
   expectVersion(step, current, V3_5);
+
+  // A member replays its log in batches of 1 MiB, and may write a snapshot after the first one.
+  step("the members restart after 3 MB of writes, which puts entries of 3.5 late in the log", async () => {
+    for (let write = 0; write < 30; write++) await etcdctl(current(), "https", "put", "padding", "x".repeat(100_000));
+    await restart(current(), "on-3.5");
+  });
 
   describeChange(`etcd ${V3_5} to ${V3_6}`, step, current, {
     ...OVER_TLS,
@@ -35,11 +41,8 @@ function describeVersions() {
   });
   expectVersion(step, current, V3_6);
 
-  // If the cluster began on the undecided version 3.0, a member that reads this from its log takes it for a downgrade, and writes a snapshot.
-  step("the members restart, which resets their count of snapshots", async () => {
-    await current().stack.set({ "etcd:rollout.restart": "1" });
-    await current().stack.up({ skipPreview: true });
-  });
+  // A member that replays an older cluster version takes it for a downgrade, and writes such an early snapshot.
+  step("the members restart with 3.6", () => restart(current(), "on-3.6"));
 
   describeChange(`etcd ${V3_6} to ${V3_7}`, step, current, {
     ...OVER_TLS,
@@ -71,6 +74,11 @@ function describeVersions() {
     ],
   });
   expectVersion(step, current, V3_6);
+}
+
+async function restart({ stack }: Scenario, token: string): Promise<void> {
+  await stack.set({ "etcd:rollout.restart": token });
+  await stack.up({ skipPreview: true });
 }
 
 /** Checks the version of every member and of its data. */

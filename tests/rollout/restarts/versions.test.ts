@@ -72,7 +72,24 @@ describe("steps in addition to restarts:", () => {
   test.each<[string, string, LiveVersions, string[]]>([
     ["a patch release", "3.7.3", live(on("3.7.0"), on("3.7.3")), []],
     ["an upgrade", "3.6.17", live(on("3.5.36", { snapshots: 0 })), [SETTLE("3.6")]],
-    ["an upgrade to 3.7 if every member has a snapshot", "3.7.3", live(on("3.6.17")), [SETTLE("3.7")]],
+    [
+      "an upgrade to 3.7 if every member has a snapshot, which may be too early in the log",
+      "3.7.3",
+      live(on("3.6.17")),
+      [SNAPSHOT, SETTLE("3.7")],
+    ],
+    [
+      "an upgrade to 3.7 that goes on after its snapshot, while its first member is down",
+      "3.7.3",
+      { ...live(on("3.6.17"), on("3.6.17")), silent: ["db-2"] },
+      [SETTLE("3.7")],
+    ],
+    [
+      "an upgrade to 3.7 if a member is down, and another has no snapshot",
+      "3.7.3",
+      { ...live(on("3.6.17"), on("3.6.17", { snapshots: 0 })), silent: ["db-2"] },
+      [SNAPSHOT, SETTLE("3.7")],
+    ],
     [
       "an upgrade to 3.7 if a member has no snapshot",
       "3.7.3",
@@ -120,7 +137,7 @@ describe("steps in addition to restarts:", () => {
       "members that do not report the cluster version: it is that of the oldest member",
       "3.7.3",
       live({}),
-      [SETTLE("3.7")],
+      [SNAPSHOT, SETTLE("3.7")],
     ],
     ["no answer", "3.7.3", live(), []],
   ])("%s", (_, version, members, wanted) => {

@@ -9,6 +9,12 @@ const UNIT = "/etc/systemd/system/etcd.service";
 /** Where people install programs. */
 const BY_HAND = "/usr/local/bin/etcd";
 
+/** Comes before the real one on PATH. */
+const SYSTEMCTL = "/usr/local/bin/systemctl";
+
+/** On a busy host, systemd's next attempt to start a failed member can fall between two commands of the update. */
+const SLOW_ENABLE = '#!/bin/sh\nif [ "$1" = enable ]; then sleep 8; fi\nexec /usr/bin/systemctl "$@"';
+
 const restarted = (restart: string): Goal => ({ ca: "first", restart });
 
 describeHostFaults(
@@ -36,7 +42,9 @@ describeHostFaults(
         const edit = `sed -i 's#^ExecStart=[^ ]*#ExecStart=${BY_HAND}#' ${UNIT}`;
         run.host("etcd-1").inside(`${edit}; systemctl daemon-reload; systemctl restart --no-block etcd.service`);
         await run.host("etcd-1").crashed("etcd.service");
+        run.host("etcd-1").inside(`echo '${SLOW_ENABLE}' >${SYSTEMCTL}; chmod +x ${SYSTEMCTL}`);
         await run.start().succeed();
+        run.host("etcd-1").inside(`rm ${SYSTEMCTL}`);
       },
       restarts: [1, 1],
     },

@@ -213,8 +213,7 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     // The service file of a member that is taken over is kept, so that a person can go back.
     `if [ -e ${unit} ] && ! own; then cp -a ${unit} ${replaced}; fi`,
     `put ${unit} 0644 root:root <${quote(nextUnit)}`,
-    "systemctl daemon-reload",
-    `systemctl enable ${service} >/dev/null 2>&1`,
+    `systemctl enable --no-reload ${service} >/dev/null 2>&1`,
     // If the spec names another user than before, that user must own the data.
     `if [ "$(stat -c %U ${data})" != ${quote(hosts.user)} ]; then`,
     `  systemctl stop ${service} >/dev/null 2>&1 || true`,
@@ -225,6 +224,8 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
       const { path, owner } = leafFolder(hosts, name);
       return `if [ -d ${quote(path)} ]; then chown -R ${quote(owner)} ${quote(path)}; fi`;
     }),
+    // Nothing between these two: systemd would start a failed member from the new file, only for the restart to stop it.
+    "systemctl daemon-reload",
     `systemctl restart --no-block ${service}`,
     "echo evicted",
   ]);

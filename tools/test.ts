@@ -1,8 +1,7 @@
-import { UserError } from "./errors.ts";
 import { report } from "./progress.ts";
-import { failure, none, sum, summary, type Tally } from "./tally.ts";
+import { failure, sum, summary } from "./tally.ts";
 import { Stopped } from "./testing/jest.ts";
-import { release } from "./testing/release.ts";
+import { runAll } from "./testing/schedule.ts";
 import { RECORDERS, SUITES, type Suite } from "./testing/suites.ts";
 
 /* `node tools/test.ts [--release] [SUITE...] [FILE...]` */
@@ -37,32 +36,7 @@ function choose(): [string, Suite][] {
   return (names.length > 0 ? names : all).map((name) => [name, known[name]!]);
 }
 
-/** A suite whose tools cannot be built, or whose cluster does not start, counts as a failure. */
-async function attempt(name: string, run: () => Promise<Tally>): Promise<Tally> {
-  try {
-    return await run();
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    report(`${name}: FAILED: ${error.message}`);
-    return failure(name);
-  }
-}
-
-async function inTurn(suites: [string, Suite][]): Promise<Tally> {
-  let tally = none;
-  for (const [name, suite] of suites)
-    tally = sum(tally, await attempt(name, () => (isRelease ? release(name, suite) : suite.run(suite.files ?? []))));
-  return tally;
-}
-
-async function runAll(suites: [string, Suite][]): Promise<Tally> {
-  const others = suites.filter(([name]) => name !== "simulation");
-  if (isRelease || [0, suites.length].includes(others.length)) return inTurn(suites);
-  const foreground = inTurn(others);
-  return sum(...(await Promise.all([foreground, SUITES.simulation!.run([], foreground)])));
-}
-
-const ran = await runAll(choose()).catch((error: unknown): never => {
+const ran = await runAll(choose(), isRelease).catch((error: unknown): never => {
   if (!(error instanceof Stopped)) throw error;
   report(error.message);
   process.exit(1);

@@ -11,8 +11,8 @@ import type { Suite } from "./suites.ts";
 /** These read the docs and all tests, so no earlier result holds for them. */
 const ALWAYS = ["lint", "typecheck", "unit"];
 
-/** Runs what has not passed on this code yet, with all long cases, and records each result at once. */
-export async function release(name: string, { files, run }: Suite): Promise<Tally> {
+/** Runs what has not passed on this code yet, and records each result at once. */
+export async function release(name: string, { files, run }: Suite, behind?: Promise<unknown>): Promise<Tally> {
   const earlier = ALWAYS.includes(name) ? [] : lastResults(repository, name, files);
   const done = earlier.filter((result) => hasPassed(result) && isCurrent(repository, result));
   const kept = { ...none, passed: done.reduce((all, { passed }) => all + passed, 0) };
@@ -25,18 +25,20 @@ export async function release(name: string, { files, run }: Suite): Promise<Tall
     throw new UserError("each suite of a release starts its own cluster: run make cluster-down first");
 
   const subject = { suite: name, commit: measuredCommit(repository) };
+  if (!files) {
+    const started = Date.now();
+    const tally = await run([], behind);
+    const seconds = Math.round((Date.now() - started) / 1000);
+    record({ ...subject, seconds, passed: tally.passed, failed: tally.failures.length + tally.skipped });
+    return tally;
+  }
+  // With the first variable, tests/release-reporter.js records each file.
   const variables = {
-    PULUMI_ETCD_E2E_FULL: "1",
-    PULUMI_ETCD_E2E_ROWS: "",
     PULUMI_ETCD_RELEASE: JSON.stringify(subject),
     ...(name === "main" && { PULUMI_ETCD_KUBERNETES: "source" }),
   };
-  const started = Date.now();
-  const due = files?.filter((file) => !done.some((result) => result.file === file)) ?? [];
-  const tally = await withVariables(variables, () => run(due));
-  const seconds = Math.round((Date.now() - started) / 1000);
-  if (!files) record({ ...subject, seconds, passed: tally.passed, failed: tally.failures.length + tally.skipped });
-  return sum(kept, tally);
+  const due = files.filter((file) => !done.some((result) => result.file === file));
+  return sum(kept, await withVariables(variables, () => run(due)));
 }
 
 async function withVariables<T>(variables: NodeJS.ProcessEnv, work: () => Promise<T>): Promise<T> {

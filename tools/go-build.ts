@@ -14,6 +14,7 @@ import { output } from "./command.ts";
 import { link } from "./files.ts";
 import { explainGo } from "./go-errors.ts";
 import type { GoTool } from "./go-tool-list.ts";
+import { type Edit, edited } from "./source-edits.ts";
 import type { Progress } from "./work-list.ts";
 
 export const modulesRoot = join(import.meta.dirname, "modules");
@@ -137,7 +138,7 @@ async function changeDependencies(tool: GoTool, source: string): Promise<void> {
     for (const file of goFiles(target)) rmSync(file);
     for (const file of goFiles(join(source, stub))) cpSync(file, join(target, basename(file)));
   }
-  for (const { module, file, from, to } of tool.edits ?? []) edit(join(await change(module), file), from, to);
+  for (const each of tool.edits ?? []) edit(join(await change(each.module), each.file), each);
   rmSync(join(source, "stubs"), { recursive: true, force: true });
   // Last, so that the steps above use the original modules.
   const replace = [...changed.keys()].map((module) => `-replace=${module}=./changed/${module}`);
@@ -148,11 +149,11 @@ function goFiles(folder: string): string[] {
   return globSync("*.go", { cwd: folder }).map((name) => join(folder, name));
 }
 
-function edit(file: string, from: string, to: string): void {
-  const text = readFileSync(file, "utf8");
-  if (!text.includes(from))
-    throw new Error(`${file} does not contain ${JSON.stringify(from)}: update the edits of this tool`);
-  writeFileSync(file, text.replaceAll(from, to));
+function edit(file: string, change: Edit): void {
+  const text = edited(readFileSync(file, "utf8"), change);
+  if (text === undefined)
+    throw new Error(`${file} does not contain ${JSON.stringify(change.from)}: update the edits of this tool`);
+  writeFileSync(file, text);
 }
 
 /** Copies files without tests, and makes them writable, because Go's module cache is read-only. */

@@ -1,5 +1,6 @@
-import { asReleased, type Edit, forNewerLibraries, kubernetesPlugin } from "./plugin-edits.ts";
+import { asReleased, forNewerLibraries, kubernetesPlugin } from "./plugin-edits.ts";
 import { kubernetesPluginSource, pluginVersion, pulumiVersion } from "./pulumi-versions.ts";
+import { type Edit, fewerInformers, withoutRegistry } from "./source-edits.ts";
 import type { VersionLabel } from "./version-labels.ts";
 
 /** Binaries that are built from one Go module. */
@@ -75,7 +76,8 @@ export const goTools: GoTool[] = [
       ]),
     ),
     copies: [{ module: "github.com/cert-manager/cert-manager", into: "tool", files: { "deploy/crds": "crds" } }],
-    seconds: 300,
+    edits: [...fewerInformers(), ...withoutRegistry],
+    seconds: 240,
   },
   {
     name: "kubernetes",
@@ -91,12 +93,12 @@ export const goTools: GoTool[] = [
     seconds: 500,
   },
   // It needs a module with another path, and shares most packages with the programs above.
-  { name: "cert-manager-webhook", packages: { ".": "cert-manager-webhook" }, seconds: 30 },
+  { name: "cert-manager-webhook", packages: { ".": "cert-manager-webhook" }, edits: fewerInformers(), seconds: 30 },
   { name: "etcd", packages: etcdPackages(""), seconds: 60 },
   {
     name: "pulumi-language-nodejs",
     packages: { "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs": "pulumi-language-nodejs" },
-    seconds: 40,
+    seconds: 30,
   },
   {
     name: "pulumi",
@@ -124,7 +126,7 @@ export const goTools: GoTool[] = [
       },
     ],
     stubs: true,
-    edits: [...forNewerLibraries, ...asReleased],
+    edits: [...forNewerLibraries, ...asReleased, ...fewerInformers()],
     seconds: 230,
   },
   {
@@ -152,7 +154,7 @@ export const goTools: GoTool[] = [
     labels: [kubernetesPluginLabel],
     copies: [kubernetesPluginFiles],
     stubs: true,
-    edits: forNewerLibraries,
+    edits: [...forNewerLibraries, ...fewerInformers()],
     seconds: 30,
   },
   { name: "etcd-writer", packages: { ".": "etcd-writer" }, seconds: 20 },
@@ -168,9 +170,14 @@ export const goTools: GoTool[] = [
   // Only for the end-to-end test of snapshots in a bucket.
   { name: "rclone", packages: { ".": "rclone" }, seconds: 120 },
   // Only for tests. It shares most packages with the programs of the cluster.
-  { name: "petset-controller", packages: { ".": "petset-controller" }, seconds: 20 },
+  { name: "petset-controller", packages: { ".": "petset-controller" }, edits: fewerInformers("apps"), seconds: 20 },
   // Only for `make test-vault`. It shares most packages with the programs of the cluster.
-  { name: "cert-manager-vault", packages: { ".": "cert-manager-vault" }, seconds: 60 },
+  {
+    name: "cert-manager-vault",
+    packages: { ".": "cert-manager-vault" },
+    edits: [...fewerInformers(), ...withoutRegistry],
+    seconds: 60,
+  },
   // Only for `make test-network`.
   {
     name: "kube-router",

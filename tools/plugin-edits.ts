@@ -1,12 +1,6 @@
 /** Changes of the source of Pulumi's Kubernetes plugin 4.25.0, the newest that is published as a Go module. */
 
-/** Text to replace in a file of a dependency. */
-export interface Edit {
-  module: string;
-  file: string;
-  from: string;
-  to: string;
-}
+import type { Edit } from "./source-edits.ts";
 
 export const kubernetesPlugin = "github.com/pulumi/pulumi-kubernetes/provider/v4";
 

@@ -25,11 +25,11 @@ describe("with empty caches", () => {
       const target = into === "source" ? source : join(fetched, name);
       for (const file of Object.values(files)) expect(sizeOf(join(target, file))).toBeGreaterThan(100);
     }
-    for (const { module, file, from, to } of tool.edits ?? []) {
+    for (const { module, file, from, to, isPattern } of tool.edits ?? []) {
       const text = readFileSync(join(source, "changed", module, file), "utf8");
       expect(text).toContain(to);
       // An edit that only adds lines has the old text within the new.
-      expect(text.replaceAll(to, "")).not.toContain(from);
+      expect(text.replaceAll(to, "")).not.toMatch(isPattern ? new RegExp(from, "m") : from);
     }
   });
 
@@ -83,7 +83,7 @@ interface GoTool {
   module?: string;
   copies?: { into: "source" | "tool"; files: Record<string, string> }[];
   stubs?: boolean;
-  edits?: { module: string; file: string; from: string; to: string }[];
+  edits?: { module: string; file: string; from: string; to: string; isPattern?: boolean }[];
 }
 
 /** An export of a module in tools/, or the result of a function. Node must load these modules: Jest cannot. */

@@ -21,6 +21,11 @@ export function etcdProgram(...clusters: Args[]): string {
   return ['import { EtcdCluster } from "pulumi-etcd";', ...lines].join("\n");
 }
 
+/** One cluster, with the record of its last operation as an output. */
+export function recordingProgram(args: Args): string {
+  return etcdProgram(args).replace("new EtcdCluster", "export const { lastOperation } = new EtcdCluster");
+}
+
 export function floorProgram(namespace: string): string {
   return `import { core } from "@pulumi/kubernetes";
 for (const name of "abcdefg") new core.v1.ConfigMap(name, { metadata: { namespace: "${namespace}" } });`;

@@ -1,6 +1,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
+import type { TimedStep } from "../../components/state/outputs";
 import { type CommandResult, runCommand, yielding } from "../e2e/harness/program/command";
 import { PulumiError } from "../e2e/harness/program/pulumi";
 import type { Scenario } from "../e2e/harness/scenario";
@@ -43,6 +44,14 @@ export class Stack {
   /** Leaves the processor to the members and their clients, as if Pulumi ran on another machine. */
   upBesideClients(roundTripMs: number): Promise<Sample> {
     return this.#measure(UP, roundTripMs, yielding);
+  }
+
+  /** The steps of the last operation. The program must export `lastOperation`. */
+  async timedSteps(): Promise<TimedStep[]> {
+    const command = ["pulumi", "stack", "output", "lastOperation", "--json", "--stack", this.name];
+    const result = await this.#run(command, "");
+    if (result.code !== 0) throw new PulumiError(command, result);
+    return JSON.parse(result.stdout).__timeline.steps;
   }
 
   async #measure(args: string[], roundTripMs: number, wrap = (command: string[]) => command): Promise<Sample> {

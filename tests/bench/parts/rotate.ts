@@ -1,8 +1,8 @@
 import { ALIASES, readSerials } from "../../e2e/harness/certificates/certificates";
 import type { Scenario } from "../../e2e/harness/scenario";
 import { type Lab, repeat } from "../lab";
-import { clusterArgs, etcdProgram, tlsFrom } from "../programs";
-import { rotateRow } from "../report/goals";
+import { clusterArgs, recordingProgram, tlsFrom } from "../programs";
+import { rotateRow, rotateStepRows } from "../report/goals";
 
 export async function rotate(lab: Lab): Promise<void> {
   const stack = await lab.cluster();
@@ -11,11 +11,14 @@ export async function rotate(lab: Lab): Promise<void> {
   const first = await processes();
   const turns = await repeat(lab.settings.runs, async (index) => {
     const idle = await stack.up();
-    stack.program = etcdProgram(clusterArgs(scenario, { ...tlsFrom(scenario.issuerName), rotate: `turn-${index}` }));
-    return { idle, ours: await rotating(scenario, () => stack.up()) };
+    stack.program = recordingProgram(
+      clusterArgs(scenario, { ...tlsFrom(scenario.issuerName), rotate: `turn-${index}` }),
+    );
+    return { idle, ours: await rotating(scenario, () => stack.up()), steps: await stack.timedSteps() };
   });
   const last = await processes();
   lab.record(rotateRow(turns, first.filter((each) => !last.includes(each)).length));
+  for (const row of rotateStepRows(turns.map(({ steps }) => steps))) lab.record(row);
 }
 
 /** Throws unless the update reissues every certificate. */

@@ -1,3 +1,4 @@
+import type { TimedStep } from "../../../components/state/outputs";
 import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
 import { sum } from "../harm";
 import type { Sample } from "../stack";
@@ -79,6 +80,24 @@ export function rotateRow(turns: Turns<"idle">, restarted: number): TimeRow {
     reference: { name: "update without changes", ms },
     limitMs: ms + 2000,
   };
+}
+
+const ROTATION_STEPS = {
+  "1: the issuer signs a test certificate": /^ask /,
+  "2: cert-manager reissues three certificates": /^reissue /,
+  "3: the members serve them": /^wait until every member serves /,
+};
+
+/** Where the time of a rotation goes. */
+export function rotateStepRows(runs: TimedStep[][]): TimeRow[] {
+  return Object.entries(ROTATION_STEPS).map(([title, pattern]) => {
+    const samples = runs.map((steps) => {
+      const found = steps.filter(({ step }) => pattern.test(step));
+      if (found.length === 0) throw new Error(`a rotation has no step ${pattern}: ${JSON.stringify(steps)}`);
+      return { ms: sum(found.map(({ durationMs }) => durationMs)) };
+    });
+    return measured(`rotation, step ${title}`, samples);
+  });
 }
 
 /** A rolling restart, and what a client of the Service has noticed. */

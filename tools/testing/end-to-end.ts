@@ -13,6 +13,10 @@ const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\
 
 const USES_BUCKET = /(restore|storage)-full/;
 
+/** One file more than may have clients that write (tests/e2e/harness/load/turn.ts), which prepares its next case meanwhile. */
+const turns = Number(process.env.PULUMI_ETCD_E2E_TURNS);
+const together = turns > 0 ? `--maxWorkers=${turns + 1}` : filesAtOnce;
+
 const endToEndArgs = (paths: string[]) => ["--config", "tests/e2e/jest.config.js", ...paths];
 
 /** Uses the cluster of PULUMI_ETCD_KUBECONFIG, or the local one. That is removed afterwards, unless it was running before. */
@@ -39,7 +43,7 @@ async function onCluster(paths: string[]): Promise<Tally> {
   let tally = none;
   for (const isAlone of [false, true]) {
     const chosen = paths.filter((path) => ALONE.test(path) === isAlone);
-    const args = [...endToEndArgs(chosen), isAlone ? "--runInBand" : filesAtOnce];
+    const args = [...endToEndArgs(chosen), isAlone ? "--runInBand" : together];
     if (chosen.length > 0) tally = sum(tally, await jest("end-to-end tests", args, env));
   }
   return tally;

@@ -5,7 +5,7 @@ import { lock } from "../../../../tools/cache";
 import { workFolder } from "../cluster/environment";
 
 /** Three members and their clients keep almost one core busy, and the update and the control plane need another. */
-const AT_ONCE = Math.max(1, availableParallelism() >> 1);
+const AT_ONCE = Number(process.env.PULUMI_ETCD_E2E_TURNS) || Math.max(1, availableParallelism() >> 1);
 
 /**
  * Runs `work` when few enough other test files have clients that write. On an overloaded machine writes fail whatever the

@@ -98,7 +98,8 @@ for (const [binary, version] of RELEASES) {
     });
 
     test("a database that grows", async () => {
-      for (let write = 0; write < 8; write++) await soon(() => put(1_000_000));
+      // Every commit copies a page with several values. With larger ones, the timing of the commits could fill the quota.
+      for (let write = 0; write < 80; write++) await soon(() => put(100_000));
       await fire("etcdExcessiveDatabaseGrowth warning");
       expect(await firing()).not.toContain("etcdDatabaseHighFragmentationRatio warning");
     });

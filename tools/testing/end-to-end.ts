@@ -7,6 +7,7 @@ import { failure, none, sum, type Tally } from "../tally.ts";
 import { testEnvironment } from "../test-environment.ts";
 import { clusterTools, ensureTools, pulumiTools, testTools } from "../tools.ts";
 import { filesAtOnce, jest } from "./jest.ts";
+import { givenTurns } from "./turns.ts";
 
 /** Files that disturb every cluster of the machine, for example by stopping the API server. They run last, one at a time. */
 const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\//;
@@ -14,16 +15,19 @@ const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\
 const USES_BUCKET = /(restore|storage)-full/;
 
 /** One file more than may have clients that write (tests/e2e/harness/load/turn.ts), which prepares its next case meanwhile. */
-const turns = Number(process.env.PULUMI_ETCD_E2E_TURNS);
-const together = turns > 0 ? `--maxWorkers=${turns + 1}` : filesAtOnce;
+function together(): string {
+  const turns = givenTurns();
+  return turns ? `--maxWorkers=${turns + 1}` : filesAtOnce;
+}
 
 const endToEndArgs = (paths: string[]) => ["--config", "tests/e2e/jest.config.js", ...paths];
 
 /** Uses the cluster of PULUMI_ETCD_KUBECONFIG, or the local one. That is removed afterwards, unless it was running before. */
 export async function endToEnd(paths: string[], options: ClusterOptions = { petSets: true }): Promise<Tally> {
+  const workers = together();
   if (givenKubeconfig()) {
     await ensureTools([...pulumiTools, ...testTools]);
-    return onCluster(paths);
+    return onCluster(paths, workers);
   }
   const lacks = missingAbilities();
   if (lacks.length > 0) return withoutCluster(describeLacks(lacks), paths);
@@ -32,18 +36,18 @@ export async function endToEnd(paths: string[], options: ClusterOptions = { petS
   const found = runningCluster() !== undefined;
   await up(options);
   try {
-    return await onCluster(paths);
+    return await onCluster(paths, workers);
   } finally {
     if (!found) await down();
   }
 }
 
-async function onCluster(paths: string[]): Promise<Tally> {
+async function onCluster(paths: string[], workers: string): Promise<Tally> {
   const env = testEnvironment({ ...process.env, ...(await environment()) });
   let tally = none;
   for (const isAlone of [false, true]) {
     const chosen = paths.filter((path) => ALONE.test(path) === isAlone);
-    const args = [...endToEndArgs(chosen), isAlone ? "--runInBand" : together];
+    const args = [...endToEndArgs(chosen), isAlone ? "--runInBand" : workers];
     if (chosen.length > 0) tally = sum(tally, await jest("end-to-end tests", args, env));
   }
   return tally;

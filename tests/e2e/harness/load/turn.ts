@@ -2,10 +2,11 @@ import { mkdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { lock } from "../../../../tools/cache";
+import { givenTurns } from "../../../../tools/testing/turns";
 import { workFolder } from "../cluster/environment";
 
 /** Three members and their clients keep almost one core busy, and the update and the control plane need another. */
-const AT_ONCE = Number(process.env.PULUMI_ETCD_E2E_TURNS) || Math.max(1, availableParallelism() >> 1);
+const AT_ONCE = givenTurns() ?? Math.max(1, availableParallelism() >> 1);
 
 /**
  * Runs `work` when few enough other test files have clients that write. On an overloaded machine writes fail whatever the

@@ -37,7 +37,7 @@ writeFileSync(
 
 \`make test-release\` runs [every suite](../reference/support.md#what-was-tested-against-what), with its
 [stand-ins](../reference/support.md#stand-ins), and \`make release-report\` writes this page. A result holds as long as only docs and other
-tests change. The minutes add up those of the files, of which two or three run at once, and those of the simulation include its
+tests change. The minutes add up those of the files, of which several run at once, and those of the simulation include its
 waits for the processor. [The data](release.jsonl) has a line for each file.
 
 | suite | result | passed tests | minutes | commit | date |

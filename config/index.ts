@@ -47,7 +47,7 @@ export {
 } from "./pem";
 export { ConfigError, type ConfigProblem, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
-export { isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
+export { electionTimes, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export {

@@ -205,6 +205,10 @@ export class Cluster<P extends Ports = Ports> {
     return this.ports.etcd.peers(this.podAddress(pod), CALL_DEADLINE_MS);
   }
 
+  roundTrips(pod: LivePod): Promise<Record<string, number>> {
+    return this.ports.etcd.roundTrips(this.podAddress(pod), CALL_DEADLINE_MS);
+  }
+
   vitals(pod: LivePod): Promise<Vitals> {
     return this.ports.etcd.vitals(this.podAddress(pod), CALL_DEADLINE_MS);
   }

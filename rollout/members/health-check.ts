@@ -1,6 +1,7 @@
 import type { Cluster } from "../cluster";
 import { readHealth, type Verdict } from "./health";
 import { missingLinksWithout } from "./links";
+import { stalledRenewalsWithout } from "./renewals";
 
 /** A healthy verdict holds for this time. Registrations and a blocked eviction can take longer; it is then asked again. */
 const HOLDS_MS = 2000;
@@ -32,12 +33,14 @@ export class HealthCheck {
     return this.keep(await this.read(exempt), exempt);
   }
 
-  /** Before a running member stops or pauses: whichever of the others leads next must reach all of them. */
+  /** Before a running member stops or pauses: the others must reach each other, and take over the leases of its clients. */
   async askWithout(name: string, exempt?: string): Promise<Verdict | string> {
     const verdict = await this.ask(exempt);
     const { last } = this;
     if (typeof verdict === "string" || !last || last.mayStop === name) return verdict;
-    const missing = await missingLinksWithout(this.cluster, verdict, name);
+    const missing =
+      (await missingLinksWithout(this.cluster, verdict, name)) ??
+      (await stalledRenewalsWithout(this.cluster, verdict, name));
     if (missing) this.forget();
     else last.mayStop = name;
     return missing ?? verdict;

@@ -1,3 +1,4 @@
+export { createdAfter, heirAmong } from "./ages";
 export { NO_SPACE, readHealth, unreadyPods, type Verdict } from "./health";
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";

@@ -1,31 +1,95 @@
+import { type Cluster, FatalError } from "../cluster";
 import type { LivePod } from "../ports";
+import { CACHED_MS, cachedForMs, waitOut } from "./ages";
+import type { Verdict, Voter } from "./health";
 import type { HealthCheck } from "./health-check";
-import { missingLinksOf } from "./links";
+import { awaitDialled, missingLinksOf, reportsPeers } from "./links";
+import { cannotDial, notForwarding } from "./renewals";
+import { failedDials, register } from "./url-trial";
 
 /** MoveLeader succeeds quickly or never. Proposals wait for at most this time. */
 const DEADLINE_MS = 4000;
 
+/** Once DNS has an address, members have dialled it within this time. */
+const REDIAL_MS = 4000;
+
 /**
- * Hands the leadership to a voter that is connected to every voter that is up. A proposal in flight may be dropped.
+ * Hands the leadership to a voter that every other one can dial. A proposal in flight may be dropped.
  *
  * @param pod The leader's, if the health check does not ask it.
  * @returns What there is to wait for; undefined if the member does not lead any more.
  */
 export async function moveLeader(
   health: HealthCheck,
-  { member, heir }: { member: string; heir: string },
+  step: { member: string; heir: string },
   pod?: LivePod,
 ): Promise<string | undefined> {
+  const { cluster } = health;
+  for (let attempt = 1; ; attempt++) {
+    const handover = await prepare(health, step, pod).finally(() => health.forget());
+    if (typeof handover !== "object") return handover;
+    const stalled = await handOver(cluster, handover);
+    if (stalled.length === 0) return undefined;
+    const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.heir)}`;
+    // Each handover may drop writes.
+    if (attempt === 2) throw new FatalError("ETCD_QUORUM_AT_RISK", reason);
+    cluster.ports.report.progress?.(reason);
+    await waitOut(cluster, CACHED_MS);
+  }
+}
+
+interface Handover {
+  from: Voter;
+  to: Voter;
+  /** Those that will follow, with the present leader. */
+  followers: Voter[];
+}
+
+/** Waits until the heir can take over. Otherwise the result is that of `moveLeader`. */
+async function prepare(
+  health: HealthCheck,
+  { member, heir }: { member: string; heir: string },
+  pod: LivePod | undefined,
+): Promise<Handover | string | undefined> {
   const { cluster } = health;
   const verdict = await health.ask();
   if (typeof verdict === "string") return verdict;
   if ((verdict.leader ?? member) !== member) return undefined;
-  const [from, to] = [member, heir].map((name) => verdict.voters?.find((voter) => voter.pod.name === name));
-  const leader = pod ?? from?.pod;
-  if (!leader || !to) return `${heir} cannot take over`;
-  const missing = await missingLinksOf(cluster, verdict, heir);
-  health.forget();
-  if (missing) return missing;
-  await cluster.ports.etcd.moveLeader(await cluster.address(leader), to.id, DEADLINE_MS);
-  return undefined;
+  const { voters = [], leaderId } = verdict;
+  const [asked, to] = [member, heir].map((name) => voters.find((voter) => voter.pod.name === name));
+  const from = pod && leaderId ? { id: leaderId, pod } : asked;
+  if (!from || !to) return `${heir} cannot take over`;
+  const handover = { from, to, followers: [from, ...voters.filter((voter) => voter !== to && voter !== asked)] };
+  const obstacle = (await missingLinksOf(cluster, verdict, heir)) ?? (await missingDials(cluster, verdict, handover));
+  if (obstacle) return obstacle;
+  const now = await health.ask();
+  if (typeof now === "string") return now;
+  const isSame = now.leaderId === leaderId && now.voters?.some((voter) => voter.pod.uid === to.pod.uid);
+  return isSame ? handover : "the members have changed meanwhile";
+}
+
+async function missingDials(
+  cluster: Cluster,
+  { members }: Verdict,
+  { to, followers }: Handover,
+): Promise<string | undefined> {
+  const diallers = followers.filter(reportsPeers);
+  if (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS)) return undefined;
+  // A late failure of a dial can leave a connected peer inactive for good.
+  const { peerUrls } = members.find(({ id }) => id === to.id)!;
+  const failed = await failedDials(cluster, diallers, [await register(cluster, [to.pod], to, peerUrls)]);
+  return failed.length > 0 ? cannotDial(failed.map(({ from }) => from.pod.name).sort(), to.pod.name) : undefined;
+}
+
+/**
+ * An earlier dial does not prove the next one, which may ask another DNS server. If that fails, the former leader takes over
+ * again, which gives every lease its full time. Returns those that could not dial.
+ */
+async function handOver(cluster: Cluster, { from, to, followers }: Handover): Promise<string[]> {
+  const move = async (leader: Voter, heir: Voter): Promise<void> =>
+    cluster.ports.etcd.moveLeader(await cluster.address(leader.pod), heir.id, DEADLINE_MS);
+  await move(from, to);
+  const stalled = await notForwarding(cluster, followers);
+  if (stalled.length > 0) await move(to, from);
+  return stalled;
 }

@@ -1,6 +1,8 @@
+import { electionTimes } from "../../config";
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
+import { waitOut } from "./ages";
 import type { Verdict, Voter } from "./health";
 
 /**
@@ -32,7 +34,7 @@ export function missingLinksWithout(cluster: Cluster, verdict: Verdict, name: st
 }
 
 /** A member that somebody else has set up may have no port for metrics. */
-function reportsPeers({ pod }: Voter): boolean {
+export function reportsPeers({ pod }: Voter): boolean {
   return (pod.annotations[TEMPLATE_HASH] ?? FOREIGN_TEMPLATE) !== FOREIGN_TEMPLATE;
 }
 
@@ -61,17 +63,35 @@ async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | u
 const RESOLVED_WITHIN_MS = 60_000;
 
 /** A peer that has dialled a member counts as active until the member's own dial has timed out. */
-const DIAL_MS = 3000;
+function dialMs({ spec }: Cluster): number {
+  return electionTimes(spec).election + 2000;
+}
+
+/** Waits until each of these has dialled a member. False if that is not seen in time. */
+export function awaitDialled(
+  cluster: Cluster,
+  diallers: Voter[],
+  { id, pod }: Voter,
+  deadlineMs: number,
+): Promise<boolean> {
+  const problem = async (): Promise<string | undefined> => {
+    const [, ...peers] = await Promise.all([
+      cluster.platform.keepAlive(),
+      ...diallers.map((each) => cluster.peers(each.pod)),
+    ]);
+    return peers.every((ids) => ids.includes(id)) ? undefined : "DNS may still have its old address";
+  };
+  const names = diallers.map((each) => each.pod.name).sort();
+  // A host has no old address at which a dial could hang.
+  const holdMs = pod.createdAt === undefined ? 0 : dialMs(cluster);
+  return awaitResolved(cluster, `${names.join(" and ")} to reach ${pod.name}`, problem, deadlineMs, holdMs);
+}
 
 /** With two voters, writes pause until the restarted one finds the other again. So it must resolve that before it stops. */
 export async function awaitWayBack(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
   const [member, other] = [voters.find(({ pod }) => pod.name === name), voters.find(({ pod }) => pod.name !== name)];
   if (voters.length !== 2 || !member || !other || !reportsPeers(member)) return;
-  await awaitResolved(cluster, `${name} to reach ${other.pod.name}`, async () => {
-    // Reading the pods renews the Lease.
-    const [peers] = await Promise.all([cluster.peers(member.pod), cluster.pods()]);
-    return peers.includes(other.id) ? undefined : "DNS may still have its old address";
-  });
+  await awaitDialled(cluster, [member], other, RESOLVED_WITHIN_MS);
 }
 
 /**
@@ -94,12 +114,14 @@ async function awaitResolved(
   cluster: Cluster,
   what: string,
   problem: () => Promise<string | undefined>,
-): Promise<void> {
-  const look = async (): Promise<{ done: undefined } | string> => {
+  deadlineMs = RESOLVED_WITHIN_MS,
+  holdMs = dialMs(cluster),
+): Promise<boolean> {
+  const look = async (): Promise<{ done: true } | string> => {
     const found = await problem();
     if (found) return found;
-    await cluster.ports.clock.sleep(DIAL_MS);
-    return (await problem()) ?? { done: undefined };
+    await waitOut(cluster, holdMs);
+    return (await problem()) ?? { done: true };
   };
-  await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, { deadlineMs: RESOLVED_WITHIN_MS }).catch(overdue);
+  return (await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, { deadlineMs }).catch(overdue)) === true;
 }

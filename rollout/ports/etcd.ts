@@ -133,6 +133,10 @@ export interface EtcdPort {
   vitals(pod: PodAddress, deadlineMs: number): Promise<Vitals>;
   /** IDs of the members to which the one in this pod is connected. Of two connected members, one may not report it. */
   peers(pod: PodAddress, deadlineMs: number): Promise<string[]>;
+  /** By ID of the peer: the sum of the round trips that the member in this pod has measured with its probes, in seconds. */
+  roundTrips(pod: PodAddress, deadlineMs: number): Promise<Record<string, number>>;
+  /** Whether the member can pass the renewal of a lease on to the leader now. Changes nothing. */
+  forwards(member: MemberAddress, deadlineMs: number): Promise<boolean>;
   /** The leaf certificate that the pod serves on a port, PEM. It is not verified. */
   servedCertificate(
     pod: PodAddress,

@@ -229,6 +229,8 @@ export const PLAIN_READS = {
     "identity",
     "vitals",
     "peers",
+    "roundTrips",
+    "forwards",
     "servedCertificate",
   ],
   hosts: ["survey", "occupied", "takeover", "lostFolders", "formerPod"],

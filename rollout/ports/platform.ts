@@ -42,6 +42,8 @@ export interface LivePod {
   ordinal: number;
   revision: string;
   ready: boolean;
+  /** In milliseconds since 1970. Absent on hosts, whose members keep their addresses. */
+  createdAt?: number | undefined;
   /** Whether the pod is being deleted. */
   terminating: boolean;
   annotations: Record<string, string>;

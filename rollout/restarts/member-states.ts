@@ -11,6 +11,8 @@ export interface MemberState {
   /** Hash of the template from which the member's pod was created; absent if that is not known. */
   templateHash?: string;
   ready: boolean;
+  /** See `LivePod`. */
+  createdAt?: number | undefined;
   /** Whether the member can become leader. True if no member answered. */
   voter: boolean;
   /** Peer URLs registered in the raft membership; absent if the cluster did not answer. */
@@ -38,6 +40,7 @@ export function memberStates(spec: EtcdSpec, { workload, pods, members }: Source
       stage: (pod && stageOf(pod.annotations)) ?? templateStage ?? PLAIN,
       ready: pod?.ready === true && !pod.terminating,
       voter: member ? !member.isLearner : members === undefined,
+      createdAt: pod?.createdAt,
       ...(templateHash && { templateHash }),
       ...(member && { peerUrls: member.peerUrls }),
     };

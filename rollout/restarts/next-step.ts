@@ -1,5 +1,6 @@
 import type { Scheme } from "../../config";
 import { peerScheme, type Stage } from "../../manifests";
+import { createdAfter } from "../members";
 import type { RestartAction } from "../plan";
 import type { MemberState } from "./member-states";
 import { nextToRestart, toRegisterFirst, transferee } from "./turns";
@@ -70,11 +71,13 @@ export function after(state: RestartState, step: RestartAction, target: RestartT
       return { ...state, templateSet: true };
     case "move-leader":
       return { ...state, leader: step.heir };
-    default:
-      return {
-        ...state,
-        members: state.members.map((each) => (each.name === step.member ? done(each, step, target) : each)),
-      };
+    default: {
+      const age = step.kind === "restart" && createdAfter(state.members);
+      const members = state.members.map((each) =>
+        each.name === step.member ? { ...done(each, step, target), ...age } : each,
+      );
+      return { ...state, members };
+    }
   }
 }
 

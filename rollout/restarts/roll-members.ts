@@ -5,7 +5,7 @@ import { guardBootstrap } from "../data";
 import { awaitNames } from "../members";
 import type { RollingRestart } from "../plan";
 import { afterRestarts } from "./after-restarts";
-import { memberStates } from "./member-states";
+import { type MemberState, memberStates } from "./member-states";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
 import { hashOf, type Rendering, renderStage } from "./render";
 import { RollingRestarter } from "./rolling-restart";
@@ -76,15 +76,19 @@ export function afterPlan(
   };
   const { workload, ...others } = afterRestarts(observation, template);
   const { replicas } = rendering.spec;
-  const urlsOf = (name: string) => members?.find((member) => member.name === name)?.peerUrls;
+  const planned = (name: string): MemberState | undefined => members?.find((member) => member.name === name);
   return {
     ...others,
+    pods: others.pods.map((pod) => ({ ...pod, createdAt: planned(pod.name)?.createdAt })),
     // The rolling restart has applied the whole workload.
     ...(workload && { workload: { ...workload, replicas } }),
     ...(observation.size && { size: { ...observation.size, pods: replicas } }),
     ...(rendering.tls && { liveTls: rendering.tls }),
     ...(observation.members && {
-      members: observation.members.map((member) => ({ ...member, peerUrls: urlsOf(member.name) ?? member.peerUrls })),
+      members: observation.members.map((member) => ({
+        ...member,
+        peerUrls: planned(member.name)?.peerUrls ?? member.peerUrls,
+      })),
     }),
     ...(leader && { leader }),
   };

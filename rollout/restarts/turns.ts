@@ -1,3 +1,5 @@
+import { heirAmong } from "../members";
+
 /** The order of members within a rolling restart. */
 
 interface Candidate {
@@ -6,7 +8,7 @@ interface Candidate {
   ready: boolean;
 }
 
-type Voter = Candidate & { voter: boolean };
+type Voter = Candidate & { voter: boolean; createdAt?: number | undefined };
 
 /**
  * The members that are registered under both schemes before the template changes the scheme of peer URLs. There are so
@@ -40,9 +42,7 @@ function inRestartOrder<M extends Candidate>(members: M[], leader: string | unde
   return [...members].sort((a, b) => turn(a) - turn(b) || b.ordinal - a.ordinal);
 }
 
-/** The member that takes over from the leader: the ready voter with the lowest ordinal. */
+/** The member that takes over from the leader. In a rolling restart of pods, that is the one which restarted first. */
 export function transferee<M extends Voter>(members: M[], leader: string): M | undefined {
-  return members
-    .filter((member) => member.name !== leader && member.voter && member.ready)
-    .sort((a, b) => a.ordinal - b.ordinal)[0];
+  return heirAmong(members.filter((member) => member.name !== leader && member.voter));
 }

@@ -51,7 +51,16 @@ export function assumedState(from: EtcdSpec, to: EtcdSpec, object: KubeObject, b
   };
   const pods = Array.from({ length: from.replicas }, (_, ordinal): LivePod => {
     const name = memberName(from, ordinal);
-    return { name, uid: name, ordinal, revision, ready: true, terminating: false, annotations: templateAnnotations };
+    return {
+      name,
+      uid: name,
+      ordinal,
+      revision,
+      createdAt: 0,
+      ready: true,
+      terminating: false,
+      annotations: templateAnnotations,
+    };
   });
   const data = bundle === undefined ? undefined : renderTrustBundle(from, bundle).data;
   const cluster = new Cluster(

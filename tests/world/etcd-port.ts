@@ -68,6 +68,7 @@ export class SimulatedEtcd implements EtcdPort {
     const member = this.world.raft.members.find((candidate) => candidate.id === id);
     if (!member) throw new Failure("no-answer", "etcdserver: member not found");
     member.peerUrls = [...peerUrls];
+    this.world.peerMetrics.registered(member);
     this.world.raft.changed();
   }
 
@@ -197,11 +198,19 @@ export class SimulatedEtcd implements EtcdPort {
     return this.find(address).member.id;
   }
 
-  /** Only the member that can dial the other one reports their connection. */
   async peers(address: PodAddress) {
-    const { member } = this.find(address);
-    const { raft } = this.world;
-    return raft.members.filter((other) => other !== member && raft.reaches(member, other)).map(({ id }) => id);
+    return this.world.peerMetrics.active(this.find(address).member);
+  }
+
+  async roundTrips(address: PodAddress) {
+    return { ...this.find(address).process.roundTrips };
+  }
+
+  async forwards(address: MemberAddress) {
+    const { member } = this.enter(address);
+    if (this.world.raft.forwards(member)) return true;
+    this.world.timeline.advance(700);
+    return false;
   }
 
   async vitals(address: PodAddress) {

@@ -3,6 +3,7 @@ import { PLAIN, type PlaneStage, type Stage, stageOf } from "../../manifests";
 import { CopyJudge } from "./data/copy-judge";
 import { usersOf } from "./kube-port";
 import { LeafJudge } from "./leaf-judge";
+import { Leases } from "./leases";
 import { trusts } from "./leaves";
 import { bundleOf, secretsOf } from "./pods";
 import type { RaftMember } from "./raft";
@@ -44,10 +45,12 @@ export class Invariants {
   ranOut = false;
 
   private readonly leaves: LeafJudge;
+  private readonly leases: Leases;
   readonly copies: CopyJudge;
 
   constructor(private readonly world: World) {
     this.leaves = new LeafJudge(world);
+    this.leases = new Leases(world, (member) => this.isRefused(member) || world.kubelet.showsReverted(member));
     this.copies = new CopyJudge(world, (what) => this.fail(what));
     world.onWrongStart = (what) => this.fail(what);
     world.onEmptyStart = (what) => this.fail(what);
@@ -55,8 +58,7 @@ export class Invariants {
     world.onRemoving = (id) => {
       const member = world.raft.voters.find((each) => each.id === id);
       const pod = world.pods.find(({ name }) => name === member?.name);
-      if (pod?.ready && world.available(member))
-        this.checkLinks(`${pod.name} is removed`, (pair) => !pair.includes(pod.name));
+      if (pod?.ready && world.available(member)) this.checkWithout(pod.name, "removed");
     };
     world.onLostLeaf = () => {
       this.ranOut = true;
@@ -76,6 +78,7 @@ export class Invariants {
     this.noteRecovery();
     this.checkProgress();
     this.checkAcknowledged();
+    for (const { name } of this.leases.expired()) this.fail(`a lease expires that is renewed through ${name}`);
     this.copies.check();
     this.checkLeaves();
     for (const refusal of world.clients.newRefusals()) this.fail(refusal);
@@ -110,7 +113,7 @@ export class Invariants {
       if (other !== target) this.fail(`${name} is restarted while ${other.name}, restarted before, is not back`);
     }
     if (this.world.available(target)) {
-      if (pod?.ready) this.checkLinks(`${name} is restarted`, (pair) => !pair.includes(name));
+      if (pod?.ready) this.checkWithout(name, "restarted");
       for (const other of raft.voters) {
         if (other !== target && this.outageWasKnown(other)) {
           this.fail(`${name} is healthy and is restarted while ${other.name} is unavailable`);
@@ -125,7 +128,7 @@ export class Invariants {
     const { raft, disturbedAt } = this.world;
     this.noteAvailability();
     this.defragmentations.push(name);
-    this.checkLinks(`${name} is defragmented`, (pair) => !pair.includes(name));
+    this.checkWithout(name, "defragmented");
     for (const other of raft.voters)
       if (other.name !== name && this.outageWasKnown(other))
         this.fail(`${name} is defragmented while ${other.name} is unavailable`);
@@ -147,12 +150,31 @@ export class Invariants {
   moved(from: string, to: string): void {
     this.moves.push({ from, to });
     this.checkLinks(`${to} is made the leader`, (pair) => pair.includes(to));
+    if (!this.isJustDisturbed()) this.leases.handedOver();
+    // Members of another StatefulSet do not tell whom they have dialled.
+    this.checkRenewals(`${to} is made the leader`, ({ isOld }) => !isOld);
+  }
+
+  /** The clients of a member move to the others, of which any may have to lead. */
+  private checkWithout(name: string, deed: string): void {
+    this.checkLinks(`${name} is ${deed}`, (pair) => !pair.includes(name));
+    this.checkRenewals(`${name} is ${deed}`, (member) => member.name !== name);
+  }
+
+  private checkRenewals(deed: string, matters: (member: RaftMember) => boolean): void {
+    if (this.isJustDisturbed()) return;
+    for (const { name } of this.leases.stalled().filter(matters))
+      this.fail(`${deed} while ${name} cannot renew leases`);
+  }
+
+  private isJustDisturbed(): boolean {
+    return this.world.now() - (this.world.disturbedAt ?? 0) <= UNKNOWABLE_MS;
   }
 
   /** These pairs of running voters are connected. Members of another StatefulSet do not tell it of each other. */
   private checkLinks(deed: string, matters: (pair: string[]) => boolean): void {
-    const { raft, disturbedAt = 0 } = this.world;
-    if (this.world.now() - disturbedAt <= UNKNOWABLE_MS) return;
+    const { raft } = this.world;
+    if (this.isJustDisturbed()) return;
     const up = raft.voters.filter((voter) => voter.process?.servingFrom <= this.world.now() && !this.isRefused(voter));
     for (const [index, a] of up.entries())
       for (const b of up.slice(index + 1))

@@ -35,6 +35,7 @@ export interface Pod {
   name: string;
   ordinal: number;
   uid: string;
+  createdAt?: number;
   revision: string;
   template: PodTemplate;
   phase: "waiting" | "running" | "terminating";
@@ -177,6 +178,7 @@ export function livePod(pod: Pod): LivePod {
   return {
     name: pod.name,
     uid: pod.uid,
+    createdAt: pod.createdAt,
     ordinal: pod.ordinal,
     revision: pod.revision,
     ready: pod.ready,

@@ -18,6 +18,8 @@ export interface EtcdProcess extends MemberVersion {
   servingFrom: number;
   /** Has caught up with the leader from then on. */
   caughtUpAt: number;
+  /** By ID of the peer: the sum of what its probes have measured. */
+  roundTrips?: Record<string, number>;
 }
 
 /** A member in the raft membership. What it has stored outlives its process: it is on its volume. */
@@ -259,6 +261,12 @@ export class Raft {
 
   reaches(from: RaftMember, to: RaftMember): boolean {
     return (this.canDial(from, to) || this.isOpen(from, to)) && this.network.carries(from.ordinal, to.ordinal);
+  }
+
+  /** Whether a member can pass the renewal of a lease on to the leader. */
+  forwards(member: RaftMember): boolean {
+    const leader = this.leaderSeenBy(member);
+    return leader === member || (leader !== undefined && this.reaches(member, leader));
   }
 
   /** Certificates are looked at when a connection is made: those between processes that run now outlive other leaves. */

@@ -15,6 +15,7 @@ import { KUBELET_SYNC_MS, Kubelet } from "./kubelet";
 import { accepts, nextTurnOf } from "./leaves";
 import { Network } from "./network";
 import { OldSet } from "./old-set";
+import { PeerMetrics } from "./peer-metrics";
 import { People } from "./people";
 import { type Pod, secretsOf, Workload } from "./pods";
 import { Raft, type RaftMember } from "./raft";
@@ -57,6 +58,7 @@ export class World {
   readonly snapshots = new Snapshots(this);
   readonly clients = new Clients(this);
   readonly room = new Room(this);
+  readonly peerMetrics = new PeerMetrics(this);
   readonly people = new People(this);
   readonly configMaps = new Map<string, KubeObject>();
   /** Names the update that may change the cluster. */
@@ -251,6 +253,7 @@ export class World {
       name,
       ordinal,
       uid,
+      createdAt: this.now(),
       revision,
       template,
       phase: "waiting",

@@ -23,9 +23,10 @@ import { changeAccounts, readAccounts } from "./accounts";
 import { Channels } from "./channels";
 import type { MemberCall } from "./client";
 import { EtcdError, isDenial } from "./error";
+import { forwardsToLeader } from "./forwarding";
 import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { Pages } from "./pages";
-import { PeerHistory } from "./peers";
+import { PeerHistory, roundTripsIn } from "./peers";
 import { probeMember } from "./probe";
 import { servedCertificate } from "./served-certificate";
 import { statusErrors } from "./status-errors";
@@ -229,6 +230,14 @@ export class EtcdAdapter implements EtcdPort {
     const history = this.#peers.get(key) ?? new PeerHistory();
     this.#peers.set(key, history);
     return history.connected(await this.#page(pod, "/metrics", deadlineMs), performance.now());
+  }
+
+  async roundTrips(pod: PodAddress, deadlineMs: number): Promise<Record<string, number>> {
+    return roundTripsIn(await this.#page(pod, "/metrics", deadlineMs));
+  }
+
+  forwards(member: MemberAddress, deadlineMs: number): Promise<boolean> {
+    return this.#read(member, "forwards", deadlineMs, forwardsToLeader);
   }
 
   servedCertificate(

@@ -44,6 +44,10 @@ function exchangesHeartbeats(id: string, before: Reading, now: Reading): boolean
   return sentTo(id) > 0 && !hasFailed && now.heard - before.heard >= senders.length * sentTo(id);
 }
 
+export function roundTripsIn(metrics: string): Record<string, number> {
+  return Object.fromEntries(valuesOf(metrics, "peer_round_trip_time_seconds_sum", "To"));
+}
+
 function valuesOf(metrics: string, name: string, label: string): Map<string, number> {
   const lines = metrics.matchAll(new RegExp(`^etcd_network_${name}\\{.*\\b${label}="([0-9a-f]+)".*\\} (\\S+)$`, "gm"));
   return new Map([...lines].map(([, id, value]) => [id!, Number(value)]));

@@ -60,6 +60,7 @@ export function livePod(pod: PodObject, warning?: string): LivePod {
     revision: metadata.labels?.["controller-revision-hash"] ?? "",
     ready: !terminating && condition(pod, "Ready")?.status === "True",
     terminating,
+    ...(metadata.creationTimestamp && { createdAt: Date.parse(metadata.creationTimestamp) }),
     annotations: metadata.annotations ?? {},
     trouble,
     ...process,

@@ -3,7 +3,7 @@ import { type MemberState, nextToRestart, transferee } from "../../restarts";
 
 /** The members while they are being defragmented. */
 export interface MaintenanceState {
-  members: Pick<MemberState, "name" | "ordinal" | "ready" | "voter">[];
+  members: Pick<MemberState, "name" | "ordinal" | "ready" | "voter" | "createdAt">[];
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
   /** Number of revisions to keep. */

@@ -39,14 +39,20 @@ export function afterJoin(observation: KubeObservation, spec: EtcdSpec): KubeObs
 
 /** How the old members leave, if the config asks for it. `leader`: after the steps before. */
 export async function planRemoval(
-  { cluster, workload, members = [], leader }: Pick<KubeObservation, "cluster" | "workload" | "members" | "leader">,
+  {
+    cluster,
+    workload,
+    members = [],
+    leader,
+    pods,
+  }: Pick<KubeObservation, "cluster" | "workload" | "members" | "leader" | "pods">,
   spec: EtcdSpec,
 ): Promise<PlanStep[]> {
   if (!spec.migrate?.removeOld || (workload && isMigrated(workload, spec))) return [];
   const whole = cluster.withSpec(spec);
   const old = await oldWorkload(cluster.ports.kube, spec);
   const left = oldMembers(members, await whole.oldPods(), spec);
-  return planOldMembers({ members: left, pods: old?.replicas ?? 0, leader }, spec);
+  return planOldMembers({ members: left, pods: old?.replicas ?? 0, leader, candidates: pods }, spec);
 }
 
 /** How the members of a new cluster join those of the other StatefulSet. Throws `Refusal` if they cannot. */
@@ -69,7 +75,7 @@ export async function planMigration(cluster: KubeCluster): Promise<{ steps: Plan
   refuse(problems);
   const status = await cluster.askAny([], (address) => ports.etcd.status(address, CALL_DEADLINE_MS));
   const leader = members.find(({ id }) => id === status.leader)?.name;
-  const removal = await planRemoval({ cluster, members, ...(leader && { leader }) }, spec);
+  const removal = await planRemoval({ cluster, members, pods: [], ...(leader && { leader }) }, spec);
   return { steps: [...steps.map(sizePlanStep), ...removal], notes: migrationNotes(spec, removal.length > 0) };
 }
 

@@ -42,7 +42,12 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
     const old = await oldWorkload(this.cluster.ports.kube, this.spec);
     const oldPods = await this.cluster.oldPods();
     const members = oldMembers(found.members, oldPods, this.spec);
-    return { ...found, old, oldPods, state: { members, pods: old?.replicas ?? 0, leader: found.leader } };
+    return {
+      ...found,
+      old,
+      oldPods,
+      state: { members, pods: old?.replicas ?? 0, leader: found.leader, candidates: found.pods },
+    };
   }
 
   next({ state }: Look): OldMemberStep | undefined {

@@ -1,5 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
+import { heirAmong } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../restarts";
@@ -19,6 +20,8 @@ export interface OldMembersState {
   pods: number;
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
+  /** The new pods, among which its heir is chosen. */
+  candidates?: LivePod[] | undefined;
 }
 
 export type OldMemberStep =
@@ -49,7 +52,14 @@ export function nextOldMemberStep(state: OldMembersState, spec: EtcdSpec): OldMe
   const [next] = members;
   if (!next) return undefined;
   const { name: member } = next;
-  return leader === member ? { kind: "move-leader", member, heir: memberName(spec, 0) } : { kind: "remove", member };
+  return leader === member
+    ? { kind: "move-leader", member, heir: heirOf(spec, state.candidates) }
+    : { kind: "remove", member };
+}
+
+/** Of pods that do not exist yet, the first will be the oldest. */
+function heirOf(spec: EtcdSpec, pods: LivePod[] = []): string {
+  return heirAmong(pods.filter(({ ordinal }) => ordinal < spec.replicas))?.name ?? memberName(spec, 0);
 }
 
 function afterStep(state: OldMembersState, step: OldMemberStep): OldMembersState {
@@ -74,5 +84,5 @@ export function withoutOldMembers(observation: KubeObservation, spec: EtcdSpec):
   const { members = [], leader } = observation;
   const own = members.filter((member) => ordinalOf(spec, member) !== undefined);
   const isOwn = own.some(({ name }) => name === leader);
-  return { ...observation, members: own, leader: isOwn ? leader! : memberName(spec, 0) };
+  return { ...observation, members: own, leader: isOwn ? leader! : heirOf(spec, observation.pods) };
 }

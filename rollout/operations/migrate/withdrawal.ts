@@ -10,7 +10,7 @@ import {
   type StepwiseChange,
 } from "../../cluster";
 import { markLeft } from "../../data";
-import { HealthCheck, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
+import { HealthCheck, heirAmong, moveLeader, NO_SPACE, removeMember, type Verdict } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { Member, MemberStatus } from "../../ports";
 import { type ConditionType, type LivePod, tolerate } from "../../ports";
@@ -102,8 +102,8 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     return undefined;
   }
 
-  next({ members }: Look): WithdrawalStep | undefined {
-    return nextWithdrawalStep(members);
+  next(look: Look): WithdrawalStep | undefined {
+    return nextWithdrawalStep(look);
   }
 
   planStep(step: WithdrawalStep): PlanStep {
@@ -189,9 +189,11 @@ export function leaderOf(members: Participant[]): Participant | undefined {
 }
 
 /** Members that add nothing to the quorum leave first, and then the others from the last one down. */
-function nextWithdrawalStep(members: Participant[]): WithdrawalStep | undefined {
+function nextWithdrawalStep({ members, pods }: Look): WithdrawalStep | undefined {
   const own = members.filter(({ ordinal }) => ordinal !== undefined).sort((a, b) => b.ordinal! - a.ordinal!);
-  const [leader, heir] = [leaderOf(own), oldVoters(members)[0]];
+  const old = oldVoters(members);
+  const oldest = heirAmong(pods.filter((pod) => old.some(({ name }) => name === pod.name)));
+  const [leader, heir] = [leaderOf(own), old.find(({ name }) => name === oldest?.name) ?? old[0]];
   if (leader && heir) return { kind: "move-leader", member: leader, heir };
   const member = own.find(({ isLearner }) => isLearner) ?? own.find(({ status }) => !status) ?? own[0];
   return member && { kind: "remove", member };

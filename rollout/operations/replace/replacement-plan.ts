@@ -14,7 +14,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { claimName, hasLostData, isUnwanted, nextStorage, readClaim } from "../../data";
-import { memberAt } from "../../members";
+import { createdAfter, memberAt } from "../../members";
 import type { PlanStep, ReplacementStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { type Case, changeLedger, withCalledOff } from "../../requests";
@@ -215,7 +215,16 @@ function afterReplacement(observation: Observation, replacement: Replacement): O
   const scheme = peerScheme(stageOf(annotations) ?? PLAIN);
   const urls = { peerUrls: [peerUrl(cluster.spec, ordinal, scheme)], clientUrls: [] };
   const others = members.filter((member) => ordinalOf(cluster.spec, member) !== ordinal);
-  const pod: LivePod = { name, uid: "", ordinal, annotations, revision, ready: true, terminating: false };
+  const pod: LivePod = {
+    name,
+    uid: "",
+    ordinal,
+    annotations,
+    revision,
+    ready: true,
+    terminating: false,
+    ...createdAfter(pods),
+  };
   const { leader: _, silence, blamed, ...rest } = observation;
   const isFurther = ordinal >= cluster.spec.replicas;
   return {

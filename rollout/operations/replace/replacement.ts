@@ -15,6 +15,7 @@ import {
 import {
   addLearner,
   HealthCheck,
+  heirAmong,
   type Members,
   memberAt,
   moveLeader,
@@ -57,9 +58,9 @@ export async function readState(
   const entry = found && (isFormer ? "former" : found.isLearner ? started : "voter");
   const volume = await seat.volume(entry);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
-  const heir = pods.find(({ name, ready, terminating }) => {
-    return name !== member && ready && !terminating && voters.includes(name);
-  });
+  const heir = heirAmong(
+    pods.filter(({ name, terminating }) => name !== member && !terminating && voters.includes(name)),
+  );
   return {
     member,
     entry,

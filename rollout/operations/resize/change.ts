@@ -67,7 +67,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     const { ports, spec } = this.cluster;
     const found = await readMembers(this.cluster, this.journal);
     const size = await readSize(ports, spec, found.workload, found.members);
-    return { ...found, state: { ...size, leader: found.leader } };
+    return { ...found, state: { ...size, leader: found.leader, candidates: found.pods } };
   }
 
   next({ state }: Look): SizeStep | undefined {

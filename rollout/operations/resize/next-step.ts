@@ -1,11 +1,15 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { Size } from "../../cluster";
+import { heirAmong } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
+import type { LivePod } from "../../ports";
 
 /** The members while their number is being changed. */
 export interface SizeState extends Size {
   /** Name of the leader; absent if it is not known. */
   leader?: string | undefined;
+  /** The pods among which its heir is chosen. */
+  candidates?: LivePod[] | undefined;
 }
 
 /**
@@ -30,7 +34,8 @@ export function nextSizeStep(state: SizeState, spec: EtcdSpec): SizeStep | undef
   if (target === members) return undefined;
   const member = name(members - 1);
   // A member that stays takes over.
-  return state.leader === member ? { kind: "move-leader", member, heir: name(0) } : { kind: "remove", member };
+  const heir = heirAmong((state.candidates ?? []).filter(({ ordinal }) => ordinal < target))?.name ?? name(0);
+  return state.leader === member ? { kind: "move-leader", member, heir } : { kind: "remove", member };
 }
 
 /** The state after a step. */

@@ -1,6 +1,8 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObservation, ordinalOf } from "../../cluster";
+import { createdAfter } from "../../members";
 import type { SizeStep } from "../../plan";
+import type { LivePod, Member } from "../../ports";
 import { allSteps } from "../../restarts";
 import { afterStep, nextSizeStep, type SizeState } from "./next-step";
 
@@ -13,9 +15,12 @@ export interface SizePlan {
 export const NO_SIZE_PLAN: SizePlan = { steps: [], notes: [] };
 
 /** Plans the steps from the observed number of members to that of the spec. */
-export function planSize({ size, leader }: Pick<KubeObservation, "size" | "leader">, spec: EtcdSpec): SizePlan {
+export function planSize(
+  { size, leader, pods }: Partial<Pick<KubeObservation, "size" | "leader" | "pods">>,
+  spec: EtcdSpec,
+): SizePlan {
   if (!size) return NO_SIZE_PLAN;
-  const from: SizeState = { ...size, leader };
+  const from: SizeState = { ...size, leader, candidates: pods };
   const { steps } = allSteps(from, (state) => nextSizeStep(state, spec), afterStep);
   return { steps, notes: notesFor(size.members, spec.replicas) };
 }
@@ -24,14 +29,21 @@ export function planSize({ size, leader }: Pick<KubeObservation, "size" | "leade
 export function afterResize(observation: KubeObservation, { steps }: SizePlan, spec: EtcdSpec): KubeObservation {
   const { members = [], cluster } = observation;
   const heir = steps.findLast((step) => step.kind === "move-leader")?.heir;
-  const after = members.flatMap((member) => {
-    const ordinal = ordinalOf(spec, member);
-    if (ordinal === undefined) return [member];
-    const isPromoted = steps.some((step) => step.kind === "promote" && step.member === memberName(spec, ordinal));
-    return ordinal < spec.replicas ? [{ ...member, ...(isPromoted && { isLearner: false }) }] : [];
-  });
+  const after = members.filter((member) => (ordinalOf(spec, member) ?? 0) < spec.replicas);
   const leader = heir !== undefined && { leader: heir };
-  return { ...observation, cluster: cluster.ofSize(spec.replicas), members: after, ...leader };
+  return withNewMembers({ ...observation, cluster: cluster.ofSize(spec.replicas), members: after, ...leader });
+}
+
+/** One of them may be the oldest by the time that the leadership moves. */
+function withNewMembers(observation: KubeObservation): KubeObservation {
+  const { cluster, workload, size, pods, members = [] } = observation;
+  const { templateAnnotations: annotations, updateRevision: revision } = workload!;
+  const running = { uid: "", revision, annotations, ready: true, terminating: false, ...createdAfter(pods) };
+  const ordinals = [...Array(cluster.spec.replicas).keys()].slice(size!.members);
+  const added = ordinals.map((ordinal): LivePod => ({ name: memberName(cluster.spec, ordinal), ordinal, ...running }));
+  const entries = added.map(({ name }): Member => ({ id: "", name, peerUrls: [], clientUrls: [], isLearner: false }));
+  const others = members.filter((member) => !ordinals.includes(ordinalOf(cluster.spec, member) ?? -1));
+  return { ...observation, pods: [...pods, ...added], members: [...others, ...entries] };
 }
 
 export const TWO_MEMBERS =

@@ -1,0 +1,43 @@
+import type { Cluster } from "../cluster";
+import type { LivePod } from "../ports";
+
+/** A new pod has a new address, and DNS caches keep the old one for so long: the usual TTL, and the start of the pod. */
+export const CACHED_MS = 35_000;
+
+type Aged = Pick<LivePod, "createdAt" | "ordinal" | "ready">;
+
+/** Who takes over the leadership: the ready member that has had its address longest, and so is the first that all can dial. */
+export function heirAmong<M extends Aged>(candidates: M[]): M | undefined {
+  const since = ({ createdAt = Number.MAX_SAFE_INTEGER }: M): number => createdAt;
+  return candidates.filter(({ ready }) => ready).sort((a, b) => since(a) - since(b) || a.ordinal - b.ordinal)[0];
+}
+
+/** For plans: the age of a pod that is created after these. */
+export function createdAfter(pods: Pick<LivePod, "createdAt">[]): Pick<LivePod, "createdAt"> {
+  const times = pods.flatMap(({ createdAt }) => createdAt ?? []);
+  return times.length > 0 ? { createdAt: Math.max(...times) + 1 } : {};
+}
+
+/** For how long a DNS cache may still have a former address of one of these members. */
+export function cachedForMs({ ports }: Cluster, pods: LivePod[]): number {
+  const newest = Math.max(0, ...pods.flatMap(({ createdAt }) => createdAt ?? []));
+  return Math.max(0, Math.min(CACHED_MS, newest + CACHED_MS - ports.clock.now()));
+}
+
+/** Lets time pass, and keeps the Lease. */
+export async function waitOut({ ports: { clock }, platform }: Cluster, ms: number): Promise<void> {
+  const end = clock.monotonic() + ms;
+  while (end - clock.monotonic() > 5000) {
+    await platform.keepAlive();
+    await clock.sleep(2000);
+  }
+  await clock.sleep(Math.max(0, end - clock.monotonic()));
+}
+
+/** For when no member can tell whether the pods' names lead to them. */
+export async function awaitCaches(cluster: Cluster, pods: LivePod[]): Promise<void> {
+  const ms = cachedForMs(cluster, pods);
+  if (ms === 0) return;
+  cluster.ports.report.progress?.(`waiting ${Math.ceil(ms / 1000)} s for DNS caches to forget the pods' old addresses`);
+  await waitOut(cluster, ms);
+}

@@ -1,0 +1,34 @@
+import { CALL_DEADLINE_MS, type Cluster } from "../cluster";
+import { tolerate } from "../ports";
+import type { Verdict, Voter } from "./health";
+
+/*
+ * The renewal of a lease does not go through raft. A follower dials the leader's peer URL for it, so the connection that
+ * carries its writes proves nothing.
+ */
+
+/** The names of those that cannot forward a renewal now. One that does not answer is left to the health check. */
+export async function notForwarding(cluster: Cluster, followers: Voter[]): Promise<string[]> {
+  const ask = async ({ pod }: Voter): Promise<boolean> =>
+    cluster.ports.etcd.forwards(await cluster.address(pod), CALL_DEADLINE_MS);
+  const answers = await Promise.all(followers.map((voter) => ask(voter).catch(tolerate("no-answer"))));
+  return followers.flatMap(({ pod }, index) => (answers[index] === false ? pod.name : [])).sort();
+}
+
+/** Why the clients of a member could lose their leases if they had to move to the others; undefined if they would not. */
+export async function stalledRenewalsWithout(
+  cluster: Cluster,
+  { voters = [], leaderId, leader = "the leader" }: Verdict,
+  name: string,
+): Promise<string | undefined> {
+  const staying = voters.filter(({ id, pod }) => id !== leaderId && pod.name !== name);
+  const stalled = await notForwarding(cluster, staying);
+  if (stalled.length === 0) return undefined;
+  // etcd dials without a pause for as long as it is asked.
+  await cluster.ports.clock.sleep(1000);
+  return cannotDial(stalled, leader);
+}
+
+export function cannotDial(names: string[], leader: string): string {
+  return `${names.join(" and ")} cannot dial ${leader}, so leases could not be renewed there. After a restart, a DNS cache can delay that; if it lasts, check DNS and the network between their peer ports`;
+}

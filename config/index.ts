@@ -31,6 +31,7 @@ export {
 } from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export * from "./names";
+export * from "./peer-services";
 export {
   containsCertificate,
   isBlank,

@@ -200,6 +200,8 @@ export interface ServiceSpec {
   perMember?: true;
   /** Whether `endpoints` leaves the pods out. */
   stableEndpoints?: true;
+  /** Whether each member has a Service for its peers. */
+  stablePeers?: true;
   annotations?: Record<string, string>;
   labels?: Record<string, string>;
   /** Of the client Service only. */

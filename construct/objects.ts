@@ -23,6 +23,7 @@ import {
   renderMonitoring,
   renderNamespace,
   renderNetworkPolicy,
+  renderPeerServices,
   renderServices,
   renderTrustBundle,
 } from "../manifests";
@@ -64,6 +65,7 @@ export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = fa
     ...(spec.createNamespace ? [renderNamespace(spec)] : []),
     ...renderServices(spec),
     ...renderMemberServices(spec),
+    ...renderPeerServices(spec),
     ...renderNetworkPolicy(spec),
     ...renderMonitoring(spec),
     renderDisruptionBudget(spec),

@@ -12,7 +12,7 @@ import { MemberNetworkPolicy } from "./network-policy";
 import { MemberMonitor } from "./pod-monitor";
 import { RestoreJob, type WriteTask, writePod } from "./restore";
 import { MemberRules } from "./rules";
-import { ClientService, HeadlessService, MemberService } from "./services";
+import { ClientService, HeadlessService, MemberService, PeerService } from "./services";
 import { type TrialTask, trialPod } from "./trial";
 import { TrustBundle } from "./trust-bundle";
 import type { KubeObject, MemberSpec, MemberTemplate, WorkloadOptions } from "./types";
@@ -81,6 +81,14 @@ export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
   const ordinals = Array.from({ length: spec.service?.perMember ? spec.replicas : 0 }, (_, ordinal) => ordinal);
   return synthesize((scope) => {
     for (const ordinal of ordinals) new MemberService(scope, `member-${ordinal}`, spec, ordinal);
+  });
+}
+
+/** The same for the Services of `service.stablePeers`. */
+export function renderPeerServices(spec: EtcdSpec): KubeObject[] {
+  if (!spec.service?.stablePeers) return [];
+  return synthesize((scope) => {
+    for (let ordinal = 0; ordinal < spec.replicas; ordinal++) new PeerService(scope, `peer-${ordinal}`, spec, ordinal);
   });
 }
 

@@ -9,6 +9,7 @@ import {
   METRICS_PORT,
   memberName,
   PEER_PORT,
+  peerServiceName,
 } from "../config";
 import { labels, memberSelector } from "./labels";
 
@@ -49,6 +50,24 @@ export class MemberService extends ApiObject {
         ...clientSettings(spec),
         selector: { ...memberSelector(spec), [POD_NAME]: name },
         ports: [port("client", CLIENT_PORT)],
+      } satisfies core.v1.ServiceSpec,
+    });
+  }
+}
+
+/** Gives one member an address that outlives its pods. Peers must reach it before it is ready. */
+export class PeerService extends ApiObject {
+  constructor(scope: Construct, id: string, spec: EtcdSpec, ordinal: number) {
+    super(scope, id, {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: metadata(spec, peerServiceName(spec, ordinal)),
+      spec: {
+        type: "ClusterIP",
+        ...ipFamilies(spec),
+        publishNotReadyAddresses: true,
+        selector: { ...memberSelector(spec), [POD_NAME]: memberName(spec, ordinal) },
+        ports: [port("peer", PEER_PORT)],
       } satisfies core.v1.ServiceSpec,
     });
   }

@@ -54,11 +54,13 @@ export {
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
 export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
+export { settlePeerServices } from "./operations/peers";
 export {
   type Cost,
   costLine,
   costOf,
   displayText,
+  leaseRisks,
   lossWarnings,
   type PlanStep,
   recordedText,

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { App, Chart } from "cdk8s";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../command";
-import { bootstrapName, classify, type EtcdSpec } from "../config";
+import { bootstrapName, classify, type EtcdSpec, usesPeerServices } from "../config";
 import { validateKubernetesFields } from "../construct/kubernetes-fields";
 import { foreignDataKey, missingObjects } from "../construct/objects";
 import { SettledCluster } from "../construct/settled-cluster";
@@ -75,6 +75,9 @@ const OPTIONS = {
   output: { type: "string", short: "o" },
 } as const;
 
+const UNREGISTERED =
+  "Members use the Services of etcd:service.stablePeers only after you have registered them: see docs/peers.md#with-gitops.";
+
 function writeSettled(
   spec: EtcdSpec,
   trusted: string | undefined,
@@ -90,7 +93,8 @@ function writeSettled(
   const start = isNew
     ? `${bootstrap} lets members without data form a new cluster. When all members run, render again without --new`
     : `${bootstrap} lets no member without data start. For a cluster that does not exist yet, render with --new first`;
-  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${start}.`]);
+  const peers = isNew && usesPeerServices(spec) ? [UNREGISTERED] : [];
+  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${start}.`, ...peers]);
 }
 
 function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {

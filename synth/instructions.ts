@@ -1,4 +1,14 @@
-import { certificateOf, clientUrl, type EtcdSpec, heldSecretName, memberName, peerUrl, type Scheme } from "../config";
+import {
+  certificateOf,
+  clientUrl,
+  type EtcdSpec,
+  heldSecretName,
+  memberName,
+  peerUrl,
+  type Scheme,
+  usesPeerServices,
+  withPeerService,
+} from "../config";
 import { SERVER_PATH, TRUST_BUNDLE_KEY, TRUST_PATH } from "../manifests";
 import { type PlanStep, recordedText } from "../rollout";
 import type { Walk, WalkStage } from "./walk";
@@ -41,7 +51,8 @@ ${from.tls && !to.tls ? `\nAt the end, delete the Secrets of the certificates.\n
 
 function leaderText(spec: EtcdSpec): string {
   return `**The leader is restarted last.** The steps assume that ${memberName(spec, 0)} leads at first. If another member leads,
-exchange the two.`;
+exchange the two. The leadership goes to the member that restarted first, and only when the TTL of your DNS has passed since then.
+Otherwise the others cannot renew leases, and applications lose their locks.`;
 }
 
 /** Members on the stage `bridge` answer both commands. */
@@ -57,6 +68,8 @@ function statusCommands(from: EtcdSpec, to: EtcdSpec): string {
 function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step: string, how: string][] {
   const [http, https] = [peerUrl(spec, 0, "http"), peerUrl(spec, 0, "https")];
   const register = "`etcdctl member update ID --peer-urls=";
+  const hasServices = [from, spec].every(usesPeerServices);
+  const both = hasServices ? withPeerService(spec, 0, [http, https]) : [http, https];
   const kubectl = `kubectl -n ${spec.namespace}`;
   const server = ({ tls }: EtcdSpec): string =>
     `\`tls.crt\`, \`tls.key\` and \`ca.crt\` of Secret ${certificateOf(tls, "server")?.secretName}`;
@@ -71,9 +84,23 @@ function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step
       "restart",
       `\`kubectl -n ${spec.namespace} delete pod NAME\`, then wait until the pod is Ready, and for the TTL of your DNS (usually at most 30 s)`,
     ],
-    ["move-leader", "move leadership", "`etcdctl move-leader ID`, sent to the leader"],
-    ["register-both", "register the peer URLs", `${register}${http},${https}\``],
-    ["register-final", "register the peer URL of", "the same with only the URL of this scheme"],
+    [
+      "move-leader",
+      "move leadership",
+      "`etcdctl move-leader ID`, sent to the leader. Then `etcdctl lease timetolive 0` must answer at once on each member; otherwise move it back",
+    ],
+    ["register-both", "register the peer URLs", `${register}${both.join(",")}\``],
+    [
+      "register-final",
+      "register the peer URL of",
+      `the same with only the ${hasServices ? "URLs" : "URL"} of this scheme`,
+    ],
+    ["add-peer-services", "add each member's Service", addServiceText(spec)],
+    [
+      "drop-peer-services",
+      "remove each member's Service",
+      `${register}${from.tls ? https : http}\`, when every pod is older than the TTL of your DNS`,
+    ],
     ["copy-secret", "copy Secret", "create a Secret with the same `tls.crt`, `tls.key` and `ca.crt`"],
     [
       "hold-server",
@@ -110,6 +137,11 @@ function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step
       "`/version` on port 2379 of a member shows it as `etcdcluster`",
     ],
   ];
+}
+
+function addServiceText(spec: EtcdSpec): string {
+  const own = peerUrl(spec, 0, spec.tls ? "https" : "http");
+  return `\`etcdctl member update ID --peer-urls=${withPeerService(spec, 0, [own]).join(",")}\`, for the leader last. If another member logs \`prober detected unhealthy status\` within 10 s, register only the second URL again, and stop`;
 }
 
 /** etcdctl in the first member's pod, for all members. */

@@ -580,6 +580,8 @@ export interface ServiceArgs {
   perMember?: boolean | undefined;
   /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false. */
   stableEndpoints?: pulumi.Input<boolean> | undefined;
+  /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false. */
+  stablePeers?: boolean | undefined;
   /** Additional annotations, such as those that set up a load balancer. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
   /** Additional labels. */

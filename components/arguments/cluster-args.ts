@@ -107,7 +107,9 @@ function decidingOnly(args: Args): Args {
   return {
     ...{ name, replicas, createNamespace, protect, adopt, namespace: plain },
     ...(kind !== undefined && { workload: { kind } }),
-    ...(service != null && { service: { perMember: (service as Args).perMember } }),
+    ...(service != null && {
+      service: { perMember: (service as Args).perMember, stablePeers: (service as Args).stablePeers },
+    }),
     ...(networkPolicy != null && { networkPolicy: {} }),
     ...(monitoring != null && { monitoring: decidingMonitoring(monitoring as Args) }),
     ...(backup != null && { backup: decidingBackup(backup as Args) }),

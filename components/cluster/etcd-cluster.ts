@@ -17,6 +17,7 @@ import {
   renderMemberServices,
   renderNamespace,
   renderNetworkPolicy,
+  renderPeerServices,
   renderServices,
   renderWorkload,
   TEMPLATE_HASH,
@@ -249,12 +250,15 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const memberServices = renderMemberServices(cluster.shape).map((_, ordinal) =>
       declareObject(`${name}-${ordinal}`, cluster, (spec) => renderMemberServices(spec)[ordinal]!, opts),
     );
+    const peerServices = renderPeerServices(cluster.shape).map((_, ordinal) =>
+      declareObject(`${name}-${ordinal}-peer`, cluster, (spec) => renderPeerServices(spec)[ordinal]!, opts),
+    );
     const policies = renderNetworkPolicy(cluster.shape).map((_, index) =>
       declareObject(name, cluster, (spec) => renderNetworkPolicy(spec)[index]!, opts),
     );
     const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
     const claims = declareBackupClaim(name, kept, opts);
-    return { namespace, services, objects: [...memberServices, ...policies, budget, ...claims] };
+    return { namespace, services, objects: [...memberServices, ...peerServices, ...policies, budget, ...claims] };
   }
 
   /** What comes after the verified members. */

@@ -20,6 +20,7 @@ import {
   Refusal,
   readBundle,
   readTerms,
+  settlePeerServices,
   surroundingsOf,
   tolerate,
   trustOutputs,
@@ -81,7 +82,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     await markVolumes(cluster);
     const missing = await deleted;
     if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
-    const outputs = { drift: [], ...facts, ...(await dated), ...(await outages) };
+    const settled = (await settlePeerServices(cluster, facts.members, olds.spec, holder))
+      ? await verifyMembership(cluster, false)
+      : facts;
+    const outputs = { drift: [], ...settled, ...(await dated), ...(await outages) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;

@@ -1,4 +1,6 @@
+import { MAX_REPLICAS } from "../input";
 import { memberDnsNames } from "../names";
+import { peerServiceHosts } from "../peer-services";
 import { type ConfigProblem, problem } from "../problems";
 import type { EtcdSpec } from "../types";
 import { promotionFloor, promotionRisk } from "../versions";
@@ -13,13 +15,15 @@ export function isSizeChange(old: EtcdSpec, next: EtcdSpec): boolean {
 
 /**
  * Of all differences, those that do not follow from the number of members. Certificates have the names of all members, so
- * another number of members reissues them.
+ * another number of members reissues them. The names of the peers' Services are no operation of their own either.
  */
 export function changesWithoutSize(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]): FieldChange[] {
-  if (old.replicas === next.replicas || next.hosts) return changes;
+  const keepsNames = old.replicas === next.replicas && old.service?.stablePeers === next.service?.stablePeers;
+  if (keepsNames || next.hosts) return changes;
   const [least, most] = [old.replicas, next.replicas].sort((a, b) => a - b) as [number, number];
   const added = Array.from({ length: most - least }, (_, index) => memberDnsNames(next, least + index)).flat();
-  const [before, after] = [old, next].map((spec) => withoutNames(spec, added)) as [EtcdSpec, EtcdSpec];
+  const names = [...added, ...peerServiceHosts(next, MAX_REPLICAS)];
+  const [before, after] = [old, next].map((spec) => withoutNames(spec, names)) as [EtcdSpec, EtcdSpec];
   return diffSpecs(before, after).filter(({ path }) => path !== "replicas");
 }
 

@@ -41,6 +41,11 @@ export const service = section({
     .describe(
       "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false.",
     ),
+  stablePeers: flag()
+    .optional()
+    .describe(
+      "Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false.",
+    ),
   annotations: annotations().optional().describe("Additional annotations, such as those that set up a load balancer."),
   labels: labels().optional().describe("Additional labels."),
   nodePort: wholeNumber(PORT)

@@ -56,6 +56,7 @@ export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
 function clusterSpec(config: ClusterConfig): EtcdSpec {
   const { name, namespace, replicas, clusterDomain, workload, storage, resources, tls } = config;
   const identity = { name, namespace, clusterDomain };
+  const stablePeers = config.service?.stablePeers;
   const version = config.version ?? versionInTag(config.image) ?? DEFAULT_VERSION;
   return finishSpec({
     name,
@@ -82,6 +83,7 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
       type: DEFAULT_SERVICE_TYPE,
       perMember: false,
       stableEndpoints: false,
+      stablePeers: false,
     }),
     networkPolicy: config.networkPolicy,
     monitoring: monitoringSpec(config.monitoring),
@@ -93,7 +95,9 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
     tls:
       tls &&
       tlsSpec(tls, identity, (alias) =>
-        tls.qualifiedNamesOnly ? qualifiedSans(alias, identity) : kubernetesSans(alias, identity, replicas),
+        tls.qualifiedNamesOnly
+          ? qualifiedSans(alias, identity, stablePeers)
+          : kubernetesSans(alias, identity, replicas, stablePeers),
       ),
     auth: config.auth,
     maintenance: maintenanceSpec(config.maintenance),

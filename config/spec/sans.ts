@@ -1,5 +1,6 @@
 import { MAX_REPLICAS } from "../input";
 import { clientServiceName, headlessServiceName, type Identity, memberDnsNames, namespaceDomain } from "../names";
+import { peerServiceHosts } from "../peer-services";
 import type { Alias } from "../types";
 
 /** Names and addresses that a certificate must have for the cluster to work. */
@@ -11,7 +12,7 @@ export interface RequiredSans {
 export const NO_SANS: RequiredSans = { dnsNames: [], ipAddresses: [] };
 
 /** SANs for members in Kubernetes: the names that clients, health checks and other members connect to. */
-export function kubernetesSans(alias: Alias, spec: Identity, replicas: number): RequiredSans {
+export function kubernetesSans(alias: Alias, spec: Identity, replicas: number, stablePeers = false): RequiredSans {
   if (alias !== "server" && alias !== "peer") return NO_SANS;
   const services = [...(alias === "server" ? [clientServiceName(spec)] : []), headlessServiceName(spec)];
   return {
@@ -19,6 +20,7 @@ export function kubernetesSans(alias: Alias, spec: Identity, replicas: number): 
       "localhost",
       ...services.flatMap((service) => serviceNames(service, spec)),
       ...memberNames(spec, replicas),
+      ...(stablePeers && alias === "peer" ? peerServiceHosts(spec, replicas) : []),
     ],
     ipAddresses: ["127.0.0.1", "::1"],
   };
@@ -28,8 +30,8 @@ export function kubernetesSans(alias: Alias, spec: Identity, replicas: number): 
  * The same with `tls.qualifiedNamesOnly`. Every possible member stands in for the wildcard: certificates are reissued before
  * a cluster shrinks, and members need their names until they have left.
  */
-export function qualifiedSans(alias: Alias, spec: Identity): RequiredSans {
-  const { dnsNames } = kubernetesSans(alias, spec, MAX_REPLICAS);
+export function qualifiedSans(alias: Alias, spec: Identity, stablePeers = false): RequiredSans {
+  const { dnsNames } = kubernetesSans(alias, spec, MAX_REPLICAS, stablePeers);
   const isFull = (name: string): boolean => name.endsWith(`.${namespaceDomain(spec)}`) && !name.startsWith("*");
   return { dnsNames: dnsNames.filter(isFull), ipAddresses: [] };
 }

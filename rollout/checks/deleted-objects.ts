@@ -4,6 +4,7 @@ import {
   renderDisruptionBudget,
   renderMemberServices,
   renderNetworkPolicy,
+  renderPeerServices,
   renderServices,
 } from "../../manifests";
 import type { KubePorts } from "../ports";
@@ -13,6 +14,7 @@ export function surroundingsOf(spec: EtcdSpec): KubeObject[] {
   return [
     ...renderServices(spec),
     ...renderMemberServices(spec),
+    ...renderPeerServices(spec),
     renderDisruptionBudget(spec),
     ...renderNetworkPolicy(spec),
   ];

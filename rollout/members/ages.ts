@@ -25,18 +25,19 @@ export function cachedForMs({ ports }: Cluster, pods: LivePod[]): number {
 }
 
 /** Lets time pass, and keeps the Lease. */
-export async function waitOut({ ports: { clock }, platform }: Cluster, ms: number): Promise<void> {
+export async function waitOut(cluster: Cluster, ms: number): Promise<void> {
+  const { clock } = cluster.ports;
   const end = clock.monotonic() + ms;
   while (end - clock.monotonic() > 5000) {
-    await platform.keepAlive();
+    await cluster.despiteOutage(() => cluster.platform.keepAlive());
     await clock.sleep(2000);
   }
   await clock.sleep(Math.max(0, end - clock.monotonic()));
 }
 
 /** For when no member can tell whether the pods' names lead to them. */
-export async function awaitCaches(cluster: Cluster, pods: LivePod[]): Promise<void> {
-  const ms = cachedForMs(cluster, pods);
+export async function awaitCaches(cluster: Cluster): Promise<void> {
+  const ms = cachedForMs(cluster, await cluster.despiteOutage(() => cluster.pods()));
   if (ms === 0) return;
   cluster.ports.report.progress?.(`waiting ${Math.ceil(ms / 1000)} s for DNS caches to forget the pods' old addresses`);
   await waitOut(cluster, ms);

@@ -2,7 +2,7 @@ import { electionTimes } from "../../config";
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
-import { waitOut } from "./ages";
+import { awaitCaches, waitOut } from "./ages";
 import type { Verdict, Voter } from "./health";
 
 /**
@@ -108,6 +108,9 @@ export async function awaitNames(cluster: Cluster): Promise<void> {
     const hidden = members.find(({ id, name }) => pods.some((pod) => pod.name === name) && !peers.flat().includes(id));
     return hidden && `DNS may still have the old address of ${hidden.name}`;
   });
+  // Peers that dial Services do not stand in for clients that name the pods.
+  const { stablePeers, stableEndpoints } = cluster.spec.service ?? {};
+  if (stablePeers && !stableEndpoints) await awaitCaches(cluster);
 }
 
 async function awaitResolved(

@@ -9,6 +9,7 @@ export {
   unforeseenCost,
 } from "./cost";
 export { displayText, restartingText, rollingRestartsIn, stepLines } from "./display";
+export { leaseRisks } from "./leases";
 export { recordedPass, recordedText, rollingLabel, type VolumeWords, volumeWords } from "./recorded";
 export type {
   MaintenanceStep,

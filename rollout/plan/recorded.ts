@@ -262,6 +262,10 @@ function singleWords(step: SingleStep): string {
       return "ask the members for their etcd version, which none reports now";
     case "take-snapshot":
       return "take a snapshot before the first restart";
+    case "add-peer-services":
+      return "add each member's Service to its peer URLs, and check that the others reach it";
+    case "drop-peer-services":
+      return "remove each member's Service from its peer URLs";
     case "decline":
       return `record as declined: ${step.request}`;
     case "grow-volumes":

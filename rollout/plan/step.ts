@@ -107,7 +107,7 @@ export type SingleStep = { during?: undefined } & (
   | TlsStep
   | VersionStep
   | HostStep
-  | { kind: "take-snapshot" }
+  | { kind: "take-snapshot" | "add-peer-services" | "drop-peer-services" }
   | { kind: "decline"; request: string }
   | { kind: "grow-volumes"; members: string[]; size: string }
   | { kind: "scale-back"; workload: string; from: number; to: number }

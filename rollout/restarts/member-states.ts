@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName } from "../../config";
+import { type EtcdSpec, memberName, withoutPeerService } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import type { LivePod, LiveWorkload, Member } from "../ports";
 
@@ -15,7 +15,7 @@ export interface MemberState {
   createdAt?: number | undefined;
   /** Whether the member can become leader. True if no member answered. */
   voter: boolean;
-  /** Peer URLs registered in the raft membership; absent if the cluster did not answer. */
+  /** The URLs of its pod in the raft membership; absent if the cluster did not answer. */
   peerUrls?: string[];
 }
 
@@ -42,7 +42,7 @@ export function memberStates(spec: EtcdSpec, { workload, pods, members }: Source
       voter: member ? !member.isLearner : members === undefined,
       createdAt: pod?.createdAt,
       ...(templateHash && { templateHash }),
-      ...(member && { peerUrls: member.peerUrls }),
+      ...(member && { peerUrls: withoutPeerService(spec, ordinal, member.peerUrls) }),
     };
   });
 }

@@ -1,9 +1,10 @@
-import { peerUrl } from "../../config";
+import { keepingPeerService, peerUrl } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { type Journal, type Observation, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
 import { awaitNames } from "../members";
 import type { RollingRestart } from "../plan";
+import type { Member } from "../ports";
 import { afterRestarts } from "./after-restarts";
 import { type MemberState, memberStates } from "./member-states";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
@@ -77,6 +78,11 @@ export function afterPlan(
   const { workload, ...others } = afterRestarts(observation, template);
   const { replicas } = rendering.spec;
   const planned = (name: string): MemberState | undefined => members?.find((member) => member.name === name);
+  const registered = (member: Member): Member => {
+    const state = planned(member.name);
+    if (!state?.peerUrls) return member;
+    return { ...member, peerUrls: keepingPeerService(rendering.spec, state.ordinal, member.peerUrls, state.peerUrls) };
+  };
   return {
     ...others,
     pods: others.pods.map((pod) => ({ ...pod, createdAt: planned(pod.name)?.createdAt })),
@@ -84,12 +90,7 @@ export function afterPlan(
     ...(workload && { workload: { ...workload, replicas } }),
     ...(observation.size && { size: { ...observation.size, pods: replicas } }),
     ...(rendering.tls && { liveTls: rendering.tls }),
-    ...(observation.members && {
-      members: observation.members.map((member) => ({
-        ...member,
-        peerUrls: planned(member.name)?.peerUrls ?? member.peerUrls,
-      })),
-    }),
+    ...(observation.members && { members: observation.members.map(registered) }),
     ...(leader && { leader }),
   };
 }

@@ -1,4 +1,4 @@
-import { type FailureCode, peerUrl, type Scheme } from "../../config";
+import { type FailureCode, keepingPeerService, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
 import { fixedByRestart } from "../data";
@@ -154,7 +154,8 @@ export class RollingRestarter {
     const { ordinal } = turn.seen.state.members.find(({ name }) => name === step.member)!;
     const member = turn.seen.members.find(({ name }) => name === step.member)!;
     const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(target.to)];
-    const urls = schemes.map((scheme) => target.peerUrl(ordinal, scheme));
+    const podUrls = schemes.map((scheme) => target.peerUrl(ordinal, scheme));
+    const urls = keepingPeerService(cluster.spec, ordinal, member.peerUrls, podUrls);
     await this.attempt(
       turn,
       "ETCD_MEMBERSHIP_BLOCKED",

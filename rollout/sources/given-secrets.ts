@@ -7,6 +7,7 @@ import {
   clientServiceName,
   type EtcdSpec,
   memberHost,
+  peerServiceHosts,
 } from "../../config";
 import { type KubeObject, labels } from "../../manifests";
 import { checkMaterial, purposesIn, withServedCa } from "../certificates";
@@ -106,9 +107,10 @@ function lackingNames(leaf: X509Certificate, alias: Alias, spec: EtcdSpec): stri
   const members = Array.from({ length: spec.replicas }, (_, ordinal) => memberHost(spec, ordinal));
   const service = `${clientServiceName(spec)}.${spec.namespace}.svc.${spec.clusterDomain}`;
   const exact = new Set(leaf.subjectAltName?.split(", "));
-  if (alias === "peer") return members.filter((name) => !exact.has(`DNS:${name}`));
-  if (alias !== "server") return [];
-  return [...members, service].filter((name) => leaf.checkHost(name, { subject: "never" }) === undefined);
+  const isUncovered = (name: string): boolean => leaf.checkHost(name, { subject: "never" }) === undefined;
+  const peers = spec.service?.stablePeers ? peerServiceHosts(spec, spec.replicas) : [];
+  if (alias === "peer") return [...members.filter((name) => !exact.has(`DNS:${name}`)), ...peers.filter(isUncovered)];
+  return alias === "server" ? [...members, service].filter(isUncovered) : [];
 }
 
 /**

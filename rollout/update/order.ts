@@ -6,6 +6,7 @@ import { join } from "../operations/join";
 import { leave } from "../operations/leave";
 import { joinOld, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
+import { addPeerServices, dropPeerServices } from "../operations/peers";
 import { addUsersFirst } from "../operations/qualify";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
@@ -86,7 +87,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
   // New members start on the template that the others have by now. One may find a smaller claim that was left.
-  await operate(update, [resize, move, grow, removeOld]);
+  await operate(update, [resize, move, grow, removeOld, addPeerServices]);
 }
 
 /** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
@@ -108,7 +109,7 @@ async function prepareData(update: Update, finalCas: Trust | undefined): Promise
 async function bringMembersUp(update: Update): Promise<void> {
   await operate(update, [joinOld]);
   await restoreBundle(update);
-  await operate(update, [scaleBack, replace]);
+  await operate(update, [scaleBack, replace, dropPeerServices]);
 }
 
 /** Adds the CAs of the certificates to come to the trust bundle, and restarts the members, which read it only when they start. */
@@ -202,6 +203,8 @@ export const OPERATIONS: Operation[] = [
   resize,
   move,
   removeOld,
+  dropPeerServices,
+  addPeerServices,
 ];
 
 /** The one-time requests, in the order in which they are judged. */

@@ -1,7 +1,7 @@
 import { ConfigError, certificateSource, classify, type EtcdSpec, ownCertificates } from "../../config";
 import { renderTrustBundle, TRUST_BUNDLE_KEY } from "../../manifests";
 import type { Action, ChangingObjects, Planned, Script, State } from "../action";
-import type { PlanStep } from "../plan";
+import { leaseRisks, type PlanStep } from "../plan";
 import { notesWithoutLeader } from "../restarts";
 import { copyOldServerCert, heldStep } from "../tls";
 import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
@@ -40,7 +40,10 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   await afterCertificates(outline, settled);
   if (outline.did(copyOldServerCert)) stages.tell(heldStep("drop-held", to));
   // Nobody knows which member leads.
-  return { stages: stages.all, notes: notesWithoutLeader(outline.findings) };
+  return {
+    stages: stages.all,
+    notes: [...notesWithoutLeader(outline.findings), ...leaseRisks(outline.findings.steps)],
+  };
 }
 
 /** A rehearsal that asks nobody, and has each action write down what people apply and do. */

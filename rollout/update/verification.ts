@@ -1,4 +1,4 @@
-import { certificateOf, endpointsOf, memberHost, memberName, peerUrl } from "../../config";
+import { certificateOf, endpointsOf, memberHost, memberName, peerUrl, withoutPeerService } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
@@ -86,7 +86,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
     const member = verdict.members.find((candidate) => candidate.name === name);
     const wanted = peerUrl(spec, ordinal, peerScheme(finalStage(spec)));
     if (!member) reasons.push(`${name}: is not in the member list`);
-    else if (member.peerUrls.join() !== wanted) {
+    else if (withoutPeerService(spec, ordinal, member.peerUrls).join() !== wanted) {
       reasons.push(`${name}: is registered under ${member.peerUrls.join(" and ")} instead of ${wanted}`);
     }
   }

@@ -6,6 +6,8 @@ export class Network {
   dnsCacheMs = 0;
   /** So many starts of new members fail, because their peers cannot resolve them yet. */
   refusedJoins = 0;
+  /** What becomes of connections to the Service of a member. etcd refuses a masqueraded one only with TLS. */
+  service: (ordinal: number) => "forwarded" | "masqueraded" | "dropped" = () => "forwarded";
   private readonly stale: number[] = [];
   private readonly cuts: number[][] = [];
 
@@ -29,8 +31,10 @@ export class Network {
     if (pairs.length > 0) this.cut(...pairs[choice % pairs.length], 2000 * choice);
   }
 
-  carries(from: number, to: number): boolean {
-    return !this.stale.includes(to) && !this.cuts.some((pair) => pair.includes(from) && pair.includes(to));
+  carries(from: number, to: number, byService = false): boolean {
+    return (
+      (byService || !this.stale.includes(to)) && !this.cuts.some((pair) => pair.includes(from) && pair.includes(to))
+    );
   }
 
   get isCut(): boolean {

@@ -31,7 +31,7 @@ export class PeerMetrics {
     };
     timeline.after(
       5000,
-      report((peer) => raft.reaches(peer, member)),
+      report((peer) => raft.reaches(peer, member) && (!raft.triesServiceFirst(member) || raft.serviceWorks(member))),
     );
     timeline.after(
       10_000,

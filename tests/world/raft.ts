@@ -1,9 +1,12 @@
-import { clientUrl, type EtcdSpec, memberName, minorOf, peerUrl } from "../../config";
+import { clientUrl, type EtcdSpec, memberName, minorOf, peerUrl, remembered } from "../../config";
 import type { Stage } from "../../manifests";
 import { Failure } from "../../rollout/ports";
+import { subjectAltNames } from "../../rollout/x509/certificate";
 import type { Network } from "./network";
 import type { Durations } from "./timeline";
 import { ClusterVersions, type MemberVersion, type VersionedData } from "./versions";
+
+const namesIn = remembered(String, subjectAltNames);
 
 /** A running etcd process: what it read when it started, and what it re-reads. */
 export interface EtcdProcess extends MemberVersion {
@@ -260,13 +263,35 @@ export class Raft {
   }
 
   reaches(from: RaftMember, to: RaftMember): boolean {
-    return (this.canDial(from, to) || this.isOpen(from, to)) && this.network.carries(from.ordinal, to.ordinal);
+    return (
+      (this.canDial(from, to) || this.isOpen(from, to)) &&
+      this.network.carries(from.ordinal, to.ordinal, this.serviceWorks(to))
+    );
+  }
+
+  /** Whether a member is registered under its Service, and peers get through to it there. */
+  serviceWorks({ name, ordinal, peerUrls, process }: RaftMember): boolean {
+    if (peerUrls.length === 1 || !process) return false;
+    const host = `${name}-peer.${this.spec.namespace}.svc.cluster.local`;
+    const fate = this.network.service(ordinal);
+    if (process.stage.peer !== "tls") return peerUrls.includes(`http://${host}:2380`) && fate !== "dropped";
+    return (
+      peerUrls.includes(`https://${host}:2380`) &&
+      fate === "forwarded" &&
+      namesIn(process.peerLeaf()).includes(`DNS:${host}`)
+    );
+  }
+
+  triesServiceFirst({ peerUrls }: RaftMember): boolean {
+    return peerUrls[0].includes("-peer.");
   }
 
   /** Whether a member can pass the renewal of a lease on to the leader. */
   forwards(member: RaftMember): boolean {
     const leader = this.leaderSeenBy(member);
-    return leader === member || (leader !== undefined && this.reaches(member, leader));
+    if (!leader || leader === member) return leader === member;
+    const hangs = this.triesServiceFirst(leader) && this.network.service(leader.ordinal) === "dropped";
+    return !hangs && this.reaches(member, leader);
   }
 
   /** Certificates are looked at when a connection is made: those between processes that run now outlive other leaves. */

@@ -269,7 +269,10 @@ export class Scenario {
     const own = raft.members.filter(({ isOld }) => !isOld);
     for (const { name, process, peerUrls, ordinal } of own.filter(({ isLearner }) => !isLearner)) {
       const url = peerUrl(spec, ordinal, spec.tls ? "https" : "http");
-      if (peerUrls.join() !== url) fail(`${name} is registered under ${peerUrls.join(" and ")}`);
+      const stable = `${url.replace(/\.db-pods\./, "-peer.")},${url}`;
+      const isAlone = spec.replicas === 1 || raft.members.length > own.length;
+      const right = !spec.service?.stablePeers ? [url] : isAlone ? [url, stable] : [stable];
+      if (!right.includes(peerUrls.join())) fail(`${name} is registered under ${peerUrls.join(" and ")}`);
       if (process && JSON.stringify(process.stage) !== JSON.stringify(stage)) fail(`${name} runs another stage`);
     }
     if (pods.some((pod) => !stageOf(pod.template.metadata.annotations))) fail("a pod has no stage");

@@ -1,4 +1,4 @@
-import { memberName } from "../../../config";
+import { memberName, usesPeerServices } from "../../../config";
 import type { KubeAction, Part, Planning } from "../../action";
 import {
   checkRestoreSource,
@@ -14,6 +14,7 @@ import type { KubePorts } from "../../ports";
 import { dueSource, EVERY_REQUEST, type Ledger } from "../../requests";
 import type { Trust } from "../../x509";
 import { createStopped, oldSetRemarks, planMigration } from "../migrate";
+import { ADD_PEER_SERVICES } from "../peers";
 import { planSize, sizePlanStep } from "../resize";
 import { callOffStep, firstRestore, planRestore, recordFirstRestore } from "../restore";
 
@@ -59,6 +60,8 @@ export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
   const old = await oldSetRemarks(cluster);
   const ended = restoring ? undefined : review.ledger.restoring;
   const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
+  if (usesPeerServices(spec) && steps.some(({ kind }) => kind === "start" || kind === "resume"))
+    steps.push(ADD_PEER_SERVICES);
   return { steps, notes: [...notes, ...old.notes], warnings: old.warnings };
 }
 

@@ -1,0 +1,41 @@
+import { type Identity, memberHost, memberName, qualifiedName } from "./names";
+import type { EtcdSpec } from "./types";
+
+/** With `service.stablePeers`. etcd sorts the URLs of a peer, and this name comes before that of the pod. */
+export function peerServiceName(spec: Pick<EtcdSpec, "name">, ordinal: number): string {
+  return `${memberName(spec, ordinal)}-peer`;
+}
+
+export function peerServiceHost(spec: Identity, ordinal: number): string {
+  return qualifiedName(spec, peerServiceName(spec, ordinal));
+}
+
+/** Those of so many members. */
+export function peerServiceHosts(spec: Identity, replicas: number): string[] {
+  return Array.from({ length: replicas }, (_, ordinal) => peerServiceHost(spec, ordinal));
+}
+
+/** A single member has nobody who could try its Service, and members of another StatefulSet would not tell the result. */
+export function usesPeerServices({ service, replicas, migrate }: EtcdSpec): boolean {
+  return service?.stablePeers === true && replicas > 1 && (!migrate || migrate.removeOld === true);
+}
+
+export function withoutPeerService(spec: Identity, ordinal: number, peerUrls: string[]): string[] {
+  return peerUrls.filter((url) => !url.includes(`//${peerServiceHost(spec, ordinal)}:`));
+}
+
+export function hasPeerService(spec: Identity, ordinal: number, peerUrls: string[]): boolean {
+  return withoutPeerService(spec, ordinal, peerUrls).length < peerUrls.length;
+}
+
+/** The URLs of the pod stay, so that the members still find each other if a Service is deleted or stops working. */
+export function withPeerService(spec: Identity, ordinal: number, peerUrls: string[]): string[] {
+  const own = withoutPeerService(spec, ordinal, peerUrls);
+  const stable = own.map((url) => url.replace(memberHost(spec, ordinal), peerServiceHost(spec, ordinal)));
+  return [...new Set([...stable, ...own])];
+}
+
+/** A member's peer URLs after those of its pod have changed. */
+export function keepingPeerService(spec: Identity, ordinal: number, before: string[], podUrls: string[]): string[] {
+  return hasPeerService(spec, ordinal, before) ? withPeerService(spec, ordinal, podUrls) : podUrls;
+}

@@ -1,0 +1,12 @@
+import { costOf, effectOf } from "./cost";
+import type { PlanStep } from "./step";
+
+/** Says where the steps cannot keep a lease alive although its holder renews it. */
+export function leaseRisks(steps: PlanStep[]): string[] {
+  const { replacesData, pausesWrites } = costOf(steps);
+  if (replacesData) return ["clients must expect to lose their leases and locks, and must start their watches again"];
+  if (pausesWrites) return ["leases cannot be renewed while writes pause, so clients can lose their locks"];
+  return steps.some((step) => effectOf(step) === "unresponsive")
+    ? ["a member's clients can lose their leases and locks if its defragmentation takes two thirds of their TTL"]
+    : [];
+}

@@ -10,6 +10,7 @@ test.each([
   ["cb9b8f1", "3.7.3"],
   ["608230b1", "3.7.3"],
   ["691e4637", "3.7.3"],
+  ["cb029d1b", "3.7.3"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {

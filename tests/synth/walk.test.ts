@@ -9,6 +9,7 @@ import { authority } from "../world/leaves";
 
 const ca = (name: string) => authority(name).certificate;
 const other = (name: string) => tlsSpec(3, { tls: { issuerRef: { name, kind: "Issuer" } } });
+const STABLE = { service: { stablePeers: true } };
 const rotated = tlsSpec(3, { tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, rotate: "1" } });
 
 /** Steps that an update does by itself, without a line in its plan. */
@@ -55,6 +56,9 @@ test.each<[string, EtcdSpec, EtcdSpec, { from?: string; to?: string }, string[]]
     ["1-restart"],
   ],
   ["another minor release", plainSpec(3, { version: "3.6.17" }), plainSpec(3, { version: "3.7.3" }), {}, ["1-restart"]],
+  ["stable peers", plainSpec(), plainSpec(3, STABLE), {}, ["1-peers"]],
+  ["stable peers with TLS", tlsSpec(), tlsSpec(3, STABLE), { from: "ca-a", to: "ca-a" }, ["1-certificates", "2-peers"]],
+  ["no stable peers", tlsSpec(3, STABLE), tlsSpec(), { from: "ca-a", to: "ca-a" }, ["1-certificates"]],
   ["a rotation", tlsSpec(), rotated, { from: "ca-a", to: "ca-a" }, ["1-certificates"]],
   [
     "Secrets that somebody else maintains",
@@ -158,4 +162,14 @@ describe("with a declared application", () => {
     await expect(planRestarts(paused, declared("ca-b"), cas)).rejects.toThrow(refusal);
     expect(() => settledObjects(paused, cas.to)).toThrow(refusal);
   });
+});
+
+test("the leadership goes to the member that restarted first, and registrations keep the Service", async () => {
+  const walk = await planRestarts(plainSpec(3, STABLE), tlsSpec(3, STABLE), { from: undefined, to: ca("ca-a") });
+  expect(stepsOf(walk.stages).filter((step) => step.includes("leadership"))).toEqual([
+    "pass 1/2: move leadership from db-0 to db-2",
+    "pass 2/2: move leadership from db-2 to db-1",
+  ]);
+  const [service, pod] = ["db-0-peer", "db-0.db-pods"].map((host) => `${host}.data.svc.cluster.local:2380`);
+  expect(walkText(walk)).toContain(`--peer-urls=http://${service},https://${service},http://${pod},https://${pod}`);
 });

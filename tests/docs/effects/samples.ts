@@ -87,6 +87,7 @@ export const SAMPLES: Record<string, Sample> = {
   "pod.volumes": { value: [{ name: "scratch", emptyDir: {} }] },
   "service.type": { value: "NodePort" },
   "service.perMember": { value: true },
+  "service.stablePeers": { value: true },
   "service.annotations": { value: { team: "db" } },
   "service.labels": { value: { team: "db" } },
   "service.nodePort": { value: 30079, base: { service: { type: "NodePort" } } },

@@ -19,6 +19,9 @@ import { SOURCES } from "./sources";
 
 const VERSIONS: Record<Row["etcd"], string> = { "3.5": V3_5, "3.6": V3_6, "3.7": V3_7 };
 
+/** The rows with `service.stablePeers`. Together they have every workload, release of etcd, kind of users and operation. */
+const STABLE_PEERS = [3, 4, 5, 6];
+
 /** The selected rows of one workload. Each workload has a test file, so that two rows run side by side. */
 export function describeRows(workload: Row["workload"]): void {
   const rows = selectRows(process.env.PULUMI_ETCD_E2E_ROWS ?? "").filter((row) => row.workload === workload);
@@ -73,7 +76,8 @@ function describeRow(row: Row, title: string): void {
   step("a snapshot succeeds in the end", () => takeSnapshot(current(), "last"));
 }
 
-async function configure(scenario: Scenario, { source, auth, etcd }: Row): Promise<void> {
+async function configure(scenario: Scenario, { number, source, auth, etcd }: Row): Promise<void> {
+  if (STABLE_PEERS.includes(number)) await scenario.stack.set({ "etcd:service.stablePeers": "true" });
   await SOURCES[source].use(scenario, 1);
   if (SOURCES[source].application) await scenario.stack.set({ "etcd:tls.clients[0].name": BY_CERTIFICATE });
   if (auth !== "no-users") await addUsers(scenario);

@@ -68,6 +68,7 @@ function describeZones() {
     await scenario.stack.set({
       "etcd:pod.topologySpreadConstraints": JSON.stringify([spread]),
       "etcd:rollout.stepTimeout": "5m",
+      "etcd:service.stablePeers": "true",
     });
   });
   const expectSpread = (when: string) =>

@@ -46,6 +46,7 @@ export const STEPS = [
   ...each("restore-metadata", { object: { kind: "Secret", name: "a" } }),
   ...each("restart-application", { application: "Deployment/shop" }),
   ...each("await-certificates await-serving renew-held mend-ca-files delete-probes delete-secrets take-snapshot"),
+  ...each("add-peer-services drop-peer-services"),
   ...each("version-cancel version-downgrade version-snapshot version-settle version-ask", { to: "3.6" }),
   ...each("decline", { request: "etcd:rollout.replace: db-1" }),
   ...each("grow-volumes", { members: ["db-0", "db-1"], size: "8Gi" }),

@@ -9,12 +9,15 @@ const HOLDS_MS = 2000;
 /** Asks the members. `exempt`: a member that need not be healthy, because the step is about it. */
 export type HealthReader = (exempt?: string) => Promise<Verdict>;
 
+/** Why the others cannot do without a member now. */
+type Obstacle = (cluster: Cluster, verdict: Verdict, name: string) => Promise<string | undefined>;
+
 interface HealthyMoment {
   verdict: Verdict;
   exempt: string | undefined;
   at: number;
-  /** The member without which the others were found connected. */
-  mayStop?: string;
+  /** For which member each check has found nothing. */
+  passed: Map<Obstacle, string>;
 }
 
 /** The health check before a change. Its methods return a healthy verdict, or what there is to wait for. */
@@ -34,21 +37,29 @@ export class HealthCheck {
   }
 
   /** Before a running member stops or pauses: the others must reach each other, and take over the leases of its clients. */
-  async askWithout(name: string, exempt?: string): Promise<Verdict | string> {
+  askWithout(name: string, exempt?: string): Promise<Verdict | string> {
+    return this.askAbout(name, exempt, [missingLinksWithout, stalledRenewalsWithout]);
+  }
+
+  /** Only whether they reach each other. */
+  askLinksWithout(name: string): Promise<Verdict | string> {
+    return this.askAbout(name, undefined, [missingLinksWithout]);
+  }
+
+  private async askAbout(name: string, exempt: string | undefined, checks: Obstacle[]): Promise<Verdict | string> {
     const verdict = await this.ask(exempt);
     const { last } = this;
-    if (typeof verdict === "string" || !last || last.mayStop === name) return verdict;
-    const missing =
-      (await missingLinksWithout(this.cluster, verdict, name)) ??
-      (await stalledRenewalsWithout(this.cluster, verdict, name));
-    if (missing) this.forget();
-    else last.mayStop = name;
-    return missing ?? verdict;
+    if (typeof verdict === "string" || !last) return verdict;
+    const open = checks.filter((check) => last.passed.get(check) !== name);
+    const found = (await Promise.all(open.map((check) => check(this.cluster, verdict, name)))).find(Boolean);
+    if (found) this.forget();
+    else for (const check of open) last.passed.set(check, name);
+    return found ?? verdict;
   }
 
   /** Takes a verdict that the caller has just got. */
   keep(verdict: Verdict, exempt?: string): Verdict | string {
-    this.last = verdict.isHealthy ? { verdict, exempt, at: this.now() } : undefined;
+    this.last = verdict.isHealthy ? { verdict, exempt, at: this.now(), passed: new Map() } : undefined;
     return verdict.isHealthy ? verdict : verdict.reasons.join("; ");
   }
 

@@ -60,7 +60,7 @@ async function prepare(
   const from = pod && leaderId ? { id: leaderId, pod } : asked;
   if (!from || !to) return `${heir} cannot take over`;
   const handover = { from, to, followers: [from, ...voters.filter((voter) => voter !== to && voter !== asked)] };
-  const obstacle = (await missingLinksOf(cluster, verdict, heir)) ?? (await missingDials(cluster, verdict, handover));
+  const obstacle = (await missingLinksOf(cluster, verdict, heir)) ?? (await missingDials(health, verdict, handover));
   if (obstacle) return obstacle;
   const now = await health.ask();
   if (typeof now === "string") return now;
@@ -69,12 +69,15 @@ async function prepare(
 }
 
 async function missingDials(
-  cluster: Cluster,
+  health: HealthCheck,
   { members }: Verdict,
   { to, followers }: Handover,
 ): Promise<string | undefined> {
+  const { cluster } = health;
+  const meanwhile = (): Promise<unknown> => Promise.all([health.ask(), cluster.platform.keepAlive()]);
   const diallers = followers.filter(reportsPeers);
-  if (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS)) return undefined;
+  if (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile))
+    return undefined;
   // A late failure of a dial can leave a connected peer inactive for good.
   const { peerUrls } = members.find(({ id }) => id === to.id)!;
   const failed = await failedDials(cluster, diallers, [await register(cluster, [to.pod], to, peerUrls)]);

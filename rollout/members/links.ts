@@ -2,7 +2,7 @@ import { electionTimes } from "../../config";
 import { FOREIGN_TEMPLATE, TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, overdue } from "../cluster";
 import { expected } from "../ports";
-import { awaitCaches, waitOut } from "./ages";
+import { awaitCaches } from "./ages";
 import type { Verdict, Voter } from "./health";
 
 /**
@@ -67,18 +67,16 @@ function dialMs({ spec }: Cluster): number {
   return electionTimes(spec).election + 2000;
 }
 
-/** Waits until each of these has dialled a member. False if that is not seen in time. */
+/** Waits until each of these has dialled a member. False if that is not seen in time. `meanwhile` must renew the Lease. */
 export function awaitDialled(
   cluster: Cluster,
   diallers: Voter[],
   { id, pod }: Voter,
   deadlineMs: number,
+  meanwhile: () => Promise<unknown> = () => cluster.platform.keepAlive(),
 ): Promise<boolean> {
   const problem = async (): Promise<string | undefined> => {
-    const [, ...peers] = await Promise.all([
-      cluster.platform.keepAlive(),
-      ...diallers.map((each) => cluster.peers(each.pod)),
-    ]);
+    const [, ...peers] = await Promise.all([meanwhile(), ...diallers.map((each) => cluster.peers(each.pod))]);
     return peers.every((ids) => ids.includes(id)) ? undefined : "DNS may still have its old address";
   };
   const names = diallers.map((each) => each.pod.name).sort();
@@ -120,11 +118,17 @@ async function awaitResolved(
   deadlineMs = RESOLVED_WITHIN_MS,
   holdMs = dialMs(cluster),
 ): Promise<boolean> {
+  const { clock } = cluster.ports;
+  let since: number | undefined;
   const look = async (): Promise<{ done: true } | string> => {
+    const [before, askedAt] = [since, clock.monotonic()];
+    // A look that fails also interrupts the time.
+    since = undefined;
     const found = await problem();
     if (found) return found;
-    await waitOut(cluster, holdMs);
-    return (await problem()) ?? { done: true };
+    since = before ?? askedAt;
+    return askedAt - since >= holdMs ? { done: true } : "the connections are not proven to last yet";
   };
-  return (await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, { deadlineMs }).catch(overdue)) === true;
+  const options = { deadlineMs: deadlineMs + holdMs, intervalMs: 500 };
+  return (await cluster.wait("ETCD_QUORUM_AT_RISK", what, look, options).catch(overdue)) === true;
 }

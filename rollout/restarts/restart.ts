@@ -1,7 +1,7 @@
 import type { Stage } from "../../manifests";
 import { type Cluster, codeOf, DeadlineError, FatalError, followingMembers, restoreFromCopy } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
-import type { HealthCheck } from "../members";
+import type { HealthCheck, Verdict } from "../members";
 import type { LivePod, LiveWorkload } from "../ports";
 import { whyNotStop } from "../scheduling";
 import { refuseForeignTemplate } from "./template";
@@ -13,8 +13,10 @@ export async function evictMember(
   workload: LiveWorkload,
 ): Promise<{ done: "evicted" | "leads" } | string> {
   const { cluster } = health;
-  const hindrance = await whyNotStop(cluster, pod, workload);
-  const verdict = await (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
+  const ask = (): Promise<Verdict | string> => (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
+  const [hindrance, first] = await Promise.all([whyNotStop(cluster, pod, workload), ask()]);
+  // The members are asked again only if their answer has grown old meanwhile.
+  const verdict = typeof first === "string" ? first : await ask();
   if (typeof verdict === "string") return verdict;
   const isSamePod = verdict.seen?.pods.some(({ uid }) => uid === pod.uid);
   if (isSamePod && verdict.leader === pod.name && cluster.spec.replicas > 1) return { done: "leads" };

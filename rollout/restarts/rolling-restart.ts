@@ -72,7 +72,8 @@ export class RollingRestarter {
     if ("wait" in decision) return this.explain(decision.wait, seen);
     if ("isComplete" in decision) return { done: undefined };
     const step = decision.do;
-    const connected = step.kind === "restart" && step.member !== seen.down && (await health.askWithout(step.member));
+    const connected =
+      step.kind === "restart" && step.member !== seen.down && (await health.askLinksWithout(step.member));
     return typeof connected === "string" ? connected : { done: { step, seen, health } };
   }
 

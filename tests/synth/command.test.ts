@@ -165,9 +165,9 @@ test("--walk writes a folder for each stage, and the steps between them", async 
   expect(readFileSync(join(target, "3-tls/README.md"), "utf8").split("\n").slice(0, 5)).toEqual([
     "# 3-tls",
     "",
-    "1. pass 2/2: register the peer URLs of db-2: http and https",
+    "1. pass 2/2: register the peer URLs of db-1: http and https",
     "2. apply the objects in this folder",
-    "3. pass 2/2: restart db-2",
+    "3. pass 2/2: restart db-1",
   ]);
   const { out } = await synth(files[1]!, "--ca", inFolder("a.pem"));
   const last = readdirSync(join(target, "3-tls")).filter((file) => file.endsWith(".yaml"));

@@ -85,7 +85,7 @@ test("the leader is restarted last, after another member has taken over", async 
   expect(bridge!.after.map(recordedText).filter((step) => /restart|leader/.test(step))).toEqual([
     "pass 1/2: restart db-2",
     "pass 1/2: restart db-1",
-    "pass 1/2: move leadership from db-0 to db-1",
+    "pass 1/2: move leadership from db-0 to db-2",
     "pass 1/2: restart db-0",
   ]);
 });
@@ -93,7 +93,10 @@ test("the leader is restarted last, after another member has taken over", async 
 test("has the notes of the preview, except on the leader", async () => {
   const unknown = { from: undefined, to: undefined };
   const [one, three] = [1, 3].map((replicas) => planRestarts(plainSpec(replicas), tlsSpec(replicas), unknown));
-  expect((await one!).notes).toEqual(["one member: reads and writes pause briefly while it restarts"]);
+  expect((await one!).notes).toEqual([
+    "one member: reads and writes pause briefly while it restarts",
+    "leases cannot be renewed while writes pause, so clients can lose their locks",
+  ]);
   expect((await three!).notes).toEqual([]);
 });
 

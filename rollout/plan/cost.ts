@@ -27,6 +27,8 @@ export interface Lockout {
   workloads: string[];
   /** Who is affected, in one line. */
   summary: string;
+  /** Replaces a summary that holds only if nobody else loses access. */
+  besideOthers?: string;
   /** Absent if nothing suggests that it will happen. */
   warning?: string;
 }

@@ -191,9 +191,9 @@ export interface EtcdUser {
 
 /**
  * Whether etcd's authentication is on. `denied`: why the user does not have the rights of the role root, in etcd's own
- * words. `lacksRole`: etcd knows the user, and has accepted its password.
+ * words. `lacksRole`: etcd knows the user, and has accepted its password. `takesNoPassword`: the user was created without one.
  */
-export type Authentication = { on: boolean; denied?: string; lacksRole?: true };
+export type Authentication = { on: boolean; denied?: string; lacksRole?: true; takesNoPassword?: true };
 
 /** As key and end of a range, this byte means every key (etcd's `etcdctl role grant-permission --prefix ""`). */
 const EVERY_KEY = "\0";

@@ -61,6 +61,8 @@ export interface Ledger {
   newest?: string | undefined;
   /** Users that updates have deleted, and that a snapshot must not bring back. */
   deletedUsers?: string[] | undefined;
+  /** Workloads that must restart because an update invalidates their tokens, and when it began to, RFC 3339. */
+  staleTokens?: Record<string, string> | undefined;
   /** Hosts that an update has begun to add or remove. The stack's state learns of that only if the update succeeds. */
   unsettled?: Place[] | undefined;
 }

@@ -198,6 +198,8 @@ export class EtcdAdapter implements EtcdPort {
       });
       return await ask;
     } catch (error) {
+      if (error instanceof EtcdError && error.detail.includes("password was given for no password user"))
+        return { on: true, denied: error.detail, takesNoPassword: true };
       if (error instanceof EtcdError && isDenial(error.detail))
         return {
           on: true,

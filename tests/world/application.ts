@@ -78,6 +78,13 @@ export class Application {
     });
   }
 
+  /** The annotations of other field managers stay. */
+  patch({ spec }: KubeObject): void {
+    const { metadata } = (spec as { template: PodTemplate }).template;
+    const annotations = { ...this.template.metadata.annotations, ...metadata.annotations };
+    this.change({ ...this.template, metadata: { ...metadata, annotations } });
+  }
+
   mend(): void {
     for (const each of [this, ...this.pods]) each.isBroken = false;
   }

@@ -51,7 +51,7 @@ export class SimulatedKube implements KubePort {
     if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
     const application = this.world.clients.find(kind, object.metadata.name);
-    if (application) application.change({ ...application.template, ...(object.spec as { template: object }).template });
+    if (application) application.patch(object);
     else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
     else if (options.fieldManager === "pulumi-etcd-trust") this.world.certManager.applyCaFile(object);
     else if (options.fieldManager === "pulumi-etcd-replacement")

@@ -203,8 +203,11 @@ export function podObject(pod: Pod, namespace: string): KubeObject {
   };
 }
 
+/** Without the key for tokens, which no simulated member reads. */
 export const secretsOf = (template: PodTemplate) =>
-  (template.spec.volumes ?? []).flatMap(({ secret }) => (secret ? [secret.secretName] : []));
+  (template.spec.volumes ?? []).flatMap(({ name, secret }) =>
+    secret && name !== "pulumi-etcd-jwt" ? [secret.secretName] : [],
+  );
 
 export const configMapsOf = (template: PodTemplate) =>
   (template.spec.volumes ?? []).flatMap(({ configMap }) => (configMap ? [configMap.name] : []));

@@ -89,6 +89,7 @@ export {
   type RolloutRequest,
   readAhead,
   settledWorkload,
+  type TokenWork,
   type TrustRequest,
   verifyMembership,
   widenTrust,
@@ -97,7 +98,10 @@ export {
   accountStep,
   droppedUsers,
   planAccounts,
+  readStaleTokens,
   type SecretVersions,
   settleAccounts,
+  signInStep,
+  stepsAfter,
   stillUsedProblems,
 } from "./users";

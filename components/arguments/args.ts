@@ -105,7 +105,7 @@ export interface AuthArgs {
   secretName: pulumi.Input<string>;
   /** Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is. */
   enabled?: boolean | undefined;
-  /** Members issue signed tokens, which every member accepts, also after its restart. A change restarts the members. Default: etcd's simple tokens. */
+  /** Members issue signed tokens for passwords. These survive restarts of members, but become invalid after `ttl`, with another key, and with every change of any user or role. A change restarts the members. Default: etcd's simple tokens, which a member forgets when it restarts. */
   jwt?: JwtArgs | undefined;
   /** Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted; without the list, all stay. Other users and roles stay as they are. */
   users?: UserArgs[] | undefined;
@@ -114,7 +114,7 @@ export interface AuthArgs {
 export interface UserArgs {
   /** Name of the user, and of its role in etcd. */
   name: pulumi.Input<string>;
-  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name. */
+  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. Default: no password; the user shows a client certificate with its name as the common name. */
   secretName?: pulumi.Input<string> | undefined;
   /** The keys that the user may read and write. Default: none. */
   permissions?: PermissionArgs[] | undefined;
@@ -136,7 +136,7 @@ export interface JwtArgs {
   key: pulumi.Input<string>;
   /** The algorithm, which must fit the key. Default: `"RS256"`. */
   signMethod?: pulumi.Input<"RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "HS256" | "HS384" | "HS512"> | undefined;
-  /** How long a token is valid. Default: `"5m"`. */
+  /** How long a token is valid at most. Using it does not extend that time. Default: `"5m"`. */
   ttl?: pulumi.Input<string> | undefined;
 }
 
@@ -220,7 +220,7 @@ export interface ClientCertificateArgs {
   renewBefore?: pulumi.Input<string> | undefined;
   /** The certificate's key. */
   privateKey?: CertificatePrivateKeyArgs | undefined;
-  /** Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files, and waits until they are available. */
+  /** Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated the token for their password, and waits until they are available. */
   restart?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off. */
   reloads?: pulumi.Input<boolean> | undefined;

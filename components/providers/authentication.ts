@@ -1,21 +1,24 @@
 import {
-  type AccountChange,
   accountStep,
   Cluster,
   displayText,
   droppedUsers,
   expected,
+  type KubeCluster,
   planAccounts,
   Refusal,
+  readStaleTokens,
   recordedText,
   type SecretVersions,
   settleAccounts,
+  signInStep,
+  stepsAfter,
   stillUsedProblems,
+  type TokenWork,
 } from "../../rollout";
 import { same } from "../state/same";
 import type { AwaitingInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
-import type { Session } from "./session";
 
 interface AuthenticationInputs extends AwaitingInputs {
   /** Found by `check`: the steps that are left. */
@@ -35,33 +38,53 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     // While the members change, a preview may get no answer. The update plans again when they are ready.
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
     if (!found) return { plan: [UNKNOWN_STEPS] };
-    const plan = found.steps.map(accountStep).map(recordedText);
+    const steps = found.steps.map(accountStep);
+    // The plan of the members lists what applications need earlier. An update has done that by now.
+    const earlier = (news.dryRun && session.whole?.steps) || [];
+    const left = stepsAfter(earlier, found.steps);
+    const { lockout, hitBy } = await found.tokenLoss(left);
+    const cluster = new Cluster(ports, news.spec);
+    const stale = await leftStale(cluster, session.whole?.tokens);
+    const restarts = [...new Set([...stale, ...left.flatMap(hitBy)])].sort().map(signInStep);
+    const plan = [...steps, ...restarts].map(recordedText);
     const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
-    const problems = await stillUsedProblems(new Cluster(ports, news.spec), olds.spec, deleted, news.dryRun === true);
+    const problems = await stillUsedProblems(cluster, olds.spec, deleted, news.dryRun === true);
     if (problems.length > 0) throw new Refusal(problems);
-    const own = found.steps
-      .flatMap((step) => afterFirstHalf(step, session))
-      .map((step) => displayText(accountStep(step)));
+    const unlisted = steps.filter((step) => !earlier.some((each) => same(each, step)));
+    const own = [...unlisted, ...restarts].map((step) => displayText(step));
     if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
     if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
+    const isTold = session.whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
+    if (lockout?.warning && !isTold) ports.report.warn(lockout.warning);
+    for (const user of found.passwordless) ports.report.warn(takesNoPassword(user));
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
   },
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
 
-  apply: async (ports, olds, { spec, dropped = [] }) => ({
-    plan: [],
-    secrets: await settleAccounts(ports, spec, { ...olds, dropped }),
-  }),
+  async apply(ports, olds, { spec, plan = [], secrets = {}, dropped = [] }) {
+    // The outputs have older versions if a Secret has changed and its password has not.
+    const kept = Object.entries(secrets).filter(([user]) => !plan.includes(passwordText(user)));
+    return {
+      plan: [],
+      secrets: await settleAccounts(ports, spec, { ...olds, secrets: Object.fromEntries(kept), dropped }),
+    };
+  },
 };
 
-/** The users of applications and of qualified names are added before the certificates change, so the plan of the members lists them. */
-function afterFirstHalf(step: AccountChange, { firstHalf }: Session): AccountChange[] {
-  if (!firstHalf?.steps.some((each) => same(each, accountStep(step)))) return [step];
-  // This resource does not know from which version of the Secret the user has got its password.
-  const hasPassword = step.kind === "add-user" && step.password !== undefined;
-  return hasPassword ? [{ kind: "set-password", user: step.user, password: step.password! }] : [];
+/** The workloads that Rollout leaves to this resource. After a revert, it may do so for a change that does not come. */
+async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Promise<string[]> {
+  const { hit = [], restart = [], served = [] } = work ?? {};
+  return [...(await readStaleTokens(cluster)), ...hit].filter((ref) => ![...restart, ...served].includes(ref));
+}
+
+function passwordText(user: string): string {
+  return recordedText(accountStep({ kind: "set-password", user, password: "" }));
+}
+
+function takesNoPassword(user: string): string {
+  return `etcd:auth.users[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (etcdctl user delete ${user}) and update again`;
 }
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {

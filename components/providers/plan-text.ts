@@ -50,8 +50,9 @@ function headline({ steps, cost }: Page): string {
 function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const { steps, cost, lockouts = [] } = page;
   const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
+  const isAnyLikely = lockouts.some(({ warning }) => warning);
   const risks = [
-    ...lockouts.map(({ summary }) => summary),
+    ...lockouts.map(({ summary, besideOthers = summary }) => (isAnyLikely ? besideOthers : summary)),
     ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
     ...(previous ? configRisks(previous, spec) : []),
     ...(cost.replacesData ? ["all clients lose the writes that are newer than the restored data"] : []),
@@ -61,10 +62,12 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
     cost.mayBeMore || page.warnings?.length ? "no client is known to lose access" : "no client loses access";
   const awaitsClients =
     spec.tls?.pauseCAChange && previous?.tls && steps.some(({ kind }) => kind === "add-ca" || kind === "drop-ca");
-  const keepsOld = !lockouts.some(({ warning }) => warning) && steps.some(({ kind }) => kind === "await-serving");
+  const keepsOld =
+    !lockouts.some(({ kind, warning }) => warning && kind !== "tokens") &&
+    steps.some(({ kind }) => kind === "await-serving");
   return [
     ...(risks.length === 0 && previous ? [nobody] : risks),
-    ...(restarted.length > 0 ? [`the update restarts ${restarted.join(", ")}`] : []),
+    ...(restarted.length > 0 ? [`the update restarts ${[...new Set(restarted)].join(", ")}`] : []),
     ...(awaitsClients
       ? ["clients must load both CAs and their new certificate before you remove etcd:tls.pauseCAChange"]
       : keepsOld && previous?.tls?.rotate !== spec.tls?.rotate

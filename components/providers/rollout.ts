@@ -74,8 +74,9 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await withLiveMigration(cluster, last);
     const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-    const { operation, plan, holdsServer, ...found } = await previewRollout(ports, request, previous);
+    const { operation, plan, holdsServer, tokens, ...found } = await previewRollout(ports, request, previous);
     const page = pageOf(joinHalves(firstHalf, found), last, news.spec);
+    session.whole = { ...page, tokens };
     // In an update, TrustBundle has warned of its own steps before it did them.
     const own = { steps: found.steps, lockouts: page.lockouts?.slice(firstHalf?.lockouts?.length) };
     warnOf(ports.report, news.dryRun ? page : { ...page, ...own });
@@ -108,7 +109,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const cluster = new Cluster(ports, declaredSpec(news.spec));
     const previous = await withLiveMigration(cluster, olds.spec && declaredSpec(olds.spec));
     const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
-    const { timeline, ...outcome } = await carryOut(ports, request, previous);
+    const { timeline, ...outcome } = await carryOut(ports, { ...request, tokens: session.whole?.tokens }, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
     const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>

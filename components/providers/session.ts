@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import type { Findings, HostsPorts, KubePorts, Named, UpdateRecord } from "../../rollout";
+import type { Findings, HostsPorts, KubePorts, Named, TokenWork, UpdateRecord } from "../../rollout";
 import type { Memory } from "../../rollout/adapters";
 import type { Connection } from "./connection";
 
@@ -17,9 +17,11 @@ export interface Session {
   /** Whether a preview has begun to fill the cache with the cluster's objects. */
   hasReadAhead?: boolean;
   /** What the check of TrustBundle has found. `previous`: the last config that it knows. */
-  firstHalf?: Findings & { previous?: EtcdSpec | undefined; isIdle?: boolean };
+  firstHalf?: Findings & { previous?: EtcdSpec | undefined; isIdle?: boolean; staleTokens?: string[] };
   /** What its update has done. */
   firstRecord?: UpdateRecord | undefined;
+  /** What the check of Rollout has found, for both halves. */
+  whole?: Findings & { tokens: TokenWork | undefined };
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /**

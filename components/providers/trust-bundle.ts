@@ -64,7 +64,11 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   diff: differs,
 
   async apply(ports, olds, news, session) {
-    const outcome = await widenTrust(ports, { ...requestOf(olds, news), holder });
+    const outcome = await widenTrust(ports, {
+      ...requestOf(olds, news),
+      holder,
+      staleTokens: session.firstHalf?.staleTokens,
+    });
     session.firstRecord = outcome;
     const configMap = { kind: "ConfigMap", namespace: news.spec.namespace, name: trustBundleName(news.spec) } as const;
     const instance = await markInstance(ports, configMap, olds.instance);

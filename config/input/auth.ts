@@ -33,7 +33,7 @@ const user = section({
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update. Default: no password; the user shows a client certificate with its name as the common name.",
+      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. Default: no password; the user shows a client certificate with its name as the common name.",
     ),
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
@@ -56,7 +56,9 @@ const jwt = section({
     "The entry of that Secret with the private key in PEM; with `HS*`, with the shared secret.",
   ),
   signMethod: z.enum(SIGN_METHODS).prefault("RS256").describe("The algorithm, which must fit the key."),
-  ttl: text(GO_DURATION, LIFETIME).prefault("5m").describe("How long a token is valid."),
+  ttl: text(GO_DURATION, LIFETIME)
+    .prefault("5m")
+    .describe("How long a token is valid at most. Using it does not extend that time."),
 });
 
 export const auth = section({
@@ -71,7 +73,7 @@ export const auth = section({
   jwt: jwt
     .optional()
     .describe(
-      "Members issue signed tokens, which every member accepts, also after its restart. A change restarts the members. Default: etcd's simple tokens.",
+      "Members issue signed tokens for passwords. These survive restarts of members, but become invalid after `ttl`, with another key, and with every change of any user or role. A change restarts the members. Default: etcd's simple tokens, which a member forgets when it restarts.",
     ),
   users: list(user)
     .optional()

@@ -12,7 +12,7 @@ export const restartKeys = {
   )
     .optional()
     .describe(
-      "Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files, and waits until they are available.",
+      "Workloads in the cluster's namespace that read this certificate or the trust bundle only when they start, such as `deployment/storefront`, `statefulset/queue` or `daemonset/agent`. An update restarts them when they need new files or when it has invalidated the token for their password, and waits until they are available.",
     ),
   reloads: flag()
     .optional()

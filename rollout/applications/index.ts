@@ -5,6 +5,7 @@ export { stampOf } from "./loaded";
 export { findObstacles, type Obstacle, PAUSE_KEY } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
+export { restartToSignIn } from "./sign-in";
 export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {
   type Application,
@@ -12,6 +13,7 @@ export {
   declaredWorkloads,
   needsCaFile,
   readApplications,
+  readPods,
   readsOurFiles,
   restartRights,
   whyNotRolling,

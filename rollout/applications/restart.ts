@@ -14,14 +14,16 @@ export function restartStep({ application }: { application: Declared }): PlanSte
 
 /** Has the workload's controller replace its pods, as `kubectl rollout restart` does, and waits for that. */
 export async function restartApplication(cluster: KubeCluster, restart: Restart, stakes: Stakes): Promise<void> {
-  const { application } = restart;
-  cluster.ports.report.progress?.(`restarting ${application.ref}`);
-  await cluster.retry(`${application.ref} to be restarted`, () => writeStamp(cluster, restart));
+  const { spec } = cluster;
+  const { application, files } = restart;
+  const stamp = { [stampName(spec)]: stampText(files.stamp) };
+  await annotateTemplate(cluster, application, stamp, `pulumi-etcd-restart-${spec.name}`);
   try {
-    // Each pod that is replaced begins a new deadline, so that the size of a workload does not matter.
-    let left: number | undefined = application.pods.length;
-    const evictions = new Evictions(cluster);
-    while (left !== undefined) left = await awaitProgress(cluster, restart, stakes, left, evictions);
+    await awaitNewPods(cluster, application, {
+      gets: "its new certificates",
+      has: "the old files",
+      outdated: (pods) => outdatedPods(spec, pods, files, stakes.changesCa),
+    });
   } catch (error) {
     const { message } = overdue(error);
     if (!(await canGoOn(cluster, restart, stakes)))
@@ -38,32 +40,53 @@ async function canGoOn(cluster: KubeCluster, restart: Restart, stakes: Stakes): 
 }
 
 /** Under a field manager of its own, so that the tool that maintains the workload neither sees a difference nor removes it. */
-async function writeStamp(cluster: KubeCluster, { application, files }: Restart): Promise<void> {
+export async function annotateTemplate(
+  cluster: KubeCluster,
+  { ref, object }: Application,
+  annotations: Record<string, string>,
+  fieldManager: string,
+): Promise<void> {
   const { ports, spec } = cluster;
-  const { apiVersion, kind, metadata } = application.object;
-  if (!(await cluster.get(apiVersion, kind, metadata.name))) return;
-  const template = { metadata: { annotations: { [stampName(spec)]: stampText(files.stamp) } } };
+  const { apiVersion, kind, metadata } = object;
   const patch: KubeObject = {
     apiVersion,
     kind,
     metadata: { name: metadata.name, namespace: spec.namespace },
-    spec: { template },
+    spec: { template: { metadata: { annotations } } },
   };
-  await ports.kube.apply(patch, { fieldManager: `pulumi-etcd-restart-${spec.name}` });
+  ports.report.progress?.(`restarting ${ref}`);
+  await cluster.retry(`${ref} to be restarted`, async () => {
+    if (await cluster.get(apiVersion, kind, metadata.name)) await ports.kube.apply(patch, { fieldManager });
+  });
+}
+
+/** What a restart is for. */
+interface Goal {
+  /** For messages: what a new pod gets, and what an outdated one has. */
+  gets: string;
+  has: string;
+  outdated(pods: ApplicationPod[]): ApplicationPod[];
+}
+
+/** Each pod that is replaced begins a new deadline, so that the size of a workload does not matter. */
+export async function awaitNewPods(cluster: KubeCluster, application: Application, goal: Goal): Promise<void> {
+  let left: number | undefined = application.pods.length;
+  const evictions = new Evictions(cluster);
+  while (left !== undefined) left = await awaitProgress(cluster, application, goal, left, evictions);
 }
 
 /** Returns how many outdated pods are left as soon as they are fewer than `before`; undefined when the restart is over. */
 function awaitProgress(
   cluster: KubeCluster,
-  restart: Restart,
-  stakes: Stakes,
+  declared: Declared,
+  goal: Goal,
   before: number,
   evictions: Evictions,
 ): Promise<number | undefined> {
   const look = async (): Promise<{ done: number | undefined } | string> => {
-    const [application] = await readApplications(cluster, [restart.application]);
+    const [application] = await readApplications(cluster, [declared]);
     if (!application) return { done: undefined };
-    const outdated = outdatedPods(cluster.spec, application.pods, restart.files, stakes.changesCa);
+    const outdated = goal.outdated(application.pods);
     const { metadata, status } = application.object;
     if (status?.observedGeneration !== metadata.generation) return "its controller has not seen the change yet";
     await evictions.unblock(application, outdated);
@@ -71,16 +94,11 @@ function awaitProgress(
     const reason = notRolledOut(application);
     if (!awaited && !reason) return { done: undefined };
     if (outdated.length < before) return { done: outdated.length };
-    return reason ?? `pod ${awaited!.name} still runs with the old files`;
+    return reason ?? `pod ${awaited!.name} still runs with ${goal.has}`;
   };
-  return cluster.wait(
-    "ETCD_CLIENT_RESTART_FAILED",
-    `${restart.application.ref} to be available with its new certificates`,
-    look,
-    {
-      intervalMs: 500,
-    },
-  );
+  return cluster.wait("ETCD_CLIENT_RESTART_FAILED", `${declared.ref} to be available with ${goal.gets}`, look, {
+    intervalMs: 500,
+  });
 }
 
 function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string {

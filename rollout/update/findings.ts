@@ -36,6 +36,11 @@ export function withPlan<const T extends Findings>(found: T): T & { plan: string
   return { ...found, plan: found.steps.map(recordedText) };
 }
 
+/** Puts more lockouts before those that were found. */
+export function withLockouts<T extends Pick<Findings, "lockouts">>(found: T, more?: Pick<Findings, "lockouts">): T {
+  return more?.lockouts ? { ...found, lockouts: [...more.lockouts, ...(found.lockouts ?? [])] } : found;
+}
+
 /** The plan of a whole update. The first half looks before anything changes, so its leader and its lockouts count. */
 export function joinHalves(first: Findings | undefined, second: Findings): Findings {
   if (!first) return second;

@@ -34,6 +34,7 @@ import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
 import { anchorsOf, certificatesOf, type Trust } from "../x509";
 import { Execution } from "./execution";
+import { withLockouts } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates, reconcileHosts } from "./order";
 import { Rehearsal } from "./rehearsal";
@@ -142,7 +143,7 @@ export async function previewHosts(
   const preview = await previewOf(rehearsal, () => hostsSequence(rehearsal, work));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
   const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request), handed));
-  return { ...preview, ...lockouts, discards: standing.discards };
+  return { ...withLockouts(preview, lockouts || {}), discards: standing.discards };
 }
 
 /** Undefined as long as the CA does not exist. */

@@ -29,6 +29,7 @@ export async function findLockouts(
       kind: cause.kind,
       workloads,
       summary: summaryOf(cause, workloads, isAlone),
+      ...(cause.onlyIf && { besideOthers: summaryOf(cause, workloads, false) }),
       ...(warning && { warning }),
     });
   }

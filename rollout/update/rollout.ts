@@ -7,10 +7,11 @@ import type { KubePorts } from "../ports";
 import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
 import { type Execution, execute } from "./execution";
-import { type Findings, withPlan } from "./findings";
+import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
 import { Rehearsal } from "./rehearsal";
+import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from "./tokens";
 import { wholeUpdate } from "./whole";
 
 export interface RolloutRequest extends UpdateRequest {
@@ -20,6 +21,8 @@ export interface RolloutRequest extends UpdateRequest {
   renewed?: boolean;
   /** What TrustBundle has done in this update. The outcome includes it. */
   firstRecord?: UpdateRecord | undefined;
+  /** From the preview right before the update. */
+  tokens?: TokenWork | undefined;
 }
 
 export interface Preview extends Findings {
@@ -28,6 +31,8 @@ export interface Preview extends Findings {
   plan: string[];
   /** Whether members serve a copy of their old server certificate afterwards. */
   holdsServer?: true;
+  /** Absent if no workload is concerned. */
+  tokens?: TokenWork;
 }
 
 export interface Outcome extends UpdateRecord {
@@ -54,7 +59,7 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   const preview = await previewOf(rehearsal, async () => ({
     operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }),
   }));
-  return { ...preview, ...(await lockouts) };
+  return withLockouts(preview, await lockouts);
 }
 
 /** What a rehearsal has found when `play` has ended. */
@@ -67,9 +72,13 @@ export async function previewOf<T extends Pick<Preview, "operation">>(
   const result = await play().catch(async (error) => {
     throw await explainFailure(rehearsal.cluster, error);
   });
+  const { lockout, work } = await planTokens(rehearsal, await comingUserSteps(rehearsal));
+  await rehearsal.do(restartForTokens, work);
   const preview = withPlan({
     ...rehearsal.findings,
     ...result,
+    ...(lockout && { lockouts: [lockout] }),
+    ...(Object.values(work).flat().length > 0 && { tokens: work }),
     ...((await keepsOldServerCert(rehearsal)) && { holdsServer: true as const }),
   });
   if (!skew) return preview;
@@ -81,10 +90,10 @@ export async function previewOf<T extends Pick<Preview, "operation">>(
 
 /** Updates the running members to the spec. If there are none yet, no member is restarted. */
 export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
-  const { settled, renewed } = request;
+  const { settled, renewed, tokens } = request;
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
   return execute(ports, request, previous, async (execution) =>
-    outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed })),
+    outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens })),
   );
 }
 

@@ -2,18 +2,20 @@ import { classify, type EtcdSpec, type OperationKind } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
 import { checkOwnership, checkPrerequisites, checkReplacement, refuseForeign } from "../checks";
-import { type Cluster, FatalError, type Observation, pruneBundle, refuse } from "../cluster";
+import { type Cluster, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
 import { planFirst } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
 import { displayText } from "../plan";
 import { memberStates } from "../restarts";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
+import { noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
 import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
 import { afterCertificates } from "./order";
 import { checkPods } from "./pods";
+import { restartForTokens, type TokenWork } from "./tokens";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
 export type FirstHalf = () => Promise<Trust | undefined>;
@@ -22,6 +24,8 @@ interface Halves {
   firstHalf: FirstHalf;
   /** Whether certificates that cert-manager does not make are new. */
   renewed?: boolean | undefined;
+  /** Only in an update: what its check has planned. */
+  tokens?: TokenWork | undefined;
 }
 
 /** An update from its first check to its last. The result: what it is called. */
@@ -42,11 +46,12 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     return { result: kind === "none" ? kindOf(planning.parts) : kind };
   },
 
-  async run(running, { firstHalf, renewed }) {
+  async run(running, { firstHalf, renewed, tokens }) {
     const { cluster, request, previous, journal } = running;
     const { spec, planned = "none" } = request;
     const { kind: changed } = classify(previous, spec);
     const start = await running.do(admit, firstHalf);
+    if (isOnKubernetes(cluster)) await noteStaleTokens(cluster, tokens?.hit);
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);
     if (start !== "new") {
@@ -58,6 +63,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
       const pause = spec.tls?.pauseCAChange ? ", which pauses changes of the CA" : "";
       journal.condition("UpdateDatabase", `every member matches the spec${pause}`);
     }
+    if (tokens) await running.do(restartForTokens, tokens);
     const kind = changed === "none" ? planned : changed;
     journal.succeeded(kind);
     return kind;

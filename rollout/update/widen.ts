@@ -6,17 +6,21 @@ import { Cluster, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord
 import type { KubePorts } from "../ports";
 import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
+import { noteStaleTokens } from "../users";
 import { checkMembers, warnWithoutQuorum } from "./checks";
 import { type Execution, execute } from "./execution";
-import { type Findings, withPlan } from "./findings";
+import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
 import { checkPods } from "./pods";
 import { Rehearsal } from "./rehearsal";
+import { planTokens } from "./tokens";
 
 export interface TrustRequest extends UpdateRequest {
   /** The spec of the last update; absent if the cluster is new. */
   previous?: EtcdSpec;
+  /** From the preview right before the update. */
+  staleTokens?: string[] | undefined;
 }
 
 export interface TrustPreview extends Findings {
@@ -26,6 +30,8 @@ export interface TrustPreview extends Findings {
   settled?: string;
   /** Whether a CA has to be added to the trust bundle, or members have to be restarted to trust it. */
   unfinished: boolean;
+  /** The workloads whose tokens its steps invalidate; absent if there are none. */
+  staleTokens?: string[];
 }
 
 export interface TrustOutcome extends UpdateRecord {
@@ -47,13 +53,18 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation);
   await rehearsal.check(checkMembers);
   const settled = await beforeCertificates(rehearsal);
-  const [lockouts] = await Promise.all([findLockouts(rehearsal, settled), rehearsal.check(checkPods)]);
+  const [lockouts, { lockout, work }] = await Promise.all([
+    findLockouts(rehearsal, settled),
+    planTokens(rehearsal),
+    rehearsal.check(checkPods),
+  ]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
   const changes = findings.steps.length > issuersOf(spec).length;
   return {
     ...withPlan(findings),
-    ...lockouts,
+    ...withLockouts(lockout ? { lockouts: [lockout] } : {}, lockouts),
+    ...(work.hit.length > 0 && { staleTokens: work.hit }),
     ...(isKnown && { settled: settled.pem! }),
     unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
   };
@@ -73,12 +84,13 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
  * certificate of a new CA may be issued only afterwards.
  */
 export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
-  return execute(ports, request, request.previous, runFirstHalf);
+  return execute(ports, request, request.previous, (execution) => runFirstHalf(execution, request));
 }
 
-async function runFirstHalf(execution: Execution): Promise<TrustOutcome> {
-  const { cluster, request, journal } = execution;
+async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {
+  const { cluster, journal } = execution;
   await demandGivenSecrets(cluster as KubeCluster);
+  await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const settled = (await beforeCertificates(execution))!.pem!;
   // Somebody may have deleted it since.
   await restoreBundle(execution);

@@ -13,21 +13,25 @@ import {
   hasFormerPassword,
   type KubeCluster,
   observe,
+  Refusal,
   ROOT,
   readUser,
   readVersionedUser,
   refuse,
 } from "../cluster";
-import { displayText, recordedText } from "../plan";
+import { displayText, type PlanStep, recordedText } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
 import { prefixRange } from "../ports";
 import { changeLedger } from "../requests";
-import { type Account, accountStep, accountSteps, type Wanted } from "./steps";
+import { checkPassword } from "./password-check";
+import { noteStaleTokens, readStaleTokens, renewTokens } from "./stale-tokens";
+import { type Account, accountStep, accountSteps, merged, type Wanted } from "./steps";
+import { findTokenLoss, type TokenLoss } from "./token-loss";
 
 /** No account: the state of a cluster that does not exist yet. */
 const NONE: Accounts = { on: false, users: {}, roles: {} };
 
-/** The versions of the Secrets from which passwords were set last, by user. They tell whether a password may be new. */
+/** The versions of the Secrets from which passwords were set last, by user. While authentication is off, only they tell whether a password may be new. */
 export type SecretVersions = Record<string, string>;
 
 /** What the last update left. */
@@ -43,32 +47,60 @@ export interface AccountPlan {
   steps: AccountChange[];
   /** The present versions of the Secrets. */
   secrets: SecretVersions;
+  /** Users that have a Secret, but for which etcd takes no password. */
+  passwordless: string[];
+  tokenLoss: (steps: PlanStep[]) => Promise<TokenLoss>;
   /** Carries out one step. */
   change: (step: AccountChange) => Promise<void>;
 }
 
+/** For a forecast: a user whose Secret the program is yet to create counts as one without a password. */
+type Extent = "as far as known";
+
 /** Compares what etcd has with what the config asks for. Throws `Refusal` if a Secret cannot be used. */
-export async function planAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<AccountPlan> {
+export async function planAccounts(
+  ports: KubePorts,
+  spec: EtcdSpec,
+  last: LastAccounts,
+  extent?: Extent,
+): Promise<AccountPlan> {
   const root = await readUser(ports, spec.namespace, spec.auth!);
-  const { wanted, secrets } = await wantedAccounts(ports, spec, root, last);
-  const { cluster, workload, pods } = await observe(new Cluster(ports, spec));
+  const { wanted, secrets } = await wantedAccounts(ports, spec, root, last, extent);
+  const observation = await observe(new Cluster(ports, spec));
+  const { cluster, workload, pods } = observation;
   const live = workload
     ? await cluster.askAny(pods, (address) => ports.etcd.accounts(address, CALL_DEADLINE_MS))
     : NONE;
   wanted.root.isNew = live.on && (await hasFormerPassword(cluster, pods));
+  const passwordless: string[] = [];
+  // One after the other: each costs the member a round of bcrypt.
+  for (const account of live.on ? wanted.accounts : []) {
+    const { name, password } = account;
+    if (password === undefined || !live.users[name]) continue;
+    const found = await checkPassword(observation, { name, password });
+    account.isNew = found === "other";
+    if (found === "impossible") passwordless.push(name);
+  }
+  const tokenLoss = (steps: PlanStep[]): Promise<TokenLoss> =>
+    findTokenLoss(observation, { spec, previous: last.spec }, steps);
   const change = (step: AccountChange) =>
     cluster.askAny(pods, (address) => ports.etcd.changeAccounts(address, step, CALL_DEADLINE_MS));
-  return { steps: accountSteps(live, wanted), secrets, change };
+  return { steps: accountSteps(live, wanted), secrets, passwordless, tokenLoss, change };
 }
 
 /** Carries out one step after the other, and reports each. An interrupted update is continued from what etcd has. */
 export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
-  const { steps, secrets, change } = await planAccounts(ports, spec, last);
-  await rememberDeleted(new Cluster(ports, spec), steps);
+  const { steps, secrets, tokenLoss, change } = await planAccounts(ports, spec, last);
+  const cluster = new Cluster(ports, spec);
+  const report = (step: PlanStep): void => ports.report.step({ step: recordedText(step), shown: displayText(step) });
+  const planned = steps.map(accountStep);
+  await noteStaleTokens(cluster, planned.flatMap((await tokenLoss(planned)).hitBy));
+  await rememberDeleted(cluster, steps);
   for (const step of steps) {
     await change(step);
-    ports.report.step({ step: recordedText(accountStep(step)), shown: displayText(accountStep(step)) });
+    report(accountStep(step));
   }
+  await renewTokens(cluster, (await readStaleTokens(cluster)).sort(), report);
   return secrets;
 }
 
@@ -89,6 +121,7 @@ export async function wantedAccounts(
   spec: EtcdSpec,
   root: EtcdUser,
   last: LastAccounts,
+  extent?: Extent,
 ): Promise<{ wanted: Wanted; secrets: SecretVersions }> {
   const { namespace, auth } = spec;
   const { enabled, users = [] } = auth!;
@@ -96,7 +129,10 @@ export async function wantedAccounts(
   const secrets: SecretVersions = {};
   const accounts: Account[] = [];
   for (const user of users) {
-    const { version, ...account } = await readAccount(ports, namespace, user);
+    const { version, ...account } = await readAccount(ports, namespace, user).catch((error: Error) => {
+      if (!extent || !(error instanceof Refusal)) throw error;
+      return readAccount(ports, namespace, { name: user.name, permissions: user.permissions });
+    });
     if (version !== undefined) secrets[user.name] = version;
     accounts.push({ ...account, isNew: version !== last.secrets?.[user.name] });
   }
@@ -114,7 +150,7 @@ export async function readAccount(
   user: UserSpec,
 ): Promise<Omit<Account, "isNew"> & { version: string | undefined }> {
   const { password, version } = (await readSecret(ports, namespace, user)) ?? {};
-  return { name: user.name, password, permissions: user.permissions.map(rangeOf), version };
+  return { name: user.name, password, permissions: merged(user.permissions.map(rangeOf)), version };
 }
 
 /** Users that were taken out of the list. Without a list, the config says nothing about any user. */

@@ -3,4 +3,6 @@ export { stillUsedProblems } from "./in-use";
 export { addingSteps, neededAccounts } from "./needed";
 export { changeAccount, newPasswords } from "./passwords";
 export { restoreAccounts } from "./restored";
-export { accountStep, qualifiedSteps } from "./steps";
+export { forgetStaleTokens, noteStaleTokens, readStaleTokens, renewTokens, signInStep } from "./stale-tokens";
+export { accountStep, qualifiedSteps, stepsAfter } from "./steps";
+export { findTokenLoss } from "./token-loss";

@@ -2,6 +2,7 @@ import type { Application } from "../applications";
 import { CALL_DEADLINE_MS, type Observation } from "../cluster";
 import { type AccountChange, type KubePorts, tolerate } from "../ports";
 import { unlessMissing } from "./needed";
+import { checkPassword } from "./password-check";
 
 /**
  * The passwords that the new pods of a workload will read, and that etcd does not have yet. They are set right before its restart,
@@ -19,11 +20,8 @@ export async function newPasswords(
       .askAny(pods, async (address): Promise<AccountChange[]> => {
         const live = await etcd.accounts(address, CALL_DEADLINE_MS);
         if (!live.on || !live.users[name]) return [];
-        const { denied, lacksRole } = await etcd.authentication(
-          { ...address, user: { name, password } },
-          CALL_DEADLINE_MS,
-        );
-        return denied && !lacksRole ? [{ kind: "set-password", user: name, password }] : [];
+        const found = await checkPassword({ cluster, pods }, { name, password });
+        return found === "other" ? [{ kind: "set-password", user: name, password }] : [];
       })
       .catch(tolerate("no-answer")),
   );

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
 import type { QualifiedUser } from "../../config";
 import { ROOT } from "../cluster";
-import type { PlanStep } from "../plan";
+import { effectOf, type PlanStep } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, Permission } from "../ports";
 
 /** A user that the config maintains, with a role of the same name. */
@@ -110,8 +111,28 @@ function dropSteps(live: Accounts, name: string): AccountChange[] {
   ];
 }
 
+/** etcd keeps one permission for a range, so two of them would replace each other in every update. */
+export function merged(permissions: Permission[]): Permission[] {
+  return permissions.flatMap((permission) => {
+    const same = permissions.filter((each) => sameRange(each, permission));
+    if (same[0] !== permission) return [];
+    return same.every(({ access }) => access === permission.access)
+      ? permission
+      : { ...permission, access: "readwrite" };
+  });
+}
+
 function sameRange(a: Permission, b: Permission): boolean {
   return a.key === b.key && a.rangeEnd === b.rangeEnd;
+}
+
+/** Of the changes that are due now, those that the steps `earlier` leave. A restore sets the users of the config. */
+export function stepsAfter(earlier: PlanStep[], changes: AccountChange[]): PlanStep[] {
+  const restores = earlier.some((step) => effectOf(step) === "replace-data");
+  return changes
+    .filter(({ kind }) => !restores || kind === "delete-user" || kind === "delete-role")
+    .map(accountStep)
+    .filter((step) => !earlier.some((each) => isDeepStrictEqual(each, step)));
 }
 
 export function accountStep(change: AccountChange): PlanStep {

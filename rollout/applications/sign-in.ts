@@ -1,0 +1,28 @@
+import { leafPath } from "../../config";
+import { FatalError, type KubeCluster, overdue } from "../cluster";
+import { annotateTemplate, awaitNewPods } from "./restart";
+import { type Application, notRolledOut } from "./workloads";
+
+/** Begins an annotation of a pod template. The name of the cluster follows. */
+const TOKENS = "pulumi-etcd/tokens-";
+
+/** Replaces the pods of a workload, so that they get new tokens. With the same `since`, it only continues that restart. */
+export async function restartToSignIn(cluster: KubeCluster, application: Application, since: string): Promise<void> {
+  const { ports, spec } = cluster;
+  const name = `${TOKENS}${spec.name}`;
+  await annotateTemplate(cluster, application, { [name]: since }, `pulumi-etcd-tokens-${spec.name}`);
+  try {
+    await awaitNewPods(cluster, application, {
+      gets: "a new token",
+      has: "its old token",
+      outdated: (pods) => pods.filter(({ annotations }) => annotations[name] !== since),
+    });
+  } catch (error) {
+    const { message } = overdue(error);
+    // Otherwise a fix in the same program, which comes after the cluster's update, would never reach it.
+    if (notRolledOut(application))
+      return ports.report.warn?.(`${message}. It was not available before either, so the update goes on`);
+    const fix = `Repair the application, then repeat the update. To go on without it, remove it from etcd:${leafPath(application.alias)}.restart`;
+    throw new FatalError("ETCD_CLIENT_RESTART_FAILED", `${message}. ${fix}`);
+  }
+}

@@ -1,0 +1,43 @@
+import { effectOf, type PlanStep } from "../plan";
+import type { Signing } from "./token-signing";
+
+/*
+ * When etcd stops accepting the token that a client got for its password (server/auth in etcd's source).
+ *
+ * A simple token is only in the memory of the members that ran when it was issued, and each of them drops it after five minutes
+ * without a request. So it does not survive a restart, nor a move of its client to another member.
+ *
+ * A JWT has the revision of the auth store, which every change of any user or role raises.
+ */
+
+export interface TokenEvent {
+  /** For the warning. */
+  cause: string;
+  /** Absent: the tokens of all users. */
+  user?: string;
+}
+
+/** How a step invalidates tokens; undefined if it does not. */
+export function tokenEventOf(step: PlanStep, signing: Signing): TokenEvent | undefined {
+  if (effectOf(step) === "replace-data") return { cause: "replacing the data" };
+  if (step.during === "users") {
+    if (signing !== "simple") return { cause: "a change of any user or role" };
+    return step.kind === "set-password" ? { cause: "a new password", user: step.user } : undefined;
+  }
+  const cause = signing === "jwt" ? undefined : memberChange(step);
+  if (!cause) return undefined;
+  return { cause: signing === "changing" ? "the change of etcd:auth.jwt or its key" : cause };
+}
+
+function memberChange(step: PlanStep): string | undefined {
+  const changesMembers = ["add", "start", "promote", "remove"].includes(step.kind);
+  if (step.during === "replace") return changesMembers ? "replacing a member" : undefined;
+  if (["restart", "pause"].includes(effectOf(step))) return "restarting members";
+  return changesMembers ? "adding or removing members" : undefined;
+}
+
+/** The steps during which etcd looks at tokens. */
+export function whileAuthenticating(steps: PlanStep[]): PlanStep[] {
+  const end = steps.findIndex(({ kind }) => kind === "disable");
+  return end < 0 ? steps : steps.slice(0, end);
+}

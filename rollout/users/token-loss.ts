@@ -1,0 +1,87 @@
+import type { EtcdSpec } from "../../config";
+import { CALL_DEADLINE_MS, type Observation } from "../cluster";
+import type { Lockout, PlanStep } from "../plan";
+import { tolerate } from "../ports";
+import { type TokenEvent, tokenEventOf, whileAuthenticating } from "./token-events";
+import { type Holders, readHolders } from "./token-holders";
+import { readSigning, signingOf } from "./token-signing";
+
+const MAX_NAMES = 8;
+
+/** What some steps do to clients with passwords. */
+export interface TokenLoss {
+  /** Absent if nobody loses a token. */
+  lockout?: Lockout | undefined;
+  /** The workloads of `tls.clients[].restart` whose tokens one of the steps invalidates. */
+  hitBy(step: PlanStep): string[];
+}
+
+const NO_LOSS: TokenLoss = { hitBy: () => [] };
+
+export async function findTokenLoss(
+  observation: Observation,
+  { spec, previous }: { spec: EtcdSpec; previous: EtcdSpec | undefined },
+  planned: PlanStep[],
+): Promise<TokenLoss> {
+  const steps = whileAuthenticating(planned);
+  const hasClients = observation.workload || spec.migrate;
+  // The worst case first, so that most previews ask nothing.
+  if (!hasClients || !steps.some((step) => tokenEventOf(step, "changing"))) return NO_LOSS;
+  const existing = await readUsers(observation, previous);
+  if (!existing) return NO_LOSS;
+  const deleted = steps.flatMap((step) => (step.kind === "delete-user" ? step.user : []));
+  const staying = existing.filter((name) => !deleted.includes(name)).sort();
+  const [signing, holders] = await Promise.all([
+    readSigning(observation, spec, previous),
+    readHolders(observation.cluster.withSpec(spec), staying, previous),
+  ]);
+  const eventsOf = (step: PlanStep): TokenEvent[] => {
+    // If the signing changes, users change either afterwards, or before restarts that invalidate every token anyway.
+    const event = tokenEventOf(step, step.during === "users" ? signingOf(spec) : signing);
+    return event && steps.includes(step) ? [event] : [];
+  };
+  return {
+    lockout: lockoutOf(steps.flatMap(eventsOf), holders),
+    hitBy: (step) =>
+      holders.workloads.filter(({ users }) => eventsOf(step).some((event) => hits(event, users))).map(({ ref }) => ref),
+  };
+}
+
+/** Undefined while authentication is off. If no member answers, as before a recovery, the last config counts. */
+async function readUsers({ cluster, pods }: Observation, previous?: EtcdSpec): Promise<string[] | undefined> {
+  const { etcd } = cluster.ports;
+  const live = await cluster
+    .askAny(pods, async (address) =>
+      (await etcd.authentication(address, CALL_DEADLINE_MS)).on
+        ? etcd.accounts(address, CALL_DEADLINE_MS)
+        : { on: false, users: {} },
+    )
+    .catch(tolerate("no-answer"));
+  if (live) return live.on ? Object.keys(live.users) : undefined;
+  const auth = previous?.auth;
+  return auth && auth.enabled !== false ? (auth.users ?? []).map(({ name }) => name) : undefined;
+}
+
+function hits({ user }: TokenEvent, users: string[]): boolean {
+  return users.some((name) => user === undefined || name === user);
+}
+
+/**
+ * It names no workloads: no pod shows whether its library signs in again, and a policy on `cutsOff.workloads` would stop every
+ * restart and every change of a password.
+ */
+function lockoutOf(events: TokenEvent[], { users, unlisted }: Holders): Lockout | undefined {
+  const losing = users.filter((name) => events.some((event) => hits(event, [name])));
+  if (losing.length === 0) return undefined;
+  const { cause } = events.find(({ user }) => user === undefined) ?? events[0]!;
+  const shown = losing
+    .slice(0, MAX_NAMES)
+    .map((name) => (unlisted.includes(name) ? `${name} (if it has a password)` : name));
+  const names = shown.join(", ") + (losing.length > MAX_NAMES ? ` and ${losing.length - MAX_NAMES} more` : "");
+  return {
+    kind: "tokens",
+    workloads: [],
+    summary: `clients with a password must sign in again: ${names}`,
+    warning: `${cause} invalidates the tokens of the user${losing.length > 1 ? "s" : ""} ${names}. Clients that do not sign in again lose their leases and watches: restart them afterwards, or give them certificates instead of passwords. See docs/clients.md#passwords-and-tokens`,
+  };
+}

@@ -73,7 +73,7 @@ const MAY_USE = {
   "rollout/hosts": [...FOR_ACTIONS, "rollout/certificates"],
   "rollout/update": [
     ...FOR_ACTIONS,
-    ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling"),
+    ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],

@@ -1,7 +1,7 @@
 import { type CodedProblem, certificateOf, codedProblem, type EtcdSpec, leafPath } from "../../config";
 import { type Application, readApplications, readLoaded, whyNotRolling } from "../applications";
 import { type KubeCluster, readBundle } from "../cluster";
-import { userNamesOf } from "./needed";
+import { userNamesOf } from "./names";
 
 /**
  * Refuses to delete the former user of a declared workload whose pods have not restarted with the new name. `isPreview`: the

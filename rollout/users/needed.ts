@@ -1,15 +1,10 @@
-import { certificateOf, type EtcdSpec, qualifiedUsers, type UserSpec } from "../../config";
+import { certificateOf, type EtcdSpec, type UserSpec } from "../../config";
 import { declaredWorkloads, readApplications } from "../applications";
 import { type KubeCluster, Refusal } from "../cluster";
 import type { AccountChange, Accounts } from "../ports";
 import { readAccount } from "./accounts";
+import { userNamesOf } from "./names";
 import { type Account, stepsFor } from "./steps";
-
-/** The names by which `auth.users` may list the user of a certificate with this common name. */
-export function userNamesOf(spec: EtcdSpec, commonName: string | undefined): string[] {
-  const short = qualifiedUsers(spec).flatMap(({ name, short }) => (name === commonName ? [short] : []));
-  return commonName ? [commonName, ...short] : [];
-}
 
 /**
  * The users that clients need before the update has ended: those of workloads that it restarts, by their certificate or their

@@ -1,7 +1,7 @@
 import { type EtcdSpec, ownCertificates } from "../../config";
 import { type Application, readApplications, readsOurFiles, readVisibleClients, whyNotRolling } from "../applications";
 import { type Cluster, isOnKubernetes, type KubeCluster, ROOT, readUser } from "../cluster";
-import { userNamesOf } from "./needed";
+import { userNamesOf } from "./names";
 
 /** Who may have got a token for a password. */
 export interface Holders {

@@ -39,7 +39,9 @@ async function update(story, change) {
   const before = story.application("app").restarts;
   const result = await story.once(story.spec(change));
   const restarts = story.application("app").restarts - before;
-  expect(result.recorded).toEqual(result.planned);
+  // In a move, the controller may create a claim of the old class first, which is deleted again.
+  const isRepeat = (step, index) => step.includes("delete the volume") && result.recorded.indexOf(step) < index;
+  expect(result.recorded.filter((step, index) => !isRepeat(step, index))).toEqual(result.planned);
   expect(result.preview.notes.filter((line) => line.endsWith("restart the application deployment/app"))).toHaveLength(
     restarts,
   );

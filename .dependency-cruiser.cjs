@@ -17,7 +17,7 @@ const OPERATIONS = {
   join: ["replace", "resize"],
   leave: ["resize"],
   migrate: ["resize"],
-  create: ["restore", "resize", "migrate"],
+  create: ["restore", "resize", "migrate", "peers"],
 };
 
 /** Who may import whom: each room, and the rooms that it may use. docs/internals/architecture.md shows what came of it. */

@@ -1,5 +1,14 @@
 import { accessAfter, applicationOf, certificateLines, changeLines, diffSpecs, type EtcdSpec } from "../../config";
-import { type Cost, costLine, costOf, type Findings, lossWarnings, rollingRestartsIn, stepLines } from "../../rollout";
+import {
+  type Cost,
+  costLine,
+  costOf,
+  type Findings,
+  leaseRisks,
+  lossWarnings,
+  rollingRestartsIn,
+  stepLines,
+} from "../../rollout";
 import type { Timeline } from "../state/outputs";
 import type { EngineReport } from "./report";
 
@@ -15,7 +24,7 @@ export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: Etc
 }
 
 /** Keys that can cut off clients in ways that a preview does not look for. */
-const UNJUDGED = /^(auth|networkPolicy|service|migrate|extraArgs|tls\..*\.commonName)\b/;
+const UNJUDGED = /^(auth|networkPolicy|service(?!\.stablePeers)|migrate|extraArgs|tls\..*\.commonName)\b/;
 
 /** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
@@ -67,6 +76,7 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
     steps.some(({ kind }) => kind === "await-serving");
   return [
     ...(risks.length === 0 && previous ? [nobody] : risks),
+    ...leaseRisks(steps),
     ...(restarted.length > 0 ? [`the update restarts ${[...new Set(restarted)].join(", ")}`] : []),
     ...(awaitsClients
       ? ["clients must load both CAs and their new certificate before you remove etcd:tls.pauseCAChange"]

@@ -31,7 +31,7 @@ import { findTokenLoss, type TokenLoss } from "./token-loss";
 /** No account: the state of a cluster that does not exist yet. */
 const NONE: Accounts = { on: false, users: {}, roles: {} };
 
-/** The versions of the Secrets from which passwords were set last, by user. While authentication is off, only they tell whether a password may be new. */
+/** The versions of the Secrets from which passwords were set last, by user. Only another version can have a new password. */
 export type SecretVersions = Record<string, string>;
 
 /** What the last update left. */
@@ -75,8 +75,8 @@ export async function planAccounts(
   const passwordless: string[] = [];
   // One after the other: each costs the member a round of bcrypt.
   for (const account of live.on ? wanted.accounts : []) {
-    const { name, password } = account;
-    if (password === undefined || !live.users[name]) continue;
+    const { name, password, isNew } = account;
+    if (!isNew || password === undefined || !live.users[name]) continue;
     const found = await checkPassword(observation, { name, password });
     account.isNew = found === "other";
     if (found === "impossible") passwordless.push(name);

@@ -65,6 +65,12 @@ describeWithEtcd("updates in the simulated world, with the auth store of a real 
     expect([await changesBy(unrelated), await changesBy(unrelated)]).toEqual([1, 0]);
   });
 
+  test("a password that somebody has changed in etcd alone stays", async () => {
+    const change = { kind: "set-password", user: "app", password: "by hand" };
+    await etcd.changeAccounts(address({ name: "root", password: "first" }), change, 5000);
+    expect(await changesBy()).toBe(0);
+  });
+
   test("two permissions for the same keys add up, and do not replace each other in every update", async () => {
     const permissions = ["read", "write"].map((access) => ({ prefix: "/job/", access }));
     const change = { auth: { users: [APP, { ...JOB, permissions }, WEB] } };

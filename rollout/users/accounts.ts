@@ -81,6 +81,8 @@ export async function planAccounts(
     account.isNew = found === "other";
     if (found === "impossible") passwordless.push(name);
   }
+  // So the next preview asks again, and repeats its warning.
+  for (const name of passwordless) delete secrets[name];
   const tokenLoss = (steps: PlanStep[]): Promise<TokenLoss> =>
     findTokenLoss(observation, { spec, previous: last.spec }, steps);
   const change = (step: AccountChange) =>

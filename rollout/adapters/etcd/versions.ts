@@ -1,8 +1,9 @@
-import type { CallOptions, Client, Metadata } from "@grpc/grpc-js";
+import type { CallOptions } from "@grpc/grpc-js";
 import type { Etcd3 } from "etcd3";
 import { minorOf } from "../../../config";
 import type { MemberVersions } from "../../ports";
 import { decodeAs, encodeAs } from "./messages";
+import { rawCall } from "./raw-call";
 
 /** The actions of a DowngradeRequest. */
 const ACTIONS = { enable: 1, cancel: 2 };
@@ -11,7 +12,7 @@ const ACTIONS = { enable: 1, cancel: 2 };
 export type StatusVersions = Pick<MemberVersions, "server" | "storage" | "downgradeTo">;
 
 export async function statusVersions(client: Etcd3, options: CallOptions): Promise<StatusVersions> {
-  const answer = await call(client, "Status", Buffer.alloc(0), options);
+  const answer = await rawCall(client, "Maintenance/Status", Buffer.alloc(0), options);
   const { version, storageVersion, downgrade } = decodeAs("Status", answer);
   return {
     server: version,
@@ -32,31 +33,5 @@ export function clusterVersion({ storage, server }: StatusVersions): string | un
 /** Enables a downgrade to a minor release, such as `3.6`. With `undefined` it cancels the enabled downgrade. */
 export async function setDowngrade(client: Etcd3, version: string | undefined, options: CallOptions): Promise<void> {
   const request = version ? { action: ACTIONS.enable, version } : { action: ACTIONS.cancel };
-  await call(client, "Downgrade", encodeAs("DowngradeRequest", request), options);
-}
-
-interface Connection {
-  client: Client;
-  metadata: Metadata;
-}
-
-/** The client library's connection pool. */
-interface Pool {
-  withConnection<T>(service: "Maintenance", run: (connection: Connection) => Promise<T>): Promise<T>;
-}
-
-/** Calls etcd's Maintenance service with encoded messages. */
-function call(client: Etcd3, method: string, request: Buffer, options: CallOptions): Promise<Buffer> {
-  const { client: pool } = client.maintenance as unknown as { client: Pool };
-  const same = (bytes: Buffer) => bytes;
-  return pool.withConnection(
-    "Maintenance",
-    (connection) =>
-      new Promise((resolve, reject) => {
-        const path = `/etcdserverpb.Maintenance/${method}`;
-        connection.client.makeUnaryRequest(path, same, same, request, connection.metadata, options, (error, answer) =>
-          error ? reject(error) : resolve(answer ?? Buffer.alloc(0)),
-        );
-      }),
-  );
+  await rawCall(client, "Maintenance/Downgrade", encodeAs("DowngradeRequest", request), options);
 }

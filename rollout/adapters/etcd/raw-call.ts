@@ -1,0 +1,28 @@
+import type { CallOptions, Client, Metadata } from "@grpc/grpc-js";
+import type { Etcd3 } from "etcd3";
+
+interface Connection {
+  client: Client;
+  metadata: Metadata;
+}
+
+/** The client library's connection pool. */
+interface Pool {
+  withConnection<T>(service: "Maintenance", run: (connection: Connection) => Promise<T>): Promise<T>;
+}
+
+/** Calls a method, such as `Maintenance/Status`, with encoded messages. The library does not close the connection if that times out. */
+export function rawCall(client: Etcd3, method: string, request: Buffer, options: CallOptions): Promise<Buffer> {
+  const { client: pool } = client.maintenance as unknown as { client: Pool };
+  const same = (bytes: Buffer) => bytes;
+  return pool.withConnection(
+    "Maintenance",
+    (connection) =>
+      new Promise((resolve, reject) => {
+        const path = `/etcdserverpb.${method}`;
+        connection.client.makeUnaryRequest(path, same, same, request, connection.metadata, options, (error, answer) =>
+          error ? reject(error) : resolve(answer ?? Buffer.alloc(0)),
+        );
+      }),
+  );
+}

@@ -1,4 +1,5 @@
 import { CLUSTER, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
+import { expectApplicationUnharmed } from "./harness/cases/clients";
 import { inspect } from "./harness/evidence/aftermath";
 import { endedWithoutData, loseVolume } from "./harness/faults/replace-member";
 import { etcdctl, leaderOf } from "./harness/load/etcdctl";
@@ -77,12 +78,13 @@ async function whileWriting(
   members.splice(0, members.length, ...all.filter((member) => member.name !== replaced));
   const restore = () => members.splice(0, members.length, ...all);
   try {
-    const { lost, writers } = await underLoad(scenario, name, OVER_TLS, async (folder) => {
+    const { lost, writers, application } = await underLoad(scenario, name, OVER_TLS, async (folder) => {
       await operate(folder);
       restore();
       return {};
     });
     for (const { acknowledged } of writers) expect(acknowledged).toBeGreaterThan(100);
+    expectApplicationUnharmed({ application });
     return { lost };
   } finally {
     restore();

@@ -1,5 +1,5 @@
 import { describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
-import { DROPPED_PER_MOVE } from "./harness/cases/clients";
+import { DROPPED_PER_MOVE, expectApplicationUnharmed } from "./harness/cases/clients";
 import { eventually } from "./harness/eventually";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { explainFailures } from "./harness/load/dropped-writes";
@@ -51,6 +51,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(after).toHaveLength(3);
       for (const [index, size] of after.entries()) expect(size).toBeLessThan(sizes[index]! - 8 * MIB);
       expect(seen.lost).toEqual([]);
+      expectApplicationUnharmed(seen);
       const elections = seen.leaderships.slice(1);
       for (const writer of seen.writers) {
         const { dropped, unexplained } = explainFailures(writer.failures, elections);

@@ -1,4 +1,5 @@
 import { CLUSTER, describeCreation, describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { expectApplicationUnharmed } from "./harness/cases/clients";
 import type { LiveObject } from "./harness/cluster/kube";
 import { WORKLOAD } from "./harness/cluster/workload";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
@@ -64,6 +65,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       expect(await identities()).toEqual(before.found);
       expect((await claimsOf(scenario)).map(({ status }) => status.capacity.storage)).toEqual(Array(3).fill("512Mi"));
       expect(seen.lost).toEqual([]);
+      expectApplicationUnharmed(seen);
       expect(seen.writers.flatMap(({ failures }) => failures)).toEqual([]);
       await stack.preview({ expectNoChanges: true });
     },
@@ -151,6 +153,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       expect((await claimsOf(scenario)).map(({ spec }) => spec.storageClassName)).toEqual(Array(3).fill(OTHER));
       expect((await live()).metadata.uid).toBe(before.uid);
       expect(seen.lost).toEqual([]);
+      expectApplicationUnharmed(seen);
       // Connections to a member end when it is replaced: the other client does not retry.
       expect(seen.writers.find(({ name }) => name === "node")?.failures).toEqual([]);
       await stack.preview({ expectNoChanges: true });

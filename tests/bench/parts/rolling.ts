@@ -27,10 +27,17 @@ export async function rolling(lab: Lab): Promise<void> {
 
 /** Unlike `underLoad`, this needs no working cluster at the end. */
 async function roll(scenario: Scenario, change: Change): Promise<WritesRow> {
-  const { environment, folder, members } = scenario;
+  const { folder, members, endpoints } = scenario;
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
-  const settings = { members, credentials: mirror.files, start: change.from, destination: change.to, retry: RETRIES };
-  const clients = new Clients(environment, settings, folder, "bench/");
+  const settings = {
+    members,
+    endpoints,
+    credentials: mirror.files,
+    start: change.from,
+    destination: change.to,
+    retry: RETRIES,
+  };
+  const clients = new Clients(scenario, settings, folder, "bench/");
   try {
     await mirror.start();
     await clients.start();

@@ -92,6 +92,18 @@ export class Scenario {
     return { name: CLUSTER, address: `${CLUSTER}.${this.namespace}.svc.${this.environment.clusterDomain}:2379` };
   }
 
+  /** What applications are told to connect to, as in the output `endpoints`. */
+  get endpoints(): Scenario["members"] {
+    return this.stack.get("etcd:service.stableEndpoints") === "true" ? [this.service] : [this.service, ...this.members];
+  }
+
+  /** The hosts in the peer URLs that the config gives a member, in their order. */
+  peerHosts({ name, address }: Scenario["members"][number]): string[] {
+    const hasService = this.stack.get("etcd:service.stablePeers") === "true" && name.startsWith(`${CLUSTER}-`);
+    const service = `${name}-peer.${this.namespace}.svc.${this.environment.clusterDomain}`;
+    return [...(hasService ? [service] : []), address.replace(/:2379$/, "")];
+  }
+
   get stack(): PulumiStack {
     if (!this.#stack) throw new Error("the scenario is not open");
     return this.#stack;

@@ -8,11 +8,16 @@ export interface EtcdUser {
   password: string;
 }
 
+/** By the name of the pod. */
+export type PodAddresses = Record<string, { ip: string; ready: boolean }>;
+
 /** Config of a client. The Go client reads the same file. */
 export interface WriterConfig {
   members: { name: string; address: string }[];
   /** What a writer connects to. Default: the members. */
   endpoints?: WriterConfig["members"];
+  /** File with the `PodAddresses`. Writes never use them. */
+  pods: string;
   /** Files, which may be created later: every new connection reads them again. */
   credentials: { ca: string; certificate: string; key: string };
   /** Required if etcd's authentication is on. */
@@ -20,6 +25,11 @@ export interface WriterConfig {
   /** Prefix of all keys. */
   prefix: string;
   ratePerSecond: number;
+  /** Only in Go: how many writes start at once, and how many clients take turns at that. Default: 1. */
+  burst?: number;
+  connections?: number;
+  /** Pause between two samples of the leader. Default: 150. */
+  sampleMs?: number;
   /** Scheme at the start, and the scheme to switch to as soon as all members accept it. */
   start: Scheme;
   destination: Scheme;

@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
+import { isIPv6 } from "node:net";
 import { Etcd3, type IOptions } from "etcd3";
-import type { EtcdUser, Scheme, WriterConfig } from "./config";
+import type { EtcdUser, PodAddresses, Scheme, WriterConfig } from "./config";
 
 const TOKEN_DEADLINE_MS = 1000;
 
@@ -33,12 +34,13 @@ export class Link {
   constructor(
     config: Pick<WriterConfig, "members" | "endpoints" | "credentials" | "user">,
     readonly scheme: Scheme,
+    serverName?: string,
   ) {
     const hosts = (config.endpoints ?? config.members).map(({ address }) => `${scheme}://${address}`);
     const options = {
       ...(scheme === "https" && { credentials: readCredentials(config.credentials) }),
       ...(config.user && { auth: userOf(config.user) }),
-      grpcOptions: channelOptions,
+      grpcOptions: { ...channelOptions, ...(serverName && { "grpc.ssl_target_name_override": serverName }) },
       faultHandling: { global: once, host: () => once },
     };
     this.#client = new Etcd3({ ...options, hosts });
@@ -69,7 +71,7 @@ export class Link {
   }
 }
 
-/** Whether a member accepts a new connection over this scheme. */
+/** Whether the present pod of a member accepts a new connection over this scheme. */
 export async function accepts(
   config: WriterConfig,
   member: WriterConfig["members"][number],
@@ -77,7 +79,10 @@ export async function accepts(
 ): Promise<boolean> {
   let link: Link | undefined;
   try {
-    link = new Link({ ...config, endpoints: [member] }, scheme);
+    const { hostname, port } = new URL(`${scheme}://${member.address}`);
+    const host = (JSON.parse(readFileSync(config.pods, "utf8")) as PodAddresses)[member.name]?.ip ?? hostname;
+    const address = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+    link = new Link({ ...config, endpoints: [{ ...member, address }] }, scheme, hostname);
     await link.status(1000);
     return true;
   } catch {

@@ -21,11 +21,22 @@ type Config struct {
 	Credentials Credentials `json:"credentials"`
 	// What a writer connects to. Default: the members.
 	Endpoints []Member `json:"endpoints"`
+	// File with the pods of the members, which the tests keep up to date; optional.
+	Pods string `json:"pods"`
 	// Required if etcd's authentication is on.
 	User *User `json:"user,omitempty"`
 	// Prefix of all keys.
 	Prefix        string `json:"prefix"`
 	RatePerSecond int    `json:"ratePerSecond"`
+	// How many writes start at once, and how many clients take turns at that.
+	Burst       int `json:"burst"`
+	Connections int `json:"connections"`
+	// Pause between two samples of the leader.
+	SampleMs int `json:"sampleMs"`
+	// Of the Node client's retries, holders of leases share whether they try both schemes.
+	Retry struct {
+		EitherScheme bool `json:"eitherScheme"`
+	} `json:"retry"`
 	// Deadline of one write. Only the client library itself retries.
 	WriteTimeoutMs int `json:"writeTimeoutMs"`
 	// Scheme at the start, and the scheme to switch to as soon as all members accept it.
@@ -63,7 +74,10 @@ func loadConfig(path string) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	config := &Config{RatePerSecond: 40, WriteTimeoutMs: 5000, Start: "http", Destination: "http", MaxSeconds: 600}
+	config := &Config{
+		RatePerSecond: 40, Burst: 1, Connections: 1, SampleMs: 150, WriteTimeoutMs: 5000,
+		Start: "http", Destination: "http", MaxSeconds: 600,
+	}
 	if err := json.Unmarshal(text, config); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -110,6 +124,8 @@ func (c *Credentials) tlsConfig(anonymous bool) (*tls.Config, error) {
 type access struct {
 	scheme    string
 	anonymous bool
+	// Whether to dial the present pods of the members, whatever DNS says.
+	direct bool
 	// Called for every error of TLS itself; optional.
 	onTLSError func(error)
 }
@@ -127,14 +143,14 @@ func (c *Credentials) stamp() string {
 
 // connect creates a client with the library's defaults. It does not wait for a connection.
 func (c *Config) connect(members []Member, way access) (*clientv3.Client, error) {
-	config := clientv3.Config{Logger: zap.NewNop()}
+	config := clientv3.Config{Endpoints: urlsOf(way.scheme, members), Logger: zap.NewNop()}
 	if c.User != nil {
 		config.Username, config.Password = c.User.Name, c.User.Password
 		// New requests a token, by default without a time limit.
 		config.DialTimeout = 3 * time.Second
 	}
-	for _, member := range members {
-		config.Endpoints = append(config.Endpoints, way.scheme+"://"+member.Address)
+	if way.direct {
+		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(c.dialDirectly(members...)))
 	}
 	switch way.scheme {
 	case "http":
@@ -152,6 +168,13 @@ func (c *Config) connect(members []Member, way access) (*clientv3.Client, error)
 		return nil, errors.New("scheme must be http or https")
 	}
 	return clientv3.New(config)
+}
+
+func urlsOf(scheme string, members []Member) (urls []string) {
+	for _, member := range members {
+		urls = append(urls, scheme+"://"+member.Address)
+	}
+	return urls
 }
 
 func milliseconds(duration time.Duration) float64 {

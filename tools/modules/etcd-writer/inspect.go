@@ -88,7 +88,7 @@ func (c *Config) admissions(ctx context.Context) []admission {
 
 func (c *Config) admissionTo(ctx context.Context, member Member) admission {
 	try := func(way access) string {
-		connection, err := net.DialTimeout("tcp", member.Address, 3*time.Second)
+		connection, err := net.DialTimeout("tcp", c.locate(member), 3*time.Second)
 		if err != nil {
 			return "unreachable: " + err.Error()
 		}
@@ -111,6 +111,9 @@ func (c *Config) admissionTo(ctx context.Context, member Member) admission {
 
 func (c *Config) tryVersion(ctx context.Context, member Member, way access) error {
 	transport := &http.Transport{DisableKeepAlives: true}
+	transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
+		return c.dialDirectly(member)(ctx, address)
+	}
 	if way.scheme == "https" {
 		tlsConfig, err := c.Credentials.tlsConfig(way.anonymous)
 		if err != nil {
@@ -141,7 +144,7 @@ func (c *Config) connectAnyhow(ctx context.Context) (*clientv3.Client, error) {
 	var last error
 	for _, scheme := range []string{"https", "http"} {
 		if last = c.tryStatus(ctx, c.Members[0], access{scheme: scheme}); last == nil {
-			return c.connect(c.Members, access{scheme: scheme})
+			return c.connect(c.Members, access{scheme: scheme, direct: true})
 		}
 	}
 	return nil, fmt.Errorf("%s refuses every connection: %w", c.Members[0].Name, last)

@@ -48,7 +48,7 @@ func followMember(ctx context.Context, config *Config, member Member, record fun
 	var client *clientv3.Client
 	for ctx.Err() == nil {
 		if client == nil {
-			client, _ = config.connect([]Member{member}, access{scheme: schemes[0]})
+			client, _ = config.connect([]Member{member}, access{scheme: schemes[0], direct: true})
 		}
 		answered := false
 		if client != nil {
@@ -70,7 +70,7 @@ func followMember(ctx context.Context, config *Config, member Member, record fun
 				client = nil
 			}
 		}
-		time.Sleep(150 * time.Millisecond)
+		time.Sleep(time.Duration(config.SampleMs) * time.Millisecond)
 	}
 	if client != nil {
 		client.Close()

@@ -1,5 +1,5 @@
-// Command etcd-writer is the etcd client of the end-to-end tests: it writes at a steady rate, samples the leader, and
-// inspects a cluster from outside. Its config is a JSON file.
+// Command etcd-writer is the etcd client of the end-to-end tests: it writes at a steady rate, holds leases and watches,
+// samples the leader, and inspects a cluster from outside. Its config is a JSON file.
 package main
 
 import (
@@ -13,7 +13,7 @@ import (
 
 func main() {
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: etcd-writer write|leader|inspect|admission|enable-auth CONFIG.json")
+		fmt.Fprintln(os.Stderr, "usage: etcd-writer write|hold|leader|inspect|admission|enable-auth CONFIG.json")
 		os.Exit(2)
 	}
 	if err := run(os.Args[1], os.Args[2]); err != nil {
@@ -32,6 +32,8 @@ func run(command, path string) error {
 	switch command {
 	case "write":
 		return write(ctx, config)
+	case "hold":
+		return hold(ctx, config)
 	case "leader":
 		return sampleLeader(ctx, config)
 	case "inspect":
@@ -41,7 +43,7 @@ func run(command, path string) error {
 	case "enable-auth":
 		return enableAuth(ctx, config)
 	}
-	return fmt.Errorf("unknown command %q: use write, leader, inspect, admission or enable-auth", command)
+	return fmt.Errorf("unknown command %q: use write, hold, leader, inspect, admission or enable-auth", command)
 }
 
 // staleAfter: if the run file was not touched for this long, the test run is assumed dead.

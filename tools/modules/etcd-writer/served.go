@@ -17,7 +17,7 @@ type served struct {
 }
 
 func (c *Config) servedBy(member Member) []served {
-	host, clientPort, err := net.SplitHostPort(member.Address)
+	host, clientPort, err := net.SplitHostPort(c.locate(member))
 	if err != nil {
 		return []served{{Member: member.Name, Error: err.Error()}}
 	}

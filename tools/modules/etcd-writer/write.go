@@ -9,11 +9,19 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// link is one client and its writes in flight.
+// link is the clients of one scheme and their writes in flight.
 type link struct {
-	client *clientv3.Client
-	scheme string
-	writes sync.WaitGroup
+	clients []*clientv3.Client
+	scheme  string
+	writes  sync.WaitGroup
+}
+
+// close waits for the writes in flight.
+func (l *link) close() {
+	l.writes.Wait()
+	for _, client := range l.clients {
+		client.Close()
+	}
 }
 
 // writer has the link for new writes.
@@ -42,22 +50,23 @@ func write(ctx context.Context, config *Config) error {
 	}
 	w.writeSteadily(ctx)
 	following.Wait()
-	w.link.writes.Wait()
-	w.link.client.Close()
+	w.link.close()
 	return ledger.close()
 }
 
-// writeSteadily starts a write at each tick without waiting for earlier ones, so that a stall affects all writes in its
-// time.
+// writeSteadily starts writes on schedule without waiting for earlier ones, so that a stall affects all writes in its
+// time. A ticker would skip some at high rates.
 func (w *writer) writeSteadily(ctx context.Context) {
-	ticker := time.NewTicker(time.Second / time.Duration(w.config.RatePerSecond))
-	defer ticker.Stop()
-	for number := 0; ; number++ {
+	burst := w.config.Burst
+	pause := time.Duration(burst) * time.Second / time.Duration(w.config.RatePerSecond)
+	for turn, started := 0, time.Now(); ; turn++ {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
-			go w.put(fmt.Sprintf("%s%08d", w.config.Prefix, number), w.take())
+		case <-time.After(time.Until(started.Add(time.Duration(turn+1) * pause))):
+			for i := range burst {
+				go w.put(fmt.Sprintf("%s%08d", w.config.Prefix, turn*burst+i), w.take(), turn)
+			}
 		}
 	}
 }
@@ -70,32 +79,27 @@ func (w *writer) take() *link {
 	return w.link
 }
 
-func (w *writer) put(key string, through *link) {
+func (w *writer) put(key string, through *link, turn int) {
 	defer through.writes.Done()
 	// Not derived from the context of the run: writes in flight must complete.
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(w.config.WriteTimeoutMs)*time.Millisecond)
 	defer cancel()
 	started := time.Now()
-	_, err := through.client.Put(ctx, key, key)
+	_, err := through.clients[turn%len(through.clients)].Put(ctx, key, key)
 	w.ledger.record(event{Key: key, At: started.UnixMilli(), Ms: milliseconds(time.Since(started)), Scheme: through.scheme}, err)
 }
 
 // switchWhenAccepted switches to the destination scheme as clients do during the bridge: when every member accepts it.
 func (w *writer) switchWhenAccepted(ctx context.Context) {
-	way := access{scheme: w.config.Destination}
-	for !w.allAccept(ctx, way) {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(200 * time.Millisecond):
-		}
+	if !w.config.awaitDestination(ctx) {
+		return
 	}
-	next, err := w.open(way.scheme)
+	next, err := w.open(w.config.Destination)
 	if err != nil {
 		w.ledger.note("switch", err.Error())
 		return
 	}
-	w.ledger.note("switch", way.scheme)
+	w.ledger.note("switch", next.scheme)
 	w.replace(next)
 }
 
@@ -120,8 +124,16 @@ func (w *writer) reloadWhenChanged(ctx context.Context, stamp string) {
 
 func (w *writer) open(scheme string) (*link, error) {
 	report := func(err error) { w.ledger.note("tls", err.Error()) }
-	client, err := w.config.connect(w.config.Endpoints, access{scheme: scheme, onTLSError: report})
-	return &link{client: client, scheme: scheme}, err
+	opened := &link{scheme: scheme}
+	for range w.config.Connections {
+		client, err := w.config.connect(w.config.Endpoints, access{scheme: scheme, onTLSError: report})
+		if err != nil {
+			opened.close()
+			return nil, err
+		}
+		opened.clients = append(opened.clients, client)
+	}
+	return opened, nil
 }
 
 // replace sets the link for new writes, and closes the old one after its writes are done.
@@ -130,13 +142,24 @@ func (w *writer) replace(next *link) {
 	old := w.link
 	w.link = next
 	w.mutex.Unlock()
-	old.writes.Wait()
-	old.client.Close()
+	old.close()
 }
 
-func (w *writer) allAccept(ctx context.Context, way access) bool {
-	for _, member := range w.config.Members {
-		if w.config.tryStatus(ctx, member, way) != nil {
+// awaitDestination reports whether every member has accepted the destination scheme before the run ended.
+func (c *Config) awaitDestination(ctx context.Context) bool {
+	for !c.allAccept(ctx, access{scheme: c.Destination}) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(200 * time.Millisecond):
+		}
+	}
+	return true
+}
+
+func (c *Config) allAccept(ctx context.Context, way access) bool {
+	for _, member := range c.Members {
+		if c.tryStatus(ctx, member, way) != nil {
 			return false
 		}
 	}
@@ -145,6 +168,7 @@ func (w *writer) allAccept(ctx context.Context, way access) bool {
 
 // tryStatus uses a new client for each call: an old one would wait longer after each refusal.
 func (c *Config) tryStatus(ctx context.Context, member Member, way access) error {
+	way.direct = true
 	client, err := c.connect([]Member{member}, way)
 	if err != nil {
 		return err

@@ -9,11 +9,35 @@ import type { Scenario } from "../scenario";
  */
 export const DROPPED_PER_MOVE = 2;
 
+export function expectLeasesKept({ application }: Pick<Observed, "application">): void {
+  expect([...application.lostLeases, ...application.lostLeaderships]).toEqual([]);
+}
+
+export function expectWatchesWhole({ application: { watches } }: Pick<Observed, "application">): void {
+  expect(watches).not.toEqual([]);
+  for (const watch of watches) {
+    expect(watch).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
+    expect(watch.events).toBeGreaterThan(0);
+  }
+}
+
+/** Expects that no lease, leadership or watch event was lost. */
+export function expectApplicationUnharmed(seen: Pick<Observed, "application">): void {
+  expectLeasesKept(seen);
+  expectWatchesWhole(seen);
+}
+
+/** Expects that neither the writers nor the application noticed anything. */
+export function expectNoFailures(seen: Observed): void {
+  expectNoFailedWrites(seen);
+  expectApplicationUnharmed(seen);
+}
+
 /**
  * Expects that the clients failed no write, apart from those that a move of leadership drops: the client with retries must
  * not lose any.
  */
-export function expectNoFailures({ writers, leaderships }: Pick<Observed, "writers" | "leaderships">): void {
+function expectNoFailedWrites({ writers, leaderships }: Pick<Observed, "writers" | "leaderships">): void {
   const elections = leaderships.slice(1);
   for (const writer of writers) {
     const { dropped, unexplained } = explainFailures(writer.failures, elections);
@@ -32,12 +56,17 @@ export function expectClients(scenario: () => Scenario, change: Change, evidence
     if (switches) for (const writer of writers) expect(writer.switchedAt).toBeGreaterThan(startedAt);
     // A client without retries cannot outlast the restart of a single member.
     const isAlone = scenario().members.length === 1;
-    expectNoFailures({ writers: writers.filter(({ name }) => !isAlone || name !== "go"), leaderships });
+    expectNoFailedWrites({ writers: writers.filter(({ name }) => !isAlone || name !== "go"), leaderships });
   });
 
   test("loses no acknowledged write", () => {
     expect(evidence().lost).toEqual([]);
     for (const writer of evidence().writers) expect(writer.acknowledged).toBeGreaterThan(100);
+  });
+
+  test("loses no watch event, and no lease or leadership unless a restart takes the quorum", () => {
+    if (scenario().members.length > 2 || change.passes === 0) expectLeasesKept(evidence());
+    expectWatchesWhole(evidence());
   });
 
   if (switches) return;

@@ -2,6 +2,7 @@ import { outages, restarts } from "../evidence/timeline";
 import { type Count, causeFault, type Fault, type FaultEvidence, range } from "../operations/fault";
 import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
+import { expectLeasesKept, expectWatchesWhole } from "./clients";
 import { expectSettled } from "./settled";
 import { notTried, type Step } from "./suite";
 
@@ -29,6 +30,14 @@ export function describeFault(group: string, step: Step, scenario: () => Scenari
       for (const writer of evidence().writers) expect(writer.acknowledged).toBeGreaterThan(100);
     });
 
+    if (!fault.losesWrites) {
+      test("misses and repeats no watch event, unless a recovery replaces the history", () => {
+        const isRecovery = fault.stopsWrites && scenario().stack.get("etcd:rollout.recover");
+        if (isRecovery) for (const watch of evidence().application.watches) expect(watch.isComplete).toBe(true);
+        else expectWatchesWhole(evidence());
+      });
+    }
+
     if (!fault.stopsWrites) expectQuorumKept(scenario, fault, evidence);
 
     test("restarts only members that are not up to date", () => {
@@ -53,6 +62,8 @@ function expectQuorumKept(scenario: () => Scenario, fault: Fault, evidence: () =
     const retrying = evidence().writers.find(({ name }) => name === "node");
     expect(retrying?.failures).toEqual([]);
   });
+
+  if (!fault.losesLeases) test("loses no lease or leadership", () => expectLeasesKept(evidence()));
 
   if (fault.takesTwoDown) return;
   test("never has two members down at the same time", () => {

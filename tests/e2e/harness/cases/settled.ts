@@ -29,7 +29,6 @@ export function expectSettled(
   test("has all members on one revision, registered with the expected URLs", () => {
     const { revisions, updateRevision } = aftermath();
     expect(new Set(revisions)).toEqual(new Set([updateRevision]));
-    const hosts = scenario().members.map(({ name, address }) => ({ name, host: address.replace(/:2379$/, "") }));
     const members = [...inspection().members].sort((a, b) => (a.name < b.name ? -1 : 1));
     const registered = members.map(({ name, peerUrls, clientUrls }) => ({
       name,
@@ -37,10 +36,12 @@ export function expectSettled(
       clientUrls: [...clientUrls].sort(),
     }));
     expect(registered).toEqual(
-      hosts.map(({ name, host }) => ({
-        name,
-        peerUrls: [`${goal.to}://${host}:2380`],
-        clientUrls: clientSchemes(goal).map((scheme) => `${scheme}://${host}:2379`),
+      scenario().members.map((member) => ({
+        name: member.name,
+        peerUrls: scenario()
+          .peerHosts(member)
+          .map((host) => `${goal.to}://${host}:2380`),
+        clientUrls: clientSchemes(goal).map((scheme) => `${scheme}://${member.address}`),
       })),
     );
   });

@@ -11,11 +11,18 @@ export function withoutControlPlane(): string | undefined {
   return isLocal ? undefined : "only the local cluster lets tests stop its processes";
 }
 
+interface LocalCluster {
+  keeper: RunningProcess;
+  processes: Record<string, RunningProcess>;
+}
+
+export function localCluster({ variables }: Environment): LocalCluster {
+  return JSON.parse(readFileSync(join(variables.PULUMI_ETCD_LOCAL_STATE ?? "", "settings.json"), "utf8"));
+}
+
 /** Stops a process of the cluster with SIGSTOP; returns a function that resumes it. */
-export function pauseProcess({ variables }: Environment, name: ClusterProcess): () => void {
-  const file = join(variables.PULUMI_ETCD_LOCAL_STATE ?? "", "settings.json");
-  const { processes } = JSON.parse(readFileSync(file, "utf8")) as { processes: Record<string, RunningProcess> };
-  const process = processes[name];
+export function pauseProcess(environment: Environment, name: ClusterProcess): () => void {
+  const process = localCluster(environment).processes[name];
   if (!process || !exists(process)) throw new Error(`${name} does not run`);
   signal(process, "SIGSTOP");
   paused.add(process);

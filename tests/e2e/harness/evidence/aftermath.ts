@@ -5,6 +5,7 @@ import type { Kind } from "../cluster/kube";
 import { PETSET, WORKLOAD } from "../cluster/workload";
 import { fetchCredentials } from "../load/credentials";
 import { type Inspection, inspectCluster } from "../load/etcd-writer";
+import { writePodAddresses } from "../load/pod-addresses";
 import { CLUSTER, type Scenario } from "../scenario";
 import { type Finding, findSecrets } from "./secret-scan";
 
@@ -74,7 +75,9 @@ export async function inspect(
   const credentials = await fetchCredentials(scenario, join(folder, "inspect"));
   const keysFile = join(folder, "keys");
   const { user } = scenario;
-  const settings = { members, credentials, prefix, keysFile, ...(user && { user }) };
+  const pods = join(folder, "inspect", "addresses.json");
+  await writePodAddresses(scenario, pods);
+  const settings = { members, pods, credentials, prefix, keysFile, ...(user && { user }) };
   const { served, ...inspection } = await inspectCluster(scenario.environment, settings);
   return {
     ...inspection,

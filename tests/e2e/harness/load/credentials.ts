@@ -96,7 +96,7 @@ export async function fetchCredentials(scenario: ClientPlace, folder: string): P
 }
 
 /** Atomic: readers see either the old content or the new one. */
-function replace(path: string, content: Buffer): void {
+export function replace(path: string, content: Buffer): void {
   writeFileSync(`${path}.part`, content, { mode: 0o600 });
   renameSync(`${path}.part`, path);
 }

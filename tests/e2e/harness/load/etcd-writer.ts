@@ -44,6 +44,8 @@ export interface InspectOptions {
   credentials: { ca: string; certificate: string; key: string };
   /** Required if etcd's authentication is on. */
   user?: EtcdUser;
+  /** File of `writePodAddresses`. Without it, DNS says where the members are. */
+  pods?: string;
   /** Keys with this prefix are written to the file `keysFile`. */
   prefix: string;
   keysFile: string;

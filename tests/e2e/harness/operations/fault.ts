@@ -31,6 +31,8 @@ export interface Fault {
   stopsWrites?: string;
   /** Why acknowledged writes are lost. Default: none may be lost. */
   losesWrites?: string;
+  /** Why leases may be lost although writes go on. Default: none may be lost. */
+  losesLeases?: string;
   /** Why two members may be down, or look down, at the same time. Default: they must not. */
   takesTwoDown?: string;
   retry?: Partial<RetryPolicy>;

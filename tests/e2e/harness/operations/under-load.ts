@@ -4,6 +4,7 @@ import type { RetryPolicy, Scheme } from "../../writer/config";
 import { inspect } from "../evidence/aftermath";
 import { NamespaceWatch } from "../evidence/pod-watch";
 import { type PodEvent, passes, restarts, type SecretEvent } from "../evidence/timeline";
+import type { ApplicationResult } from "../load/application";
 import { CredentialMirror } from "../load/credentials";
 import type { Inspection } from "../load/etcd-writer";
 import { type Leadership, leaderships } from "../load/leadership";
@@ -18,17 +19,20 @@ export interface Load {
   from: Scheme;
   to: Scheme;
   retry?: Partial<RetryPolicy>;
-  /** Whether one client without retries uses the Service, instead of two that name all members. */
+  /** Whether clients know only the Service, and only the one without retries writes. */
   throughService?: boolean;
-  /** The URLs that both clients write to. Default: those of the members. */
+  /** The URLs that clients know. Default: the `endpoints` of the scenario. */
   urls?: string[];
   /** For a trust bundle without a root, which the Node client refuses. */
   onlyGo?: boolean;
+  /** Adds the `BUSY_WRITERS`. */
+  busy?: boolean;
 }
 
 /** What clients and watches saw. */
 export interface Observed {
   writers: WriterResult[];
+  application: ApplicationResult;
   /** Acknowledged writes that could not be read back. */
   lost: string[];
   leaderships: Leadership[];
@@ -47,7 +51,7 @@ export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promis
 async function withClients<T>(
   scenario: Scenario,
   name: string,
-  { from, to, retry, throughService, urls, onlyGo }: Load,
+  { from, to, retry, throughService, urls, onlyGo = throughService, busy }: Load,
   operate: (folder: string) => Promise<T>,
 ): Promise<T & Observed> {
   const folder = join(scenario.folder, name);
@@ -56,26 +60,27 @@ async function withClients<T>(
   const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
   const { members, user } = scenario;
-  const service = throughService ? scenario.service : undefined;
-  const endpoints = urls?.map((url) => ({ name: url, address: new URL(url).host }));
-  const access = { members, service, endpoints, onlyGo, credentials: mirror.files, ...(user && { user }) };
+  const named = urls?.map((url) => ({ name: url, address: new URL(url).host }));
+  const endpoints = named ?? (throughService ? [scenario.service] : scenario.endpoints);
+  const access = { members, endpoints, onlyGo, busy, credentials: mirror.files, ...(user && { user }) };
   const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
-  const clients = new Clients(scenario.environment, settings, folder, prefix);
+  const clients = new Clients(scenario, settings, folder, prefix);
   try {
     await Promise.all([watch.start(), mirror.start()]);
     await clients.start();
     const outcome = await operate(folder);
-    const { writers, samples } = await clients.stop();
+    const { writers, samples, application } = await clients.stop();
     watch.stop();
     const { found, ...inspection } = await inspect(
       scenario,
       folder,
       prefix,
-      service || urls ? [scenario.service] : undefined,
+      throughService || urls ? [scenario.service] : undefined,
     );
     return {
       ...outcome,
       writers,
+      application,
       lost: writers.flatMap(({ acknowledgedKeys }) => acknowledgedKeys.filter((key) => !found.has(key))),
       leaderships: leaderships(samples),
       pods: watch.pods,

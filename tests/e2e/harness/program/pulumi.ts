@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parse } from "yaml";
 import { type Environment, repository } from "../cluster/environment";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
 import { withUnwrapped } from "./terminal-lines";
@@ -103,6 +104,15 @@ export class PulumiStack {
   /** Whether the config has this key. */
   has(key: string): boolean {
     return new RegExp(`^\\s+${key}:`, "m").test(this.saveConfig());
+  }
+
+  /** The value at a path without indexes, such as `etcd:service.stablePeers`; undefined if it is not set. */
+  get(path: string): string | undefined {
+    const [key = "", ...fields] = path.split(".");
+    const value = parse(this.saveConfig()).config?.[key];
+    // An object may have been set as JSON.
+    const object = typeof value === "string" && fields.length > 0 ? parse(value) : value;
+    return fields.reduce((inner, field) => inner?.[field], object)?.toString();
   }
 
   /** The current config, for `restoreConfig`. */

@@ -1,5 +1,6 @@
 import { parseDnsCache, setDnsCache } from "./cluster/dns-cache.ts";
 import { down } from "./cluster/down.ts";
+import { parseProxySync, setProxySync } from "./cluster/proxy-sync.ts";
 import { up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
 import { runMain, UserError } from "./errors.ts";
@@ -14,11 +15,13 @@ const usage = `usage: cli.ts COMMAND
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
   dns-cache N     let the DNS of the running cluster keep answers for 0, 5 or 30 seconds
+  proxy-sync N    let its kube-proxy wait 1 or 10 seconds between two changes of its rules
   fetch FOLDER    fetch the sources of all tools, without building them`;
 
 async function main(command: string, argument = ""): Promise<void> {
   if (command === "fetch" && argument) return fetchAll(argument);
   if (command === "dns-cache") return setDnsCache(parseDnsCache(argument));
+  if (command === "proxy-sync") return setProxySync(parseProxySync(argument));
   const run =
     command === "cluster" &&
     {

@@ -1,5 +1,6 @@
 import type { Load } from "../e2e/harness/operations/under-load";
 import { type Args, tlsFrom } from "./programs";
+import { LONG_SHUTDOWN_SECONDS } from "./settings";
 
 /** Every scenario has it. */
 export const FIRST_ISSUER = "etcd-ca";
@@ -33,4 +34,14 @@ export const PLAIN_RESTART = "ordinary rolling update of a StatefulSet";
 
 export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);
 
-export const WITH_PODS = "change the CA, without that key";
+export const WITH_PODS = "change the CA, without `stableEndpoints`";
+
+export const withPeers = (title: string): string => `${title}, with \`stablePeers\``;
+export const UNCACHED = `${withPeers(ADD.title)} and no DNS cache`;
+
+export const BUSY = { ours: withPeers("busy: rolling restart"), plain: "busy: ordinary rolling update" };
+
+export const SLOW_PROXY = {
+  usual: "slow kube-proxy: the default shutdown delay",
+  longer: `slow kube-proxy: \`pod.shutdownDelaySeconds: ${LONG_SHUTDOWN_SECONDS}\``,
+};

@@ -49,6 +49,15 @@ export class Lab {
     return this.#floor;
   }
 
+  /** Measures once for each run, and records the rows each time, so that an interruption loses little. */
+  async series<T>(measure: (run: number) => Promise<T>, rows: (samples: T[]) => Row[]): Promise<void> {
+    const samples: T[] = [];
+    for (let run = 0; run < this.settings.runs; run++) {
+      samples.push(await measure(run));
+      for (const row of rows(samples)) this.record(row);
+    }
+  }
+
   /** So that the next part finds nothing half changed, or has the machine to itself. */
   async clear(): Promise<void> {
     this.#cluster = this.#floor = undefined;

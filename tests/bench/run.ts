@@ -1,14 +1,15 @@
 /** `make bench`. Jest runs it for the end-to-end harness. A part fails if it cannot measure, not if it misses a goal. */
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { measuredCommit } from "../../tools/commit";
-import { describeOnCluster } from "../e2e/harness";
-import { repository } from "../e2e/harness/cluster/environment";
+import { describeOnCluster, setDnsCache } from "../e2e/harness";
+import { environment, repository } from "../e2e/harness/cluster/environment";
 import { lockedVersion } from "../e2e/harness/program/locked";
 import { Lab } from "./lab";
-import { changes, pods, restart } from "./parts/changes";
+import { changes, peers, pods } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
 import { dns } from "./parts/dns";
 import { preview } from "./parts/preview";
+import { busy, proxy, restart } from "./parts/restarts";
 import { rolling } from "./parts/rolling";
 import { rotate } from "./parts/rotate";
 import { far, tls } from "./parts/tls";
@@ -22,7 +23,10 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   tls,
   changes,
   pods,
+  peers,
   restart,
+  busy,
+  proxy,
   dns,
   rolling,
   clusters,
@@ -51,6 +55,8 @@ describeOnCluster("bench", () => {
       say(`bench: ${part} failed: ${(error as Error).message}`);
       await lab.clear();
       throw error;
+    } finally {
+      if (environment().variables.PULUMI_ETCD_LOCAL_STATE) await setDnsCache();
     }
   };
   afterAll(() => lab.remove(), NO_LIMIT_MS);

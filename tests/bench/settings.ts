@@ -4,8 +4,11 @@ export const PARTS = [
   "rotate",
   "far",
   "changes",
-  "pods",
+  "peers",
   "restart",
+  "busy",
+  "proxy",
+  "pods",
   "tls",
   "dns",
   "rolling",
@@ -14,10 +17,15 @@ export const PARTS = [
 ] as const;
 export type Part = (typeof PARTS)[number];
 
-/** What the README shows. */
-const DEFAULT_PARTS: Part[] = ["preview", "changes", "pods", "restart"];
+/** What the README shows, and what the report says about busy clients and a slow kube-proxy. */
+const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods"];
 export const USERS_ROUND_TRIP_MS = 100;
 export const DNS_CACHE_SECONDS = 30;
+/** How close to a handover a write may fail. */
+export const HANDOVER_MS = 250;
+export const PROXY_SYNC_SECONDS = 10;
+/** That period, and the default delay. */
+export const LONG_SHUTDOWN_SECONDS = PROXY_SYNC_SECONDS + 2;
 
 export interface Settings {
   parts: Part[];

@@ -101,11 +101,12 @@ function kubelet(settings: Settings): object {
   };
 }
 
-function kubeProxy(node: Node): object {
+export function kubeProxy(node: Node, minSyncSeconds = 1): object {
   return {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",
     mode: "nftables",
+    nftables: { minSyncPeriod: `${minSyncSeconds}s` },
     clusterCIDR: fixed.podRange,
     clientConnection: { kubeconfig: inside.pki("kube-proxy.kubeconfig") },
     hostnameOverride: node.name,

@@ -1,6 +1,7 @@
 import { setDnsCache } from "../../e2e/harness/cluster/dns-cache";
 import { explainFailures } from "../../e2e/harness/load/dropped-writes";
 import { underLoad } from "../../e2e/harness/operations/under-load";
+import { lossesOf } from "../harm";
 import { type Lab, repeat } from "../lab";
 import { clusterArgs, etcdProgram, tlsFrom } from "../programs";
 import { cachedPassRow, type ServedPass } from "../report/goals";
@@ -15,7 +16,14 @@ export async function dns(lab: Lab): Promise<void> {
     const seen = await underLoad(scenario, restart, load, () => stack.upBesideClients(0));
     const { failures, longestAnsweredMs: longestMs } = seen.writers[0]!;
     const { dropped, unexplained } = explainFailures(failures, seen.leaderships.slice(1));
-    return { ...seen, longestMs, lost: seen.lost.length, failed: unexplained.length, dropped: dropped.length };
+    return {
+      ...seen,
+      ...lossesOf(seen),
+      longestMs,
+      lost: seen.lost.length,
+      failed: unexplained.length,
+      dropped: dropped.length,
+    };
   };
   let uncached: ServedPass[] | undefined;
   try {

@@ -45,12 +45,12 @@ async function roll(scenario: Scenario, change: Change): Promise<WritesRow> {
     await applyPlainSet(scenario, change.after);
     await sleep(WATCHED_SECONDS * 1000);
     const replaced = (await scenario.pods()).filter(({ uid }) => !old.includes(uid));
-    const { writers } = await clients.stop();
+    const seen = await clients.stop();
     const progress = `${replaced.length} of ${members.length} pods replaced, ${replaced.filter(isUp).length} of them ready`;
     return {
       what: `${change.title}: rolling update`,
       outcome: `after ${WATCHED_SECONDS} s: ${progress}`,
-      harm: harmOf(writers),
+      harm: harmOf(seen),
     };
   } finally {
     await mirror.stop();

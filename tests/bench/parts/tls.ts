@@ -3,7 +3,7 @@ import { NamespaceWatch } from "../../e2e/harness/evidence/pod-watch";
 import { type PodEvent, passes, restarts } from "../../e2e/harness/evidence/timeline";
 import { underLoad } from "../../e2e/harness/operations/under-load";
 import { CHANGES, type Change, FIRST_ISSUER, NEW_ISSUER, SECOND_ISSUER, tlsOf } from "../changes";
-import { sum } from "../harm";
+import { lossesOf, sum } from "../harm";
 import { type Lab, repeat } from "../lab";
 import { applyPlainSet, restartPlainSet } from "../plain-set";
 import { clusterArgs, etcdProgram } from "../programs";
@@ -42,7 +42,7 @@ export async function far(lab: Lab): Promise<void> {
   stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(NEW_ISSUER.after)));
   const changed = await underLoad(stack.scenario, "far", NEW_ISSUER, () => stack.upBesideClients(300));
   const failed = sum(changed.writers.map((writer) => writer.failed));
-  lab.record(safeWritesRow(NEW_ISSUER.title, changed, changed.lost.length, failed));
+  lab.record(safeWritesRow(NEW_ISSUER.title, { ...changed, ...lossesOf(changed) }, changed.lost.length, failed));
 }
 
 async function plainPassMs(lab: Lab): Promise<number> {

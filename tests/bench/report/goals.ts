@@ -2,7 +2,7 @@ import type { TimedStep } from "../../../components/state/outputs";
 import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
 import { sum } from "../harm";
 import type { Sample } from "../stack";
-import { type Count, type LoadFigures, median, type TimeRow } from "./results";
+import { type Count, type LoadFigures, type Losses, median, type TimeRow } from "./results";
 
 /** Commands that ran in turns. */
 type Turns<Side extends string> = Record<Side | "ours", Sample>[];
@@ -15,7 +15,7 @@ function measured(what: string, samples: { ms: number }[], ...counts: Count[]): 
   return { what, samplesMs: samples.map(({ ms }) => ms), counts };
 }
 
-function within(factor: number, name: string, samples: Sample[]): Pick<TimeRow, "reference" | "limitMs"> {
+function within(factor: number, name: string, samples: { ms: number }[]): Pick<TimeRow, "reference" | "limitMs"> {
   const ms = medianMs(samples);
   return { reference: { name, ms }, limitMs: factor * ms };
 }
@@ -27,10 +27,32 @@ export function previewRow(roundTripMs: number, turns: Turns<"floor">): TimeRow 
   return { ...row, ...within(roundTripMs > 0 ? 3 : 2, "a program with seven ConfigMaps", side(turns, "floor")) };
 }
 
-/** One run while clients write. */
-export type Loaded = LoadFigures & { ms: number };
+function totalLosses(samples: Losses[]): Losses {
+  const total = (key: keyof Losses): number => sum(samples.map((sample) => sample[key]));
+  return {
+    lostLeases: total("lostLeases"),
+    lostLeaderships: total("lostLeaderships"),
+    missedEvents: total("missedEvents"),
+  };
+}
 
-export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: LoadFigures } {
+function noLosses({ lostLeases, lostLeaderships, missedEvents }: Losses): Count[] {
+  return [
+    ["lost leases", lostLeases, 0],
+    ["lost leaderships", lostLeaderships, 0],
+    ["missed watch events", missedEvents, 0],
+  ];
+}
+
+/** What holds under every load. */
+function unharmed(load: Required<LoadFigures>): Count[] {
+  return [["lost writes", load.lost, 0], ["failed writes", load.failedRetrying, 0], ...noLosses(load)];
+}
+
+/** One run while clients write. */
+export type Loaded = Required<LoadFigures> & { ms: number };
+
+export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: Required<LoadFigures> } {
   const all = (key: keyof Loaded): number[] => samples.map((sample) => sample[key]);
   const load = {
     restarts: Math.max(...all("restarts")),
@@ -39,17 +61,25 @@ export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: L
     failedRetrying: sum(all("failedRetrying")),
     longestMs: Math.max(...all("longestMs")),
     lost: sum(all("lost")),
+    failedApart: sum(all("failedApart")),
+    ...totalLosses(samples),
   };
   return { ...measured(title, samples), load };
 }
 
 export function changeRow(title: string, samples: Loaded[]): TimeRow {
   const row = loadedRow(title, samples);
-  row.counts.push(
-    ["lost writes", row.load.lost, 0],
-    ["failed writes", row.load.failedRetrying, 0],
-    ["longest request in ms", Math.round(row.load.longestMs), 250],
-  );
+  row.counts.push(...unharmed(row.load), ["longest request in ms", Math.round(row.load.longestMs), 250]);
+  return row;
+}
+
+export function cachedChangeRow(title: string, samples: Loaded[], uncached: Loaded[]): TimeRow {
+  return { ...changeRow(title, samples), ...within(1.1, "no cache", uncached) };
+}
+
+export function busyRow(title: string, samples: Loaded[]): TimeRow {
+  const row = loadedRow(title, samples);
+  row.counts.push(...unharmed(row.load), ["failed writes apart from a handover", row.load.failedApart, 0]);
   return row;
 }
 
@@ -69,8 +99,14 @@ export function farChangeRow(title: string, ours: Sample[], near: Sample[]): Tim
   return { ...measured(`${title} without clients, 100 ms`, ours), ...within(1.5, "at 0 ms", near) };
 }
 
-export function safeWritesRow(title: string, ours: Sample, lost: number, failed: number): TimeRow {
-  return measured(`${title}, 300 ms`, [ours], ["lost writes", lost, 0], ["failed writes", failed, 0]);
+export function safeWritesRow(title: string, ours: Sample & Losses, lost: number, failed: number): TimeRow {
+  return measured(
+    `${title}, 300 ms`,
+    [ours],
+    ["lost writes", lost, 0],
+    ["failed writes", failed, 0],
+    ...noLosses(ours),
+  );
 }
 
 export function rotateRow(turns: Turns<"idle">, restarted: number): TimeRow {
@@ -101,7 +137,7 @@ export function rotateStepRows(runs: TimedStep[][]): TimeRow[] {
 }
 
 /** A rolling restart, and what a client of the Service has noticed. */
-export type ServedPass = Sample & { longestMs: number; lost: number; failed: number; dropped: number };
+export type ServedPass = Sample & Losses & { longestMs: number; lost: number; failed: number; dropped: number };
 
 export function cachedPassRow(cacheSeconds: number, ours: ServedPass[], uncached: Sample[]): TimeRow {
   const total = (key: "lost" | "failed" | "dropped"): number => ours.reduce((all, each) => all + each[key], 0);
@@ -112,6 +148,7 @@ export function cachedPassRow(cacheSeconds: number, ours: ServedPass[], uncached
     ["lost writes", total("lost"), 0],
     ["failed writes", total("failed"), 0],
     ["writes dropped when the leadership moved", total("dropped"), DROPPED_PER_MOVE * ours.length],
+    ...noLosses(totalLosses(ours)),
   );
   if (cacheSeconds === 0) return row;
   const ms = medianMs(uncached);

@@ -1,15 +1,29 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { seconds, tableHead, tableLine } from "../../e2e/harness/reports/rows";
-import { ADD, NEW_ISSUER, PLAIN_RESTART, REMOVE, ROTATE, WITH_PODS } from "../changes";
-import { DNS_CACHE_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
+import {
+  ADD,
+  BUSY,
+  NEW_ISSUER,
+  PLAIN_RESTART,
+  REMOVE,
+  ROTATE,
+  SLOW_PROXY,
+  UNCACHED,
+  WITH_PODS,
+  withPeers,
+} from "../changes";
+import { DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
 import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
 
 const FIGURES = /(?<=<!-- written by make bench -->\n).*(?=<!-- end of figures -->)/s;
-const HEADLINES = [...[ADD, REMOVE, NEW_ISSUER, ROTATE].map(({ title }) => title), WITH_PODS, PLAIN_RESTART];
-const HARM = ["writes", "failed without retries", "failed with retries", "longest request"];
+const TITLES = [ADD, REMOVE, NEW_ISSUER, ROTATE].map(({ title }) => title);
+const HEADLINES = [...TITLES, ...TITLES.map(withPeers), WITH_PODS, PLAIN_RESTART];
+const LOSSES = ["lost leases", "lost leaderships", "missed watch events"];
+const HARM = [...LOSSES, "writes", "failed without retries", "failed with retries", "longest request"];
+const LOADED = ["change", "time", "pod restarts", ...HARM, "lost writes"];
 
 /** Puts one row into the files of the repository at `root`. */
 export function publish(root: string, latest: Result): void {
@@ -40,6 +54,9 @@ export function page(results: Result[]): string {
   return paragraphs(
     "# Speed",
     headlines(results),
+    cacheCost(results),
+    busyClients(results),
+    slowProxy(results),
     times.length > 0 && "## All times",
     table(["what", "median", "seconds of each run", "compared with", "commit"], timeCells),
     times.flatMap(missedGoals).join("\n"),
@@ -53,29 +70,72 @@ export function page(results: Result[]): string {
 
 /** What the README shows. */
 function headlines(results: Result[]): string {
-  const named = (name: string): TimeRow[] =>
-    results.filter((row) => "samplesMs" in row).filter(({ what }) => what === name);
-  const changes = HEADLINES.flatMap(named);
-  const previews = [0, USERS_ROUND_TRIP_MS].flatMap((ms) => named(`preview, ${ms} ms`));
+  const changes = named(results, ...HEADLINES);
+  const previews = [0, USERS_ROUND_TRIP_MS].flatMap((ms) => named(results, `preview, ${ms} ms`));
   const runs = [...new Set([...changes, ...previews].map(({ samplesMs }) => samplesMs.length))].sort().join(" or ");
   if (runs === "") return "This release has not been measured yet.";
-  const cells = changes.map(({ what, samplesMs, load }) => [
-    what,
-    `${Math.round(median(samplesMs) / 1000)} s`,
-    ...(load ? [String(load.restarts), ...harmCells(load), String(load.lost)] : []),
-  ]);
   const [near, far] = previews.map(({ samplesMs }) => seconds(median(samplesMs)));
   return paragraphs(
-    `Two clients write to three members with \`service.stableEndpoints\`, behind a DNS cache of ${DNS_CACHE_SECONDS} s, and Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
-${runs === "1" ? "Each row is a single run." : `Times are medians of ${runs} runs, and the figures of the writes cover all runs.`}`,
-    table(["change", "time", "pod restarts", ...HARM, "lost writes"], cells),
+    `Clients write, hold leases of 5 s, lead an election and watch a key. The three members have \`service.stableEndpoints\`
+and are behind a DNS cache of ${DNS_CACHE_SECONDS} s. Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
+${runs === "1" ? "Each row is a single run." : `Times are medians of ${runs} runs, and the other figures cover all runs.`}`,
+    table(LOADED, changes.map(loadedCells)),
     far && `A \`pulumi preview\` without changes takes ${far} from there, and ${near} beside the cluster.`,
   );
 }
 
-function harmCells({ writes, failedOnce, failedRetrying, longestMs }: Harm): string[] {
-  const count = (value: number): string => Math.round(value).toLocaleString("en-US");
-  return [count(writes), count(failedOnce), count(failedRetrying), `${count(longestMs)} ms`];
+function cacheCost(results: Result[]): string | undefined {
+  const rows = named(results, withPeers(ADD.title), UNCACHED);
+  // Only the reference is known to be of the same run.
+  const [cached] = rows;
+  if (!cached?.reference) return undefined;
+  const factor = (median(cached.samplesMs) / cached.reference.ms).toFixed(2);
+  return paragraphs(
+    "## The cost of a DNS cache",
+    `With \`service.stablePeers\`, adding TLS behind the cache takes ${factor} times as long as without one.`,
+    table(LOADED, rows.map(loadedCells)),
+  );
+}
+
+function busyClients(results: Result[]): string | undefined {
+  const cells = named(results, BUSY.ours, BUSY.plain).map((row) => [...loadedCells(row), count(row.load?.failedApart)]);
+  if (cells.length === 0) return undefined;
+  return paragraphs(
+    "## Busy clients",
+    "Further clients without retries write 1,000 times a second, and in bursts of 200 twice a second.",
+    table([...LOADED, `failed more than ${HANDOVER_MS} ms from a handover`], cells),
+  );
+}
+
+function slowProxy(results: Result[]): string | undefined {
+  const rows = named(results, SLOW_PROXY.usual, SLOW_PROXY.longer);
+  if (rows.length === 0) return undefined;
+  return paragraphs(
+    "## A slow kube-proxy",
+    `With a \`minSyncPeriod\` of ${PROXY_SYNC_SECONDS} s, a Service may send clients to a terminating member for that long. On such a cluster,
+set \`pod.shutdownDelaySeconds\` to more than that period. Each row is a rolling restart with \`service.stablePeers\`.`,
+    table(LOADED, rows.map(loadedCells)),
+  );
+}
+
+function named(results: Result[], ...names: string[]): TimeRow[] {
+  const times = results.filter((row) => "samplesMs" in row);
+  return names.flatMap((name) => times.filter(({ what }) => what === name));
+}
+
+function loadedCells({ what, samplesMs, load }: TimeRow): string[] {
+  const figures = load ? [count(load.restarts), ...harmCells(load), count(load.lost)] : [];
+  return [what, `${Math.round(median(samplesMs) / 1000)} s`, ...figures];
+}
+
+function harmCells(harm: Harm): string[] {
+  const { lostLeases, lostLeaderships, missedEvents, writes, failedOnce, failedRetrying, longestMs } = harm;
+  const counts = [lostLeases, lostLeaderships, missedEvents, writes, failedOnce, failedRetrying];
+  return [...counts.map(count), `${count(longestMs)} ms`];
+}
+
+function count(value: number | undefined): string {
+  return value === undefined ? "not measured" : Math.round(value).toLocaleString("en-US");
 }
 
 function table(head: string[], rows: string[][]): string {

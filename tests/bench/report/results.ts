@@ -13,7 +13,15 @@ export interface TimeRow {
   load?: LoadFigures;
 }
 
-export interface Harm {
+export interface Losses {
+  lostLeases: number;
+  lostLeaderships: number;
+  /** Repeated events count, too. */
+  missedEvents: number;
+}
+
+/** Rows that were measured with writes alone have no losses. */
+export interface Harm extends Partial<Losses> {
   writes: number;
   /** Of the client without retries, and of the one with them. */
   failedOnce: number;
@@ -21,7 +29,7 @@ export interface Harm {
   longestMs: number;
 }
 
-export type LoadFigures = Harm & { restarts: number; lost: number };
+export type LoadFigures = Harm & { restarts: number; lost: number; failedApart?: number };
 
 export interface WritesRow {
   what: string;

@@ -4,7 +4,7 @@ import { Cluster, verifyMembership } from "../../rollout";
 import { findEtcd } from "../rollout/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../rollout/adapters/etcd/tls-material";
 import { HostsCluster } from "../rollout/adapters/hosts/cluster";
-import { expectUndisturbed, overTls, Writer } from "../rollout/adapters/hosts/writer";
+import { expectUndisturbed, expectWritesKept, overTls, Writer } from "../rollout/adapters/hosts/writer";
 import { describeWithMachines, machines } from "./machine";
 
 jest.setTimeout(600_000);
@@ -90,7 +90,7 @@ describeWithMachines("three machines with systemd", () => {
     const writer = new Writer(addresses, [overTls(next, server)], "reboot/").start();
     await cluster.hosts[1]!.reboot();
     await expectHealthy();
-    expectUndisturbed(await writer.stop());
+    expectWritesKept(await writer.stop());
     expect(await cluster.plan(cluster.request({ tls: {} }, [next], { server }))).toEqual([]);
   });
 

@@ -16,6 +16,8 @@ export interface Tally {
   failed: string[];
   /** Acknowledged writes that are missing at the end. */
   lost: string[];
+  /** Addresses whose lease has expired, or went without a renewal for its whole time. */
+  lostLeases: string[];
   longestMs: number;
 }
 
@@ -24,7 +26,13 @@ export function overTls({ ca }: TestAuthority, { certificate, key }: Leaf): Clie
   return { scheme: "https", ca, cert: certificate, key };
 }
 
-export function expectUndisturbed({ acknowledged, failed, lost }: Tally): void {
+export function expectUndisturbed(tally: Tally): void {
+  expectWritesKept(tally);
+  expect(tally.lostLeases).toEqual([]);
+}
+
+/** For a fault that may take the leader, and with it leases. */
+export function expectWritesKept({ acknowledged, failed, lost }: Tally): void {
   expect(failed).toEqual([]);
   expect(lost).toEqual([]);
   expect(acknowledged).toBeGreaterThan(20);
@@ -32,16 +40,17 @@ export function expectUndisturbed({ acknowledged, failed, lost }: Tally): void {
 
 const ATTEMPT_MS = 1500;
 const WRITE_MS = 20_000;
+const LEASE_SECONDS = 5;
 
 /**
  * Writes new keys at a steady rate, like a client with retries: each attempt has a deadline and uses the next member
- * and the next of the client's ways.
+ * and the next of the client's ways. If the members keep their quorum during a restart, it also holds a lease on each.
  */
 export class Writer {
   readonly #written: string[] = [];
-  readonly #tally: Tally = { acknowledged: 0, failed: [], lost: [], longestMs: 0 };
+  readonly #tally: Tally = { acknowledged: 0, failed: [], lost: [], lostLeases: [], longestMs: 0 };
   #stopped = false;
-  #done: Promise<void> | undefined;
+  #done: Promise<unknown> | undefined;
 
   constructor(
     private readonly addresses: string[],
@@ -50,7 +59,8 @@ export class Writer {
   ) {}
 
   start(perSecond = 10): this {
-    this.#done = this.#run(1000 / perSecond);
+    const leases = this.addresses.length > 2 ? this.addresses.map((_, home) => this.#hold(home)) : [];
+    this.#done = Promise.all([this.#run(1000 / perSecond), ...leases]);
     return this;
   }
 
@@ -83,6 +93,23 @@ export class Writer {
     this.#tally.failed.push(`${key}: ${why}`);
   }
 
+  /** Every renewal goes to the same member first, and to the next ones only if that fails. */
+  async #hold(home: number): Promise<void> {
+    let ID: string | undefined;
+    let renewedAt = Date.now();
+    for (let attempt = 0; !this.#stopped || attempt > 0; ) {
+      const address = this.addresses[(home + Math.floor(attempt / this.ways.length)) % this.addresses.length]!;
+      const lease = await renew(address, this.ways[attempt % this.ways.length]!, ID).catch(() => undefined);
+      if (lease ? !lease.TTL : Date.now() - renewedAt > LEASE_SECONDS * 1000) {
+        this.#tally.lostLeases.push(this.addresses[home]!);
+        return;
+      }
+      if (lease) [ID, renewedAt] = [lease.ID, Date.now()];
+      attempt = lease ? 0 : attempt + 1;
+      await new Promise((resolve) => setTimeout(resolve, lease ? 1000 : 50));
+    }
+  }
+
   /** Stops writing and checks that every acknowledged write is there. */
   async stop(): Promise<Tally> {
     this.#stopped = true;
@@ -107,19 +134,35 @@ export class Writer {
   }
 }
 
+/** An expired lease has no TTL. */
+type Lease = { ID: string; TTL?: string };
+
+/** Grants a lease if there is none yet. */
+async function renew(address: string, way: ClientWay, ID: string | undefined): Promise<Lease | undefined> {
+  if (!ID) return (await post(address, way, "lease/grant", { TTL: LEASE_SECONDS })) as Lease;
+  return ((await post(address, way, "lease/keepalive", { ID })) as { result?: Lease }).result;
+}
+
 /** Calls etcd's JSON gateway. */
 export function call(address: string, way: ClientWay, name: "put" | "range", body: object): Promise<unknown> {
+  return post(address, way, `kv/${name}`, body);
+}
+
+function post(address: string, way: ClientWay, path: string, body: object): Promise<unknown> {
   const { scheme, ...credentials } = way;
   const send = scheme === "https" ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {
     const options = { method: "POST", timeout: ATTEMPT_MS, agent: false, ...(scheme === "https" && credentials) };
-    const outgoing = send(`${scheme}://${address}:2379/v3/kv/${name}`, options, (answer) => {
+    const outgoing = send(`${scheme}://${address}:2379/v3/${path}`, options, (answer) => {
       let text = "";
       answer.on("data", (chunk: Buffer) => {
         text += chunk;
       });
       answer.on("error", reject);
-      answer.on("end", () => (answer.statusCode === 200 ? resolve(JSON.parse(text)) : reject(new Error(text))));
+      // A stream, such as that of renewals, has a line for each message.
+      answer.on("end", () =>
+        answer.statusCode === 200 ? resolve(JSON.parse(text.split("\n")[0] || "{}")) : reject(new Error(text)),
+      );
     });
     outgoing.on("timeout", () => outgoing.destroy(new Error("no answer in time")));
     outgoing.on("error", reject);

@@ -1,4 +1,4 @@
-import { parseDnsCache, setDnsCache } from "./cluster/dns-cache.ts";
+import { parseDnsCache, setCachedNamespace, setDnsCache } from "./cluster/dns-cache.ts";
 import { down } from "./cluster/down.ts";
 import { parseProxySync, setProxySync } from "./cluster/proxy-sync.ts";
 import { up } from "./cluster/up.ts";
@@ -15,12 +15,14 @@ const usage = `usage: cli.ts COMMAND
   cluster down    stop the local cluster and remove all its files
   cluster env     print the environment variables for the local cluster
   dns-cache N     let the DNS of the running cluster keep answers for 0, 5 or 30 seconds
+  dns-stale [NS]  let it keep those of one namespace for 30 seconds, or end that
   proxy-sync N    let its kube-proxy wait 1 or 10 seconds between two changes of its rules
   fetch FOLDER    fetch the sources of all tools, without building them`;
 
 async function main(command: string, argument = ""): Promise<void> {
   if (command === "fetch" && argument) return fetchAll(argument);
   if (command === "dns-cache") return setDnsCache(parseDnsCache(argument));
+  if (command === "dns-stale") return setCachedNamespace(argument);
   if (command === "proxy-sync") return setProxySync(parseProxySync(argument));
   const run =
     command === "cluster" &&

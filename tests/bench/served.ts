@@ -65,7 +65,8 @@ export async function loaded(
   load: Load,
   run: () => Promise<{ ms: number }>,
 ): Promise<Loaded> {
-  const seen = await underLoad(scenario, name, { urls: [`https://${scenario.service.address}`], ...load }, run);
+  const urls = [`https://${scenario.service.address}`];
+  const seen = await underLoad(scenario, name, { urls, keepsStreams: true, ...load }, run);
   const { ms, gap, pods, lost } = seen;
   if (gap) throw new Error(`events of pods may be missing: ${gap}`);
   return { ms, restarts: restarts(pods).length, lost: lost.length, failedApart: failedApart(seen), ...harmOf(seen) };

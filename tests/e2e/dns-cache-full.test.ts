@@ -36,7 +36,8 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
       const change = async () => {
         const scenario = current();
         await edit();
-        const seen = await updateUnderLoad(scenario, name, { from: scheme, to: scheme, throughService: true });
+        const load = { from: scheme, to: scheme, throughService: true, keepsStreams: true };
+        const seen = await updateUnderLoad(scenario, name, load);
         if (size) scenario.resize(size);
         expect(seen.inspection.members).toHaveLength(scenario.members.length);
         expect(seen.recorded.restarts).toHaveLength(passes * scenario.members.length);

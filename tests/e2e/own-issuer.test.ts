@@ -23,17 +23,24 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     logs = await logsDuring(scenario, () => repeatDuring(update, () => writeThrough(scenario, "storefront")));
   };
 
-  describeCreation("created without TLS", step, current, "http");
+  const addTls = ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "1" });
 
-  describeChange("adding TLS", step, current, {
-    name: "add",
-    from: "http",
-    to: "https",
-    edit: ({ stack }) => stack.set({ "etcd:tls.issuer.generation": "1" }),
-    trusts: trusts(1),
-    furtherObjects: ownIssuerObjects(1),
-    says: ["trust bundle: add CN=etcd-issuer CA", "port 2380 admits only members", "costs: 6 restarts"],
-  });
+  if (isRelease) {
+    describeCreation("created without TLS", step, current, "http");
+
+    describeChange("adding TLS", step, current, {
+      name: "add",
+      from: "http",
+      to: "https",
+      edit: addTls,
+      trusts: trusts(1),
+      furtherObjects: ownIssuerObjects(1),
+      says: ["trust bundle: add CN=etcd-issuer CA", "port 2380 admits only members", "costs: 6 restarts"],
+    });
+  } else {
+    beforeAll(() => addTls(current()));
+    describeCreation("created with TLS", step, current, "https", { furtherObjects: ownIssuerObjects(1) });
+  }
 
   step("a certificate for an application restarts nothing", async () => {
     const { stack } = current();

@@ -1,5 +1,6 @@
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
+import { behindDnsCache } from "./harness/cluster/dns-cache";
 import { documentPreview } from "./harness/reports/previews";
 
 // The main job, as a user has it on the first day: the packed package, and whatever npm resolves today.
@@ -29,10 +30,12 @@ describeOnCluster("three members", () => {
     document: "previews/add-tls.txt",
   });
 
-  describeChange("another issuer, with another CA", step, current, {
+  describeChange("another issuer, with another CA, behind a DNS cache of 30 s", step, current, {
     ...OVER_TLS,
     name: "issuer",
     edit: ({ stack }) => stack.set(issuerSettings("ClusterIssuer", issuerB)),
+    around: behindDnsCache,
+    keepsStreams: true,
     passes: 2,
     document: "previews/change-issuer.txt",
     renewed: ["server", "peer", "client"],

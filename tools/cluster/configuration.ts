@@ -120,11 +120,23 @@ export function kubeProxy(node: Node, minSyncSeconds = 1): object {
  * 0 gives kubeadm's Corefile. Names outside of the cluster are not forwarded: they do not exist.
  */
 export function corefile(settings: Settings, cacheSeconds = 5): string {
+  return `${dnsServer(settings, `${fixed.clusterDomain}:53 in-addr.arpa:53 ip6.arpa:53`, cacheSeconds)}
+.:53 {
+    bind ${settings.nodeAddress}
+    template ANY ANY . {
+        rcode NXDOMAIN
+    }
+}
+`;
+}
+
+/** The block of a Corefile that answers for some zones of the cluster. */
+export function dnsServer(settings: Settings, zones: string, cacheSeconds: number): string {
   const exceptions = ` {
         disable success ${fixed.clusterDomain}
         disable denial ${fixed.clusterDomain}
     }`;
-  return `${fixed.clusterDomain}:53 in-addr.arpa:53 ip6.arpa:53 {
+  return `${zones} {
     bind ${settings.nodeAddress}
     errors
     kubernetes ${fixed.clusterDomain} in-addr.arpa ip6.arpa {
@@ -134,13 +146,6 @@ export function corefile(settings: Settings, cacheSeconds = 5): string {
     }
     cache 30${cacheSeconds === 0 ? exceptions : ""}
     loadbalance
-}
-
-.:53 {
-    bind ${settings.nodeAddress}
-    template ANY ANY . {
-        rcode NXDOMAIN
-    }
 }
 `;
 }

@@ -12,7 +12,7 @@ export async function dns(lab: Lab): Promise<void> {
   const stack = await lab.deploy(scenario, etcdProgram(args));
   const pass = async (restart: string): Promise<ServedPass> => {
     stack.program = etcdProgram({ ...args, rollout: { restart } });
-    const load = { from: "https", to: "https", throughService: true } as const;
+    const load = { from: "https", to: "https", throughService: true, keepsStreams: true } as const;
     const seen = await underLoad(scenario, restart, load, () => stack.upBesideClients(0));
     const { failures, longestAnsweredMs: longestMs } = seen.writers[0]!;
     const { dropped, unexplained } = explainFailures(failures, seen.leaderships.slice(1));

@@ -40,7 +40,8 @@ export async function far(lab: Lab): Promise<void> {
   const stack = await lab.cluster();
   await makeIssuer(stack.scenario.kube, stack.scenario.namespace, SECOND_ISSUER);
   stack.program = etcdProgram(clusterArgs(stack.scenario, tlsOf(NEW_ISSUER.after)));
-  const changed = await underLoad(stack.scenario, "far", NEW_ISSUER, () => stack.upBesideClients(300));
+  const load = { ...NEW_ISSUER, keepsStreams: true };
+  const changed = await underLoad(stack.scenario, "far", load, () => stack.upBesideClients(300));
   const failed = sum(changed.writers.map((writer) => writer.failed));
   lab.record(safeWritesRow(NEW_ISSUER.title, { ...changed, ...lossesOf(changed) }, changed.lost.length, failed));
 }

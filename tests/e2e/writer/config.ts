@@ -30,6 +30,8 @@ export interface WriterConfig {
   connections?: number;
   /** Pause between two samples of the leader. Default: 150. */
   sampleMs?: number;
+  /** Whether holders of leases end their connection to a member as soon as it begins to stop. */
+  hangsUp?: boolean;
   /** Scheme at the start, and the scheme to switch to as soon as all members accept it. */
   start: Scheme;
   destination: Scheme;

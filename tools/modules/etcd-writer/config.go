@@ -13,6 +13,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 )
 
 // Config is the config of all commands. Each command uses a part of it.
@@ -37,6 +38,8 @@ type Config struct {
 	Retry struct {
 		EitherScheme bool `json:"eitherScheme"`
 	} `json:"retry"`
+	// Whether holders of leases do not make a stopping member wait. See hangingUp.
+	HangsUp bool `json:"hangsUp"`
 	// Deadline of one write. Only the client library itself retries.
 	WriteTimeoutMs int `json:"writeTimeoutMs"`
 	// Scheme at the start, and the scheme to switch to as soon as all members accept it.
@@ -125,7 +128,8 @@ type access struct {
 	scheme    string
 	anonymous bool
 	// Whether to dial the present pods of the members, whatever DNS says.
-	direct bool
+	direct  bool
+	hangsUp bool
 	// Called for every error of TLS itself; optional.
 	onTLSError func(error)
 }
@@ -166,6 +170,13 @@ func (c *Config) connect(members []Member, way access) (*clientv3.Client, error)
 		}
 	default:
 		return nil, errors.New("scheme must be http or https")
+	}
+	if way.hangsUp {
+		transport := insecure.NewCredentials()
+		if config.TLS != nil {
+			transport = credentials.NewTLS(config.TLS)
+		}
+		config.DialOptions = append(config.DialOptions, grpc.WithTransportCredentials(hangingUp{transport}))
 	}
 	return clientv3.New(config)
 }

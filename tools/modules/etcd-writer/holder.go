@@ -107,7 +107,7 @@ func (h *holder) moveTo(scheme string, atHome bool) error {
 	if atHome {
 		members = []Member{*h.home}
 	}
-	client, err := h.config.connect(members, access{scheme: scheme, direct: atHome})
+	client, err := h.config.connect(members, access{scheme: scheme, direct: atHome, hangsUp: h.config.HangsUp})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { exists, parentOf, type RunningProcess, signal } from "../program/processes";
-import { type Environment, environment } from "./environment";
+import { type Environment, environment, repository } from "./environment";
 
 type ClusterProcess = "kube-apiserver" | "cert-manager-controller" | "kube-controller-manager";
 
@@ -18,6 +20,13 @@ interface LocalCluster {
 
 export function localCluster({ variables }: Environment): LocalCluster {
   return JSON.parse(readFileSync(join(variables.PULUMI_ETCD_LOCAL_STATE ?? "", "settings.json"), "utf8"));
+}
+
+/** Runs a command of tools/cli.ts. */
+export async function changeLocalCluster(...args: string[]): Promise<void> {
+  const { variables: env } = environment();
+  if (!env.PULUMI_ETCD_LOCAL_STATE) throw new Error(`only the local cluster lets tests set its ${args[0]}`);
+  await promisify(execFile)(process.execPath, [join(repository, "tools", "cli.ts"), ...args], { env });
 }
 
 /** Stops a process of the cluster with SIGSTOP; returns a function that resumes it. */

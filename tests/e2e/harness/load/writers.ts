@@ -34,6 +34,7 @@ export interface ClientSettings {
   endpoints?: WriterConfig["endpoints"];
   credentials: CredentialFiles;
   onlyGo?: boolean | undefined;
+  hangsUp?: boolean;
   busy?: boolean | undefined;
   /** Required if etcd's authentication is on. */
   user?: EtcdUser;

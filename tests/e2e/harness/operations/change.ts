@@ -12,7 +12,7 @@ import type { Scenario } from "../scenario";
 import { type Load, type Observed, reportUpdate, underLoad } from "./under-load";
 
 /** A change of a running cluster, carried out while clients write, and its expected outcome. */
-export interface Change extends Pick<Load, "onlyGo"> {
+export interface Change extends Pick<Load, "onlyGo" | "keepsStreams"> {
   /** Short name for folders and the report, such as `add`. */
   name: string;
   /** Scheme that clients use before and after. */

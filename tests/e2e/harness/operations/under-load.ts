@@ -27,6 +27,11 @@ export interface Load {
   onlyGo?: boolean;
   /** Adds the `BUSY_WRITERS`. */
   busy?: boolean;
+  /**
+   * Whether leases and watches stay on a stopping member until it ends them, as those of real clients do. That adds 7 s to
+   * every restart. Default: only in a run with DNS_CACHE=30.
+   */
+  keepsStreams?: boolean;
 }
 
 /** What clients and watches saw. */
@@ -51,7 +56,7 @@ export function underLoad<T>(...args: Parameters<typeof withClients<T>>): Promis
 async function withClients<T>(
   scenario: Scenario,
   name: string,
-  { from, to, retry, throughService, urls, onlyGo = throughService, busy }: Load,
+  { from, to, retry, throughService, urls, onlyGo = throughService, busy, keepsStreams }: Load,
   operate: (folder: string) => Promise<T>,
 ): Promise<T & Observed> {
   const folder = join(scenario.folder, name);
@@ -62,7 +67,8 @@ async function withClients<T>(
   const { members, user } = scenario;
   const named = urls?.map((url) => ({ name: url, address: new URL(url).host }));
   const endpoints = named ?? (throughService ? [scenario.service] : scenario.endpoints);
-  const access = { members, endpoints, onlyGo, busy, credentials: mirror.files, ...(user && { user }) };
+  const hangsUp = !(keepsStreams ?? scenario.environment.variables.PULUMI_ETCD_DNS_CACHE === "30");
+  const access = { members, endpoints, onlyGo, busy, hangsUp, credentials: mirror.files, ...(user && { user }) };
   const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
   const clients = new Clients(scenario, settings, folder, prefix);
   try {

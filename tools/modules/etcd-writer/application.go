@@ -63,15 +63,14 @@ func (a *application) watchedKey() string {
 	return a.config.Prefix + "watched"
 }
 
-// changeWatchedKey ignores failures: etcd counts the changes that took place in the key's version.
+// changeWatchedKey ignores failures: etcd counts the changes that took place in the key's version. It waits for
+// each write, because with a password every one that is refused logs in again, and many logins overload a member.
 func (a *application) changeWatchedKey(ctx context.Context) {
 	for turn := 0; ctx.Err() == nil; turn++ {
 		if client := a.holders[turn%len(a.holders)].client.Load(); client != nil {
-			go func() {
-				limited, cancel := context.WithTimeout(ctx, time.Second)
-				defer cancel()
-				_, _ = client.Put(limited, a.watchedKey(), fmt.Sprint(turn))
-			}()
+			limited, cancel := context.WithTimeout(ctx, time.Second)
+			_, _ = client.Put(limited, a.watchedKey(), fmt.Sprint(turn))
+			cancel()
 		}
 		time.Sleep(changeEvery)
 	}

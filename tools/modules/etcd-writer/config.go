@@ -150,8 +150,9 @@ func (c *Config) connect(members []Member, way access) (*clientv3.Client, error)
 	config := clientv3.Config{Endpoints: urlsOf(way.scheme, members), Logger: zap.NewNop()}
 	if c.User != nil {
 		config.Username, config.Password = c.User.Name, c.User.Password
-		// New requests a token, by default without a time limit.
-		config.DialTimeout = 3 * time.Second
+		// New requests a token, by default without a time limit. The first renewal of a lease may take a second
+		// longer than this, which is then the default.
+		config.DialTimeout = 4 * time.Second
 	}
 	if way.direct {
 		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(c.dialDirectly(members...)))

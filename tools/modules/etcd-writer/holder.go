@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -133,7 +134,7 @@ func (h *holder) moveTo(scheme string, atHome bool) error {
 	if atHome {
 		h.homeID = status.Header.MemberId
 		// Streams stay where they began. The other endpoints are for the library to fail over to.
-		h.awaitRenewal(500 * time.Millisecond)
+		h.awaitRenewal(requestWithin)
 		others := slices.DeleteFunc(slices.Clone(h.config.Endpoints), func(m Member) bool { return m.Address == h.home.Address })
 		client.SetEndpoints(urlsOf(scheme, append(members, others...))...)
 	}
@@ -182,12 +183,14 @@ func (h *holder) lease(ctx context.Context, client *clientv3.Client) (clientv3.L
 func (h *holder) acquire(ctx context.Context, session *concurrency.Session) (err error) {
 	// After a timeout, the library would try to delete its key for as long as the client is open.
 	keepOpen := context.AfterFunc(ctx, func() { session.Client().Close() })
+	// Under one name, each attempt would queue behind the keys of those that have failed.
+	name := fmt.Sprintf("%s%s-%x", h.config.Prefix, h.name, session.Lease())
 	if h.home == nil {
-		election := concurrency.NewElection(session, h.config.Prefix+h.name)
+		election := concurrency.NewElection(session, name)
 		err = election.Campaign(ctx, h.name)
 		h.key = election.Key()
 	} else {
-		lock := concurrency.NewMutex(session, h.config.Prefix+h.name)
+		lock := concurrency.NewMutex(session, name)
 		err = lock.Lock(ctx)
 		h.key = lock.Key()
 	}

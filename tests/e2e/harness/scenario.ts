@@ -99,7 +99,9 @@ export class Scenario {
 
   /** The hosts in the peer URLs that the config gives a member, in their order. */
   peerHosts({ name, address }: Scenario["members"][number]): string[] {
-    const hasService = this.stack.get("etcd:service.stablePeers") === "true" && name.startsWith(`${CLUSTER}-`);
+    // A single member has no peers, and does not register its Service.
+    const isOn = this.stack.get("etcd:service.stablePeers") === "true" && this.members.length > 1;
+    const hasService = isOn && name.startsWith(`${CLUSTER}-`);
     const service = `${name}-peer.${this.namespace}.svc.${this.environment.clusterDomain}`;
     return [...(hasService ? [service] : []), address.replace(/:2379$/, "")];
   }

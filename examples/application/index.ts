@@ -19,6 +19,8 @@ const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true
 const etcd = new EtcdCluster("orders", {
   namespace,
   replicas: 3,
+  // Only the Service: DNS caches keep the old addresses of restarted pods.
+  service: { stableEndpoints: true },
   tls: stage === "off" ? undefined : { issuer, clients: [{ name: "orders", ...renewal }], client: { alsoPlaintext } },
 });
 

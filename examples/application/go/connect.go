@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
@@ -17,7 +18,7 @@ import (
 
 // connect returns a client for these endpoints. With https, it uses the files ca.crt, tls.crt and tls.key of the folder.
 func connect(endpoints []string, folder string) (*clientv3.Client, error) {
-	config := clientv3.Config{Endpoints: endpoints}
+	config := clientv3.Config{Endpoints: endpoints, DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 5 * time.Second}
 	if strings.HasPrefix(endpoints[0], "https:") {
 		following := followingFiles{credentials.NewTLS(nil), folder}
 		config.DialOptions = []grpc.DialOption{grpc.WithTransportCredentials(following)}

@@ -51,11 +51,13 @@ class FollowingClient {
 function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 {
   return new Etcd3({
     hosts,
-    // By default, etcd3 avoids a member that was restarted for five seconds, and gRPC for even longer.
+    // By default, etcd3 avoids a host for five seconds after a restart, and gRPC for even longer.
     faultHandling: { global: noop, host: () => noop },
     grpcOptions: {
       "grpc.initial_reconnect_backoff_ms": 100,
       "grpc.max_reconnect_backoff_ms": 500,
+      "grpc.keepalive_time_ms": 10_000,
+      "grpc.keepalive_timeout_ms": 5000,
       ...(tls && secured(tls)),
     },
   });

@@ -1,6 +1,9 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
+import { fetchClientLibraries } from "../clients/libraries.ts";
+import { fetchPatroni } from "../clients/patroni.ts";
 import { repository } from "../cluster/clone.ts";
+import { asSeenInside } from "../cluster/inside.ts";
 import type { ClusterOptions } from "../cluster/up.ts";
 import { environment, givenKubeconfig } from "../environment.ts";
 import { UserError } from "../errors.ts";
@@ -41,10 +44,7 @@ export const SUITES: Record<string, Suite> = {
   faults: onKubernetes("faults/*-full"),
   pairs: { files: filesOf("e2e/pairs/*"), run: pairs },
   petsets: { files: filesOf("e2e/volumes-full"), run: onPetSets },
-  applications: {
-    files: filesOf("e2e/applications/*"),
-    run: (files) => endToEnd(files, { images: [buildEtcd3Image()] }),
-  },
+  applications: { files: filesOf("e2e/applications/*"), run: applications },
   vault: { files: filesOf("e2e/vault/*"), run: vault },
   // A given cluster must enforce NetworkPolicies by itself.
   network: onKubernetes("network/*", { networkPolicies: true }),
@@ -121,6 +121,14 @@ function pairs(files: string[]): Promise<Tally> {
   const rows = selectRows(process.env.PULUMI_ETCD_E2E_ROWS ?? "");
   const paths = new Set(rows.map(({ workload }) => `tests/e2e/pairs/${workload.toLowerCase()}.test.ts`));
   return endToEnd(files.filter((file) => paths.has(file)));
+}
+
+/** Fetches only the clients that these files run. */
+async function applications(files: string[]): Promise<Tally> {
+  const runs = (name: string): boolean => !givenKubeconfig() && files.some((file) => file.endsWith(`/${name}.test.ts`));
+  if (runs("libraries")) process.env.PULUMI_ETCD_CLIENT_LIBRARIES = await fetchClientLibraries();
+  if (runs("patroni")) process.env.PULUMI_ETCD_PATRONI_ROOT = asSeenInside(await fetchPatroni());
+  return endToEnd(files, { images: [buildEtcd3Image()] });
 }
 
 async function vault(files: string[]): Promise<Tally> {

@@ -70,7 +70,7 @@ function describePatroni(): void {
   step("the check sees the demotion that an outage of etcd causes", async () => {
     const { kube, namespace } = stack.cluster;
     await kube.edit("apps/v1", "StatefulSet", "etcd", namespace, { spec: { replicas: 0 } });
-    await eventually("a demotion", 180_000, async () => (await primary.sql("select pg_is_in_recovery()")) === "t");
+    await eventually("a demotion", 180_000, async () => (await primary.log()).includes("database system is shut down"));
     await expect(expectSamePrimary()).rejects.toThrow("demoting self because DCS is not accessible");
   });
 }

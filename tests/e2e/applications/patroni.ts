@@ -88,7 +88,8 @@ function configOf(name: string, address: string): object {
     scope: "orders",
     name,
     restapi: on(8008),
-    bootstrap: { dcs: {} },
+    // Patroni replaces an empty dynamic config with the last one, which would undo the end of a pause.
+    bootstrap: { dcs: { postgresql: { use_slots: true } } },
     postgresql: {
       ...on(5432),
       data_dir: "/tmp/data",

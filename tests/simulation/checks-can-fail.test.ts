@@ -95,7 +95,7 @@ describe("a planner without the bridge", () => {
 
   test("that registers URLs leaves members that cannot reach each other", async () => {
     const scenario = await settled();
-    await singlePass(scenario, true);
+    await expect(singlePass(scenario, true)).rejects.toThrow("db-0 cannot dial db-2");
     expect(scenario.invariants.broken).toContainEqual(expect.stringContaining("db-0 cannot reach db-2"));
     expect(scenario.invariants.broken).toContainEqual(expect.stringContaining("on stages that cannot talk"));
   });

@@ -1,4 +1,4 @@
-import type { RaftMember } from "./raft";
+import type { EtcdProcess, RaftMember } from "./raft";
 import type { World } from "./world";
 
 /** A holder renews a lease of 5 s after a third of that time, so this much is left when a renewal begins. */
@@ -9,8 +9,9 @@ const SLACK_MS = 3300;
  * them, and a connection that the leader has opened does not help.
  */
 export class Leases {
-  /** The term that the engine has begun. Nobody can choose whom the members elect. */
+  /** The term that the engine has begun, and its leader. Nobody can choose whom the members elect after a crash. */
   private term: number | undefined;
+  private leader: EtcdProcess | undefined;
   private readonly stalledSince = new Map<RaftMember, number>();
 
   constructor(
@@ -20,6 +21,7 @@ export class Leases {
 
   handedOver(): void {
     this.term = this.world.raft.term;
+    this.leader = this.world.raft.leader.process;
   }
 
   /** The followers that serve clients, and cannot forward their renewals now. */
@@ -37,7 +39,8 @@ export class Leases {
 
   expired(): RaftMember[] {
     const now = this.world.now();
-    const stalled = this.term === this.world.raft.term ? this.stalled() : [];
+    const { term, leader } = this.world.raft;
+    const stalled = this.term === term && this.leader === leader?.process ? this.stalled() : [];
     for (const member of this.stalledSince.keys()) if (!stalled.includes(member)) this.stalledSince.delete(member);
     for (const member of stalled) this.stalledSince.set(member, this.stalledSince.get(member) ?? now);
     return stalled.filter((member) => now - this.stalledSince.get(member) > SLACK_MS);

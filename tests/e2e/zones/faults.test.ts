@@ -106,6 +106,7 @@ function describeZones() {
     ...OVER_TLS,
     during: "a restart of all members",
     fault: "the leader's node is cut off for 70 s between two restarts",
+    losesLeases: "a member that is cut off answers no renewal",
     edit: restartAll("1"),
     happens: async (run) => {
       const { scenario } = run;
@@ -195,6 +196,7 @@ function describeZones() {
     ...OVER_TLS,
     during: "the replacement of a member",
     fault: "its node is lost for good, and is deleted while the update waits",
+    losesLeases: "a lost member answers no renewal",
     happens: async (run) => {
       const { scenario } = run;
       await scenario.stack.set({ "etcd:rollout.replace": await memberOn(scenario, "node-3") });

@@ -70,6 +70,17 @@ function registeringNothing(port: Ports["etcd"]): Ports["etcd"] {
   });
 }
 
+test("a leader whose name is stale lets the leases of its followers expire", async () => {
+  const { world, invariants } = await settled();
+  world.network.dnsCacheMs = 30_000;
+  world.deletePod(world.pods[2]);
+  world.timeline.advance(5000);
+  world.raft.moveLeader(world.raft.members[2]);
+  invariants.moved("db-0", "db-2");
+  world.timeline.advance(5000);
+  expect(invariants.broken).toContainEqual(expect.stringContaining("a lease expires that is renewed through db-1"));
+});
+
 describe("a planner without the bridge", () => {
   test("that registers no URLs is stopped by the gate, with a member cut off", async () => {
     const scenario = await settled();

@@ -80,12 +80,17 @@ describe("the engine with one of its precautions taken out", () => {
     });
   }
 
-  /** What breaks in these schedules. */
-  async function broken(schedules: Schedule[]): Promise<string> {
+  /** What breaks in these schedules, up to the first that breaks `promise`. */
+  async function broken(schedules: Schedule[], promise?: RegExp): Promise<string> {
     const lines: string[] = [];
-    for (const one of schedules) lines.push(...(await live(one)).invariants.broken);
+    for (const one of schedules) {
+      lines.push(...(await live(one)).invariants.broken);
+      if (promise?.test(lines.join())) break;
+    }
     return lines.join("\n");
   }
+
+  const skipDials = () => jest.spyOn(links, "awaitDialled").mockResolvedValue(true);
 
   test.each<[string, () => unknown, Schedule[], RegExp]>([
     [
@@ -102,9 +107,15 @@ describe("the engine with one of its precautions taken out", () => {
     ],
     [
       "no look at the connections of the next leader",
-      () => jest.spyOn(links, "missingLinksOf").mockResolvedValue(undefined),
+      () => [jest.spyOn(links, "missingLinksOf").mockResolvedValue(undefined), skipDials()],
       [{ ...undisturbed("template"), faults: [{ kind: "dns-cache", change: 0, call: 0 }] }],
       /is made the leader while .* are not connected/,
+    ],
+    [
+      "no look at who can dial the next leader",
+      () => [skipDials(), jest.spyOn(turns, "transferee").mockImplementation((members) => members[1])],
+      [{ ...undisturbed("template"), faults: [{ kind: "dns-cache", change: 0, call: 0 }] }],
+      /is made the leader while .* cannot renew leases/,
     ],
     [
       "no look at the connections of the members that remain",
@@ -159,7 +170,7 @@ describe("the engine with one of its precautions taken out", () => {
     async (_, takeOut, schedules, promise) => {
       expect(await broken(schedules)).toBe("");
       takeOut();
-      expect(await broken(schedules)).toMatch(promise);
+      expect(await broken(schedules, promise)).toMatch(promise);
     },
     60_000,
   );

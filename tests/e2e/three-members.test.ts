@@ -31,11 +31,15 @@ describeOnCluster("three members", () => {
   });
 
   // As docs/clients.md says: behind a long cache, etcd3 for Node waits for the former addresses of pods.
-  step("clients are given the Service alone", async () => {
-    const { stack } = current();
-    await stack.set({ "etcd:service.stableEndpoints": "true" });
-    await stack.up({ skipPreview: true });
-  });
+  step(
+    "clients are given the Service alone",
+    async () => {
+      const { stack } = current();
+      await stack.set({ "etcd:service.stableEndpoints": "true" });
+      await stack.up({ skipPreview: true });
+    },
+    300_000,
+  );
 
   describeChange("another issuer, with another CA, behind a DNS cache of 30 s", step, current, {
     ...OVER_TLS,

@@ -33,7 +33,8 @@ const steps = (member: string, className = "fast") => [
 ];
 
 /** If the workload's controller is faster, the update deletes that volume as well. */
-const withoutRepeats = (recorded: string[]) => recorded.filter((step, index) => step !== recorded[index - 1]);
+const withoutRepeats = (recorded: string[]) =>
+  recorded.filter((step, index) => !step.includes("delete the volume") || recorded.indexOf(step) === index);
 
 describe("another StorageClass, and nothing interferes", () => {
   test.each([

@@ -37,18 +37,16 @@ test("probes of another cluster are left alone", async () => {
 
 // Each pod comes back on the template's scheme: a majority must be registered under that scheme before.
 test.each([
-  ["add", plainSpec(), tlsSpec()],
-  ["remove", tlsSpec(), plainSpec()],
+  ["add", plainSpec(), tlsSpec(), "db-1"],
+  ["remove", tlsSpec(), plainSpec(), "db-2"],
 ])(
   "%s: killed when the template has changed the scheme of the peers, then every node is drained",
-  async (_, before, after) => {
+  async (_, before, after, first) => {
     const scenario = await Scenario.settled(before);
     scenario.disturb([{ kind: "kill-after", after: "register the peer URLs", at: "apply StatefulSet" }]);
     await expect(scenario.once(after)).rejects.toBeInstanceOf(EngineKilled);
     const { world } = scenario;
-    expect(world.raft.members.filter(({ peerUrls }) => peerUrls.length === 2).map(({ name }) => name)).toEqual([
-      "db-2",
-    ]);
+    expect(world.raft.members.filter(({ peerUrls }) => peerUrls.length === 2).map(({ name }) => name)).toEqual([first]);
     scenario.invariants.podsReplaced = true;
     for (const ordinal of [2, 1, 0]) {
       world.deletePod(world.pods[ordinal]!);

@@ -71,7 +71,7 @@ export const REGRESSIONS: Record<string, Kept> = {
     replicas: 3,
     change: "issuer to own-ca",
     revert: true,
-    faults: [{ kind: "kill-after", after: "settle: restart db-2", at: "evict" }],
+    faults: [{ kind: "kill-after", after: "settle: restart db-1", at: "evict" }],
   },
   "changed to a third CA after the old CA was dropped: members moved to leaves of the old CA": {
     replicas: 3,

@@ -1,9 +1,10 @@
+import { hasPeerService } from "../../config";
 import { type Cluster, FatalError } from "../cluster";
 import type { LivePod } from "../ports";
 import { CACHED_MS, cachedForMs, waitOut } from "./ages";
 import type { Verdict, Voter } from "./health";
 import type { HealthCheck } from "./health-check";
-import { awaitDialled, missingLinksOf, reportsPeers } from "./links";
+import { allReport, awaitDialled, missingLinksOf, reportsPeers } from "./links";
 import { cannotDial, notForwarding } from "./renewals";
 import { failedDials, register } from "./url-trial";
 
@@ -17,18 +18,20 @@ const REDIAL_MS = 4000;
  * Hands the leadership to a voter that every other one can dial. A proposal in flight may be dropped.
  *
  * @param pod The leader's, if the health check does not ask it.
+ * @param leads Hears of each new leader at once.
  * @returns What there is to wait for; undefined if the member does not lead any more.
  */
 export async function moveLeader(
   health: HealthCheck,
   step: { member: string; heir: string },
   pod?: LivePod,
+  leads: (member: string) => void = () => {},
 ): Promise<string | undefined> {
   const { cluster } = health;
   for (let attempt = 1; ; attempt++) {
     const handover = await prepare(health, step, pod).finally(() => health.forget());
     if (typeof handover !== "object") return handover;
-    const stalled = await handOver(cluster, handover);
+    const stalled = await handOver(cluster, handover, leads);
     if (stalled.length === 0) return undefined;
     const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.heir)}`;
     // Each handover may drop writes.
@@ -76,10 +79,12 @@ async function missingDials(
   const { cluster } = health;
   const meanwhile = (): Promise<unknown> => Promise.all([health.ask(), cluster.platform.keepAlive()]);
   const diallers = followers.filter(reportsPeers);
-  if (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile))
+  const { peerUrls } = members.find(({ id }) => id === to.id)!;
+  // A Service has no old address, so time would not change what the members report.
+  const mayReport = !hasPeerService(cluster.spec, to.pod.ordinal, peerUrls) || (await allReport(cluster, diallers, to));
+  if (mayReport && (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile)))
     return undefined;
   // A late failure of a dial can leave a connected peer inactive for good.
-  const { peerUrls } = members.find(({ id }) => id === to.id)!;
   const failed = await failedDials(cluster, diallers, [await register(cluster, [to.pod], to, peerUrls)]);
   return failed.length > 0 ? cannotDial(failed.map(({ from }) => from.pod.name).sort(), to.pod.name) : undefined;
 }
@@ -88,9 +93,15 @@ async function missingDials(
  * An earlier dial does not prove the next one, which may ask another DNS server. If that fails, the former leader takes over
  * again, which gives every lease its full time. Returns those that could not dial.
  */
-async function handOver(cluster: Cluster, { from, to, followers }: Handover): Promise<string[]> {
-  const move = async (leader: Voter, heir: Voter): Promise<void> =>
-    cluster.ports.etcd.moveLeader(await cluster.address(leader.pod), heir.id, DEADLINE_MS);
+async function handOver(
+  cluster: Cluster,
+  { from, to, followers }: Handover,
+  leads: (member: string) => void,
+): Promise<string[]> {
+  const move = async (leader: Voter, heir: Voter): Promise<void> => {
+    await cluster.ports.etcd.moveLeader(await cluster.address(leader.pod), heir.id, DEADLINE_MS);
+    leads(heir.pod.name);
+  };
   await move(from, to);
   const stalled = await notForwarding(cluster, followers);
   if (stalled.length > 0) await move(to, from);

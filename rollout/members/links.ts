@@ -67,6 +67,11 @@ function dialMs({ spec }: Cluster): number {
   return electionTimes(spec).election + 2000;
 }
 
+/** Whether each of these calls a member an active peer now. */
+export async function allReport(cluster: Cluster, diallers: Voter[], { id }: Voter): Promise<boolean> {
+  return (await Promise.all(diallers.map(({ pod }) => cluster.peers(pod)))).every((ids) => ids.includes(id));
+}
+
 /** Waits until each of these has dialled a member. False if that is not seen in time. `meanwhile` must renew the Lease. */
 export function awaitDialled(
   cluster: Cluster,
@@ -76,8 +81,8 @@ export function awaitDialled(
   meanwhile: () => Promise<unknown> = () => cluster.platform.keepAlive(),
 ): Promise<boolean> {
   const problem = async (): Promise<string | undefined> => {
-    const [, ...peers] = await Promise.all([meanwhile(), ...diallers.map((each) => cluster.peers(each.pod))]);
-    return peers.every((ids) => ids.includes(id)) ? undefined : "DNS may still have its old address";
+    const [, isReported] = await Promise.all([meanwhile(), allReport(cluster, diallers, { id, pod })]);
+    return isReported ? undefined : "DNS may still have its old address";
   };
   const names = diallers.map((each) => each.pod.name).sort();
   // A host has no old address at which a dial could hang.

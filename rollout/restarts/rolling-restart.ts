@@ -173,7 +173,7 @@ export class RollingRestarter {
   private async moveLeader(step: MoveLeader, health: HealthCheck): Promise<void> {
     const { member, heir } = step;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
-      return (await moveLeader(health, step)) ?? { done: undefined };
+      return (await moveLeader(health, step, undefined, (leader) => this.journal.leads(leader))) ?? { done: undefined };
     });
     this.formerLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");

@@ -157,7 +157,7 @@ export const REGRESSIONS: Record<string, Kept> = {
     replicas: 3,
     change: "add",
     faults: [
-      { kind: "ca-renewed", after: "pass 2/2: restart db-2" },
+      { kind: "ca-renewed", after: "pass 2/2: restart db-1" },
       { kind: "leaves-renewed", choice: 21 },
     ],
   },

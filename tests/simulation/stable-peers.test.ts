@@ -87,6 +87,16 @@ test.each([[[false, true]], [[true]]])("a migration uses them when the old membe
   }
 });
 
+test("a gauge that calls the heir inactive costs one trial, and no TTL", async () => {
+  const times = [];
+  for (const isStuck of [false, true]) {
+    const scenario = await Scenario.settled(plain());
+    if (isStuck) scenario.world.peerMetrics.stuck.add("db-0");
+    times.push(await asPlanned(scenario, plainSpec(3, { service, rollout: { restart: "a" } })));
+  }
+  expect(times[1] - times[0]).toBeLessThan(5000);
+});
+
 test("turning it off right after a restart waits for DNS", async () => {
   const scenario = await Scenario.settled(tls());
   scenario.world.network.dnsCacheMs = 30_000;

@@ -188,6 +188,10 @@ export class Cluster<P extends Ports = Ports> {
     return withPodNames(members, await this.oldPods());
   }
 
+  setPeerUrls(pods: LivePod[], id: string, urls: string[]): Promise<void> {
+    return this.askAny(pods, (address) => this.ports.etcd.updatePeerUrls(address, id, urls, CALL_DEADLINE_MS));
+  }
+
   async alarms(pods: LivePod[]): Promise<string[]> {
     return this.askAny(pods, (address) => this.ports.etcd.alarms(address, CALL_DEADLINE_MS));
   }

@@ -1,5 +1,5 @@
 import { hasPeerService } from "../../config";
-import { type Cluster, FatalError } from "../cluster";
+import { type Cluster, FatalError, type Journal } from "../cluster";
 import type { LivePod } from "../ports";
 import { CACHED_MS, cachedForMs, waitOut } from "./ages";
 import type { Verdict, Voter } from "./health";
@@ -18,20 +18,19 @@ const REDIAL_MS = 4000;
  * Hands the leadership to a voter that every other one can dial. A proposal in flight may be dropped.
  *
  * @param pod The leader's, if the health check does not ask it.
- * @param leads Hears of each new leader at once.
  * @returns What there is to wait for; undefined if the member does not lead any more.
  */
 export async function moveLeader(
   health: HealthCheck,
   step: { member: string; heir: string },
+  journal: Journal,
   pod?: LivePod,
-  leads: (member: string) => void = () => {},
 ): Promise<string | undefined> {
   const { cluster } = health;
   for (let attempt = 1; ; attempt++) {
     const handover = await prepare(health, step, pod).finally(() => health.forget());
     if (typeof handover !== "object") return handover;
-    const stalled = await handOver(cluster, handover, leads);
+    const stalled = await handOver(cluster, handover, journal);
     if (stalled.length === 0) return undefined;
     const reason = `${step.member} has taken the leadership back: ${cannotDial(stalled, step.heir)}`;
     // Each handover may drop writes.
@@ -85,7 +84,12 @@ async function missingDials(
   if (mayReport && (await awaitDialled(cluster, diallers, to, cachedForMs(cluster, [to.pod]) + REDIAL_MS, meanwhile)))
     return undefined;
   // A late failure of a dial can leave a connected peer inactive for good.
-  const failed = await failedDials(cluster, diallers, [await register(cluster, [to.pod], to, peerUrls)]);
+  const failed = await failedDials(
+    cluster,
+    diallers,
+    [await register(cluster, [to.pod], to, peerUrls)],
+    peerUrls.length > 1,
+  );
   return failed.length > 0 ? cannotDial(failed.map(({ from }) => from.pod.name).sort(), to.pod.name) : undefined;
 }
 
@@ -93,14 +97,10 @@ async function missingDials(
  * An earlier dial does not prove the next one, which may ask another DNS server. If that fails, the former leader takes over
  * again, which gives every lease its full time. Returns those that could not dial.
  */
-async function handOver(
-  cluster: Cluster,
-  { from, to, followers }: Handover,
-  leads: (member: string) => void,
-): Promise<string[]> {
+async function handOver(cluster: Cluster, { from, to, followers }: Handover, journal: Journal): Promise<string[]> {
   const move = async (leader: Voter, heir: Voter): Promise<void> => {
     await cluster.ports.etcd.moveLeader(await cluster.address(leader.pod), heir.id, DEADLINE_MS);
-    leads(heir.pod.name);
+    journal.leads(heir.pod.name);
   };
   await move(from, to);
   const stalled = await notForwarding(cluster, followers);

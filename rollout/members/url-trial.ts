@@ -1,4 +1,4 @@
-import { CALL_DEADLINE_MS, type Cluster } from "../cluster";
+import type { Cluster } from "../cluster";
 import type { LivePod } from "../ports";
 import { waitOut } from "./ages";
 import type { Voter } from "./health";
@@ -7,8 +7,7 @@ import type { Voter } from "./health";
  * When a member is registered, even under the URLs that it had, each peer begins to probe it afresh: with the first URL after
  * 4 s, and with the next one after 8 s. It adds the round trip to a metric every 5 s, and adds 0 until a probe has succeeded.
  */
-const FIRST_REPORT_MS = 5000;
-const SECOND_REPORT_MS = 10_000;
+const REPORT_MS = 5000;
 
 export interface Registration extends Voter {
   /** Just before the call, by the monotonic clock. */
@@ -17,9 +16,8 @@ export interface Registration extends Voter {
 
 /** Open connections stay as they are. `pods`: those through which the call may go. */
 export async function register(cluster: Cluster, pods: LivePod[], voter: Voter, urls: string[]): Promise<Registration> {
-  const { clock, etcd } = cluster.ports;
-  const at = clock.monotonic();
-  await cluster.askAny(pods, (address) => etcd.updatePeerUrls(address, voter.id, urls, CALL_DEADLINE_MS));
+  const at = cluster.ports.clock.monotonic();
+  await cluster.setPeerUrls(pods, voter.id, urls);
   return { ...voter, at };
 }
 
@@ -28,8 +26,16 @@ export interface Dial {
   to: Registration;
 }
 
-/** Right after registrations: who has not reached whom under the first URL, with all of etcd's checks of a peer. */
-export async function failedDials(cluster: Cluster, diallers: Voter[], registered: Registration[]): Promise<Dial[]> {
+/**
+ * Right after registrations: who has not reached whom under the first URL, with all of etcd's checks of a peer.
+ * `orSecond`: the second URL counts, too. Its probe is late if that of the first has timed out.
+ */
+export async function failedDials(
+  cluster: Cluster,
+  diallers: Voter[],
+  registered: Registration[],
+  orSecond = false,
+): Promise<Dial[]> {
   const { clock } = cluster.ports;
   const read = async (): Promise<(dial: Dial) => number> => {
     const [, ...sums] = await Promise.all([
@@ -41,8 +47,8 @@ export async function failedDials(cluster: Cluster, diallers: Voter[], registere
   // By then, every member has ended its former probes.
   await clock.sleep(500);
   const before = await read();
-  await waitOut(cluster, registered[0]!.at + FIRST_REPORT_MS - clock.monotonic());
-  const isInTime = ({ to }: Dial): boolean => clock.monotonic() < to.at + SECOND_REPORT_MS;
+  await waitOut(cluster, registered[0]!.at + REPORT_MS - clock.monotonic());
+  const isInTime = ({ to }: Dial): boolean => clock.monotonic() < to.at + (orSecond ? 4 : 2) * REPORT_MS;
   let open = registered.flatMap((to) => diallers.filter(({ id }) => id !== to.id).map((from) => ({ from, to })));
   while (open.some(isInTime)) {
     await clock.sleep(400);

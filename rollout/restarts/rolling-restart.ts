@@ -1,6 +1,6 @@
 import { type FailureCode, keepingPeerService, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
-import { CALL_DEADLINE_MS, type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
+import { type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
 import { fixedByRestart } from "../data";
 import { awaitWayBack, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
@@ -161,11 +161,7 @@ export class RollingRestarter {
       turn,
       "ETCD_MEMBERSHIP_BLOCKED",
       `the peer URLs of ${step.member} to be registered`,
-      async ({ pods }) => ({
-        done: await cluster.askAny(pods, (address) =>
-          cluster.ports.etcd.updatePeerUrls(address, member.id, urls, CALL_DEADLINE_MS),
-        ),
-      }),
+      async ({ pods }) => ({ done: await cluster.setPeerUrls(pods, member.id, urls) }),
     );
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
@@ -173,7 +169,7 @@ export class RollingRestarter {
   private async moveLeader(step: MoveLeader, health: HealthCheck): Promise<void> {
     const { member, heir } = step;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
-      return (await moveLeader(health, step, undefined, (leader) => this.journal.leads(leader))) ?? { done: undefined };
+      return (await moveLeader(health, step, this.journal)) ?? { done: undefined };
     });
     this.formerLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");

@@ -179,8 +179,9 @@ describe("a network that does not allow it", () => {
     await asPlanned(scenario, plain());
   });
 
-  test("later leaves the members their pods' names", async () => {
+  test.each([false, true])("later leaves the members their pods' names; a gauge is stuck: %p", async (isStuck) => {
     const scenario = await Scenario.settled(tls());
+    if (isStuck) scenario.world.peerMetrics.stuck.add("db-0");
     Object.assign(scenario.world.network, { service: () => "masqueraded", dnsCacheMs: 30_000 });
     await asPlanned(scenario, tls({ rollout: { restart: "a" } }));
   });

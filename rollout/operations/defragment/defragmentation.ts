@@ -88,7 +88,7 @@ export class Defragmentation {
         await this.compact(step.keep, look);
         break;
       case "move-leader": {
-        const obstacle = await moveLeader(look.health, step);
+        const obstacle = await moveLeader(look.health, step, this.journal);
         if (obstacle) return obstacle;
         break;
       }

@@ -90,7 +90,7 @@ export class Departure implements StepwiseChange<Look, SizeStep> {
   async act(look: Look, step: SizeStep): Promise<string | undefined> {
     const health = healthOfStaying(this.cluster, look, look.members);
     const { entry, pod } = look.leavers.find(({ name }) => name === step.member)!;
-    if (step.kind === "move-leader") return moveLeader(health, step, pod);
+    if (step.kind === "move-leader") return moveLeader(health, step, this.journal, pod);
     return removeMember(health, { ...entry, pod }, look.pods);
   }
 }

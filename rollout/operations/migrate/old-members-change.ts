@@ -71,7 +71,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
   }
 
   async act(look: Look, step: OldMemberStep): Promise<string | undefined> {
-    if (step.kind === "move-leader") return moveLeader(new HealthCheck(this.cluster), step);
+    if (step.kind === "move-leader") return moveLeader(new HealthCheck(this.cluster), step, this.journal);
     return this.remove(look, step.member);
   }
 

@@ -123,7 +123,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     const { cluster } = this;
     const health = new HealthCheck(cluster, () => this.verdict(look));
     const { name, ordinal, isLearner } = step.member;
-    if (step.kind === "move-leader") return moveLeader(health, { member: name, heir: step.heir.name });
+    if (step.kind === "move-leader") return moveLeader(health, { member: name, heir: step.heir.name }, this.journal);
     // Its volume has no mark yet. If this run ends here, no update may start a new member on that data.
     if (isLearner) await markLeft(cluster, ordinal!);
     const old = look.pods.filter((pod) => oldVoters(look.members).some((voter) => voter.name === pod.name));

@@ -1,17 +1,17 @@
 import { type EtcdSpec, hasPeerService, withoutPeerService } from "../../../config";
-import { CALL_DEADLINE_MS, type Cluster, ordinalOf } from "../../cluster";
+import { type Cluster, ordinalOf } from "../../cluster";
 import { awaitCaches } from "../../members";
 import type { Member } from "../../ports";
 
 /** Leaves each member with the URL of its pod, as soon as DNS leads there. */
 export async function unregisterServices(cluster: Cluster): Promise<void> {
-  const { spec, ports } = cluster;
+  const { spec } = cluster;
   await awaitCaches(cluster);
   await cluster.retry("the peer URLs to be registered", async () => {
     const pods = await cluster.pods();
     const members = (await cluster.members(pods)).filter((member) => isRegistered(spec, member));
     for (const { id, peerUrls } of members.map((member) => unregistered(spec, member)))
-      await cluster.askAny(pods, (address) => ports.etcd.updatePeerUrls(address, id, peerUrls, CALL_DEADLINE_MS));
+      await cluster.setPeerUrls(pods, id, peerUrls);
   });
 }
 

@@ -174,7 +174,7 @@ export class MemberReplacement implements StepwiseChange<Look, ReplacementStep> 
         await this.cluster.ports.etcd.disarm(look.corruption!.address, CORRUPT, CALL_DEADLINE_MS);
         return "it was disarmed a moment ago";
       case "move-leader":
-        return moveLeader(this.health(look), step, await this.seat.formerPod(look.pods));
+        return moveLeader(this.health(look), step, this.journal, await this.seat.formerPod(look.pods));
       case "remove":
         return this.remove(look);
       case "delete-volume":

@@ -115,7 +115,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
       case "promote":
         return this.promote(this.ordinal(step), look);
       case "move-leader":
-        return moveLeader(this.health(look.state.members), step);
+        return moveLeader(this.health(look.state.members), step, this.journal);
       case "remove":
         return this.remove(this.ordinal(step), look);
       case "stop":

@@ -33,23 +33,23 @@ describeOnCluster("faults, one of each kind", () => {
     restarts: 6,
   });
 
-  if (isRelease) {
-    describeFault(GROUP, step, current, {
-      ...OVER_TLS,
-      during: "changing the issuer",
-      fault: "Ctrl-C while members restart to trust the new CA; the CLI is killed after the certificates were reissued",
-      edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
-      happens: async (run) => {
-        const first = run.start();
-        await first.said(inRollingRestart(1, "restart"));
-        await run.interrupt(first);
-        const second = run.start();
-        await second.said(atStep({ kind: "await-serving" }, { kind: "drop-ca" }));
-        await run.killCli(second);
-      },
-      restarts: 6,
-    });
-  }
+  if (!isRelease) return;
+
+  describeFault(GROUP, step, current, {
+    ...OVER_TLS,
+    during: "changing the issuer",
+    fault: "Ctrl-C while members restart to trust the new CA; the CLI is killed after the certificates were reissued",
+    edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
+    happens: async (run) => {
+      const first = run.start();
+      await first.said(inRollingRestart(1, "restart"));
+      await run.interrupt(first);
+      const second = run.start();
+      await second.said(atStep({ kind: "await-serving" }, { kind: "drop-ca" }));
+      await run.killCli(second);
+    },
+    restarts: 6,
+  });
 
   describeFault(GROUP, step, current, {
     during: "removing TLS",

@@ -63,6 +63,9 @@ export class Rollback {
     const { template } = this.cluster.platform.words;
     try {
       const pods = await this.cluster.pods();
+      const stuck = pods.filter((pod) => pod.revision === this.revision && isStuck(pod));
+      if (stuck.length > 0 && error.failureCode === "ETCD_MEMBER_NOT_READY")
+        error.message = new CannotStart(this.cluster, stuck).message;
       const way = this.wayBack(pods);
       if (!way) return this.withAdvice(error, pods);
       await this.goBack(way);

@@ -66,7 +66,7 @@ describe("members that are down", () => {
     const scenario = await outOfMemory();
     await expect(scenario.once(plainSpec(3, memory("1500Mi")))).rejects.toMatchObject({
       message: expect.stringMatching(
-        /^db-\d(, db-\d)* cannot start: etcd was OOMKilled at its memory limit of 1500Mi\nRaise etcd:resources.limits.memory$/,
+        /^db-0, db-1, db-2 cannot start: etcd was OOMKilled at its memory limit of 1500Mi\nRaise etcd:resources.limits.memory$/,
       ),
     });
     await repairs(scenario, plainSpec(3, LARGE));
@@ -83,6 +83,12 @@ describe("members that are down", () => {
     const scenario = await outOfMemory(ALL, { version: "3.6.17" });
     await expect(scenario.once(plainSpec(3, { ...LARGE, version: "3.7.3" }))).rejects.toThrow("etcd:version 3.6.17");
     await repairs(scenario, plainSpec(3, { ...LARGE, version: "3.6.17" }));
+  });
+
+  test("another number of members is refused, and the present one repairs", async () => {
+    const scenario = await outOfMemory();
+    await expect(scenario.once(plainSpec(5, LARGE))).rejects.toThrow("Keep 3");
+    await repairs(scenario, plainSpec(3, LARGE));
   });
 
   test("an upgrade that has begun goes on", async () => {
@@ -125,17 +131,14 @@ describe("members that are down", () => {
     expect(recorded).toEqual(planned);
   });
 
-  test.each([
-    { replicas: 5 },
-    { replicas: 1 },
-    { storage: { size: "50Gi" } },
-    { maintenance: { defragment: "1" } },
-    issuer("ca-a"),
-  ])("%j may come with the repair", async (change) => {
-    const more = { backup: { schedule: "@daily", before: true } };
-    const scenario = await outOfMemory(ALL, more);
-    await repairs(scenario, plainSpec(3, { ...LARGE, ...more, ...change }));
-  });
+  test.each([{ storage: { size: "50Gi" } }, { maintenance: { defragment: "1" } }, issuer("ca-a")])(
+    "%j may come with the repair",
+    async (change) => {
+      const more = { backup: { schedule: "@daily", before: true } };
+      const scenario = await outOfMemory(ALL, more);
+      await repairs(scenario, plainSpec(3, { ...LARGE, ...more, ...change }));
+    },
+  );
 
   test("a repair that is killed anywhere is finished by the next update", async () => {
     const changes = await killEverywhere(async (kill) => {
@@ -154,7 +157,7 @@ describe("a template that cannot start", () => {
     ["image", /^db-2 cannot start: the image example.org\/typo:v3.7.3 cannot be pulled .*\nCorrect etcd:image/],
     ["flag", /^db-2 cannot start: etcd ended with exit code 1: invalid flag\n/],
     ["memory", /^db-2 cannot start: etcd was OOMKilled at its memory limit of 64Mi\n/],
-    ["node", /^waited 120 s for db-2 to be ready: no node takes the pod/],
+    ["node", /^db-2 cannot start: no node takes the pod/],
   ])("a wrong %s costs no member, however often the update runs", async (name, message) => {
     const scenario = await Scenario.settled(tlsSpec());
     for (const _ of [1, 2]) {

@@ -17,7 +17,6 @@ export { mentionOldCa } from "./old-ca";
 export { keptTrust, renewOldServerCert } from "./pause";
 export {
   findDistrust,
-  isTrustIntact,
   mendTrust,
   readTrustAhead,
   renewExpired,

@@ -8,7 +8,7 @@ import { PlainMembers } from "./plain-members";
 const clusterOf = ({ etcd }) => ({
   ports: { etcd, clock: { monotonic: () => performance.now(), sleep } },
   platform: { keepAlive: async () => {} },
-  askAny: ([address], ask) => ask(address),
+  setPeerUrls: ([address], id, urls) => etcd.updatePeerUrls(address, id, urls, 3000),
   roundTrips: (address) => etcd.roundTrips(address, 3000),
 });
 

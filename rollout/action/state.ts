@@ -57,6 +57,8 @@ interface Foreseen {
   /** Whether the cluster was prepared for the etcd of the spec, which members run from the next restart on. */
   isPrepared?: boolean;
   hasOtherLeader?: boolean;
+  /** Whether members that were down have got the settings of the config. */
+  isRevived?: boolean;
   /** Whether members answer again: after a restart, with new certificates, or with restored data. */
   answers?: boolean;
 }

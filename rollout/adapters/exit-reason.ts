@@ -13,6 +13,22 @@ export function exitReason(message: string | undefined): string {
   return `: ${lastError(text) ?? text}`;
 }
 
+/** As `exitReason`, in one line for people. It is empty if the log has only what etcd writes while all is well. */
+export function exitLine(log = ""): string {
+  const lines = log.trim().split("\n");
+  // Go prints the usage after a wrong flag.
+  const line = lastError(log) ?? lines.find((each) => WRONG_FLAG.test(each)) ?? lastWords(lines.at(-1)!);
+  return line ? `: ${line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}...` : line}` : "";
+}
+
+const WRONG_FLAG = /^(flag provided but not defined|flag needs an argument|invalid (boolean )?value)/;
+const LONGEST_LINE = 300;
+
+/** etcd logs some of the reasons for which it exits as warnings. */
+function lastWords(line: string): string | undefined {
+  return /^\{|\}$/.test(line) ? graveLine(line.replace('"level":"warn"', '"level":"fatal"')) : line.trim();
+}
+
 /** The last error in the end of etcd's log; undefined if there is none. */
 export function lastError(log: string): string | undefined {
   return log.trim().split("\n").map(graveLine).findLast(Boolean);

@@ -97,10 +97,10 @@ export class Journal {
     this.ports.report.progress?.(displayText(step));
   }
 
-  beginRollingRestart(rolling: RollingRestart, members: string[]): void {
+  beginRollingRestart(rolling: RollingRestart, members: string[], pace = ", one at a time"): void {
     if (members.length === 0) return;
     this.begun.push(rolling);
-    const order = members.length > 1 ? ", one at a time" : "";
+    const order = members.length > 1 ? pace : "";
     this.tell("RollingRestartStarted", `${rollingLabel(rolling)}: restart ${members.join(", ")}${order}`);
   }
 

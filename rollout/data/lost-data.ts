@@ -40,7 +40,8 @@ export function lostMember(pods: LivePod[], replicas: number): string | undefine
 
 /** Why a member does not start, and what to do if it cannot recover by itself. `otherwise`: if its pod gives no reason. */
 export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not ready"): string {
-  const { trouble = otherwise, exit = "other" } = pod;
+  const { failure, exit = "other" } = pod;
+  const trouble = failure?.cause ?? pod.trouble ?? otherwise;
   const advice = hasLostData(pod) ? replaceAdvice(cluster) : OTHER_RELEASE[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }

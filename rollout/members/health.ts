@@ -1,7 +1,7 @@
 import { memberName, peerUrl } from "../../config";
 import { type Cluster, CORRUPT, corruptionText, early, type Observation, ordinalOf, readCorruption } from "../cluster";
-import { withAdvice } from "../data";
 import { expected, type LivePod, type LiveWorkload, type Member, type MemberStatus } from "../ports";
+import { causeLines } from "./causes";
 
 /** A voter that has answered. */
 export interface Voter {
@@ -94,15 +94,16 @@ function unhealthy(reasons: string[]): Verdict {
 
 export function unreadyPods(cluster: Cluster, pods: LivePod[], exempt: (string | undefined)[]): string[] {
   const reasons: string[] = [];
+  const unready: LivePod[] = [];
   for (let ordinal = 0; ordinal < cluster.spec.replicas; ordinal++) {
     const name = memberName(cluster.spec, ordinal);
     if (exempt.includes(name)) continue;
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
     if (!pod) reasons.push(`${name}: ${cluster.platform.words.notStarted}`);
     else if (pod.terminating) reasons.push(`${name}: is terminating`);
-    else if (!pod.ready) reasons.push(`${name}: is not ready${pod.trouble ? ` (${withAdvice(cluster, pod)})` : ""}`);
+    else if (!pod.ready) unready.push(pod);
   }
-  return reasons;
+  return [...causeLines(cluster, unready), ...reasons];
 }
 
 async function checkVoters(

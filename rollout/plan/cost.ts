@@ -104,7 +104,8 @@ export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
 export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | undefined {
   const { restarts, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
-  const order = steps.some(stopsCluster) ? "" : ", one at a time";
+  const pace = steps.filter(isOfDownMember).length > 1 ? ", one at a time unless they are down" : ", one at a time";
+  const order = steps.some(stopsCluster) ? "" : pace;
   const { volume, volumes } = volumeWords(areOnHosts(steps));
   const parts = [
     ...counted(restarts, "restart", `restarts of members${order}`),
@@ -134,6 +135,7 @@ function areOnHosts(steps: PlanStep[]): boolean {
 
 function writesText(steps: PlanStep[], locksOut: boolean): string {
   if (steps.some(stopsCluster)) return "reads and writes pause until a member serves again";
+  if (steps.filter(isOfDownMember).some(pauses)) return "reads and writes resume when a majority is back";
   const reasons = steps
     .filter(pauses)
     .map((step) => (effectOf(step) === "unresponsive" ? "holds requests" : "restarts"));
@@ -145,6 +147,10 @@ function pauses(step: PlanStep): boolean {
   const { voters } = step;
   const when = CONSEQUENCES[effectOf(step)].pauses;
   return when === "always" || (when === "without a quorum" && voters !== undefined && needsEveryVoter(voters));
+}
+
+function isOfDownMember(step: PlanStep): boolean {
+  return step.during === "rolling-restart" && step.isDown === true;
 }
 
 function stopsCluster(step: PlanStep): boolean {

@@ -67,6 +67,8 @@ function orderLines(group: (RollingStep & PlanStep)[]): string[] {
   const membersOf = (kind: RollingStep["kind"]): string[] =>
     group.flatMap((step) => (step.kind === kind ? step.member! : []));
   const moves = group.filter((step) => step.kind === "move-leader");
+  const down = group.flatMap((step) => (step.isDown ? step.member! : []));
+  if (down.length > 1 && down.length === membersOf("restart").length) return [`${down.join(", ")} at once`];
   const turns = membersOf("restart").map((member, index, all) => {
     const heir = moves.find((step) => step.member === member)?.heir;
     const then = index > 0 && index === all.length - 1 ? "then " : "";
@@ -106,6 +108,8 @@ function purposeText(purpose: Purpose): string {
       return "members load the current trust bundle";
     case "repair":
       return "repair members that do not trust their own certificates";
+    case "revive":
+      return "repair members that fail with their present settings";
     case "version":
       return `members run etcd ${purpose.to}`;
     case "image":

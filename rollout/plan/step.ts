@@ -48,6 +48,8 @@ export type RollingStep = RestartAction & {
   purposes?: Purpose[];
   /** Whether the other members cannot serve meanwhile, as in some repairs. */
   pauses?: boolean;
+  /** Whether the member serves nothing anyway. All such members restart together. */
+  isDown?: boolean;
 };
 
 /** What the restart of a member achieves. */
@@ -58,7 +60,7 @@ export type Purpose =
   | { kind: "keys"; keys: string[] }
   | { kind: "admission" | "undo-edit"; workload: string }
   | { kind: NonNullable<RollingRestart["reason"]> }
-  | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" };
+  | { kind: "admit-names" | "prepare" | "take-over" | "load-bundle" | "config" | "finish" | "revive" };
 
 /** A new member is added as a learner, started, and promoted when it has caught up. One that leaves is removed, and then stopped. */
 export type SizeStep = { kind: "add" | "start" | "promote" | "remove" | "stop"; member: string } | MoveLeader;

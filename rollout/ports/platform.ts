@@ -36,6 +36,17 @@ export type ExitCause =
   | "incompatible-version"
   | "other";
 
+/** Evidence from a pod or unit that a member is not merely slow, or out of reach. */
+export interface StartFailure {
+  kind: "image" | "memory" | "crash" | "config" | "node" | "volume";
+  /** In one line, and without the member's name. */
+  cause: string;
+  /** Whether the process has ended several times. */
+  repeats?: true;
+  /** Whether etcd itself serves, and another container fails. */
+  isSidecar?: true;
+}
+
 export interface LivePod {
   name: string;
   uid: string;
@@ -55,6 +66,8 @@ export interface LivePod {
   running?: true;
   /** Why etcd has ended. Absent as soon as it runs again. */
   exit?: ExitCause;
+  /** It stays while a member that keeps crashing runs, and is not ready. */
+  failure?: StartFailure;
   /** The objects that the pod waits for, because they do not exist. */
   missing?: { kind: "Secret" | "ConfigMap"; name: string }[];
   /** Absent on hosts, and until the pod is scheduled. */

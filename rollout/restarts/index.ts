@@ -1,12 +1,15 @@
 export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
+export { FailureWatch, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
 export { detectEdits } from "./edits";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
+export { registerCutOff } from "./peer-urls";
 export { notesWithoutLeader, type Plan, type PlannedRestart, pauseNote, rollingStep } from "./plan";
 export { offeredDefaults, readPodDefaults } from "./pod-defaults";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { afterPlan, planRestarts, rollMembers } from "./roll-members";
+export { CannotStart, Rollback } from "./rollback";
 export { hasImage, imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";
 export { sameStage } from "./stages";

@@ -1,9 +1,10 @@
 import type { Stage } from "../../manifests";
-import { type Cluster, codeOf, DeadlineError, FatalError, followingMembers, restoreFromCopy } from "../cluster";
+import { type Cluster, DeadlineError, FatalError, followingMembers, restoreFromCopy } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { HealthCheck, Verdict } from "../members";
 import type { LivePod, LiveWorkload } from "../ports";
 import { whyNotStop } from "../scheduling";
+import { isFailing, keepsVolume } from "./down";
 import { refuseForeignTemplate } from "./template";
 
 /** One attempt to stop a member. `leads`: it has become the leader meanwhile, and still runs. */
@@ -13,6 +14,11 @@ export async function evictMember(
   workload: LiveWorkload,
 ): Promise<{ done: "evicted" | "leads" } | string> {
   const { cluster } = health;
+  if (isFailing(pod) && !(await keepsVolume(cluster, pod)))
+    throw new FatalError(
+      "ETCD_RESTART_BLOCKED",
+      `the PersistentVolumeClaim of ${pod.name} is being deleted, so a restart would delete its data. Name the member in etcd:rollout.replace`,
+    );
   const ask = (): Promise<Verdict | string> => (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
   const [hindrance, first] = await Promise.all([whyNotStop(cluster, pod, workload), ask()]);
   // The members are asked again only if their answer has grown old meanwhile.
@@ -26,16 +32,18 @@ export async function evictMember(
   return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: "evicted" };
 }
 
-/** Waits until the successor of a pod is ready, on the template with this revision and stage. */
+/** Waits until the successor of a pod is ready, on the template with this revision and stage. `watch` sees all pods meanwhile. */
 export function awaitNewPod(
   cluster: Cluster,
   { name, uid: oldUid }: { name: string; uid: string | undefined },
   revision: string,
   stage: Stage,
+  watch?: (pods: LivePod[]) => Promise<void>,
 ): Promise<void> {
-  let pod: LivePod | undefined;
   const look = async (): Promise<{ done: undefined } | string> => {
-    pod = (await cluster.pods()).find((candidate) => candidate.name === name);
+    const pods = await cluster.pods();
+    await watch?.(pods);
+    const pod = pods.find((candidate) => candidate.name === name);
     if (!pod) return "its pod has not been created again";
     if (pod.uid === oldUid) return "its old pod is still there";
     if (pod.revision !== revision)
@@ -54,21 +62,10 @@ export function awaitNewPod(
   return cluster
     .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, followingMembers(cluster))
     .catch(async (error: Error) => {
-      if (!(error instanceof DeadlineError)) throw error;
-      if (!(await isUnknownMember(cluster, name))) {
-        // Other exits have advice of their own.
-        throw (pod?.exit ?? "other") === "other" ? withWayBack(error, cluster, name) : error;
-      }
+      if (!(error instanceof DeadlineError) || !(await isUnknownMember(cluster, name))) throw error;
       throw new DeadlineError(
         cluster.platform.lostDataCode,
         `${error.message}; it has started a new cluster: ${replaceAdvice(cluster)}`,
       );
     });
-}
-
-/** A member that is down restarts first, and without the checks that protect a running one. */
-function withWayBack(error: DeadlineError, cluster: Cluster, name: string): DeadlineError {
-  if (codeOf(error) !== "ETCD_MEMBER_NOT_READY") return error;
-  error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${cluster.platform.words.template}`;
-  return error;
 }

@@ -1,4 +1,4 @@
-import { keepingPeerService, peerUrl } from "../../config";
+import { type EtcdSpec, keepingPeerService, peerUrl } from "../../config";
 import { PLAIN, type Stage, stageOf, TEMPLATE_HASH } from "../../manifests";
 import { type Journal, type Observation, votersOf } from "../cluster";
 import { guardBootstrap } from "../data";
@@ -9,6 +9,7 @@ import { afterRestarts } from "./after-restarts";
 import { type MemberState, memberStates } from "./member-states";
 import { NO_PLAN, type Plan, planRollout } from "./plan";
 import { hashOf, type Rendering, renderStage } from "./render";
+import { Rollback } from "./rollback";
 import { RollingRestarter } from "./rolling-restart";
 import { refuseVersion } from "./version-steps";
 
@@ -47,6 +48,7 @@ export async function rollMembers(
   plan: Plan,
   journal: Journal,
   final: boolean,
+  previous?: EtcdSpec,
 ): Promise<void> {
   await refuseVersion(observation, plan);
   // An earlier update may have ended a moment ago, with every member on both schemes.
@@ -57,7 +59,14 @@ export async function rollMembers(
     await guardBootstrap(observation.cluster, to.peer);
     // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
     if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
-    await new RollingRestarter(observation.cluster, planned, manifest, journal).run();
+    const rollback = new Rollback(observation.cluster, manifest, {
+      rendering,
+      previous,
+      workload: observation.workload,
+    });
+    await new RollingRestarter(observation.cluster, planned, manifest, journal, rollback).run().catch(async (error) => {
+      throw await rollback.after(error);
+    });
     servesBoth = to.client === "bridge";
   }
 }

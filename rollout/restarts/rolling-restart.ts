@@ -1,20 +1,23 @@
-import { type FailureCode, keepingPeerService, peerUrl, type Scheme } from "../../config";
+import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
 import { type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
 import { fixedByRestart } from "../data";
 import { awaitWayBack, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
-import { expected, type LiveWorkload } from "../ports";
+import { expected, type LivePod, type LiveWorkload } from "../ports";
 import { decide, isWhole, type Snapshot, type Wait } from "./decide";
+import { isDown, keepsVolume, restartUnready } from "./down";
 import { memberStates } from "./member-states";
 import type { RestartTarget } from "./next-step";
+import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
 import type { PlannedRestart } from "./plan";
 import { rollingStep } from "./plan";
 import { templateHash } from "./render";
 import { awaitNewPod, evictMember } from "./restart";
-import { awaitTemplate } from "./template";
+import type { Rollback } from "./rollback";
+import { awaitTemplate, refuseForeignTemplate } from "./template";
 import { SILENT_MS } from "./version-steps";
-import { readVersions, startProblem } from "./versions";
+import { type LiveVersions, readVersions, startProblem } from "./versions";
 
 /** A step, and the observation on which it was decided. */
 interface Turn {
@@ -39,6 +42,7 @@ export class RollingRestarter {
     private readonly plan: PlannedRestart,
     private readonly manifest: KubeObject,
     private readonly journal: Journal,
+    private readonly rollback: Rollback,
   ) {
     const urlOf = (ordinal: number, scheme: Scheme): string => peerUrl(cluster.spec, ordinal, scheme);
     this.target = { to: plan.rolling.to, hash: templateHash(manifest)!, peerUrl: urlOf };
@@ -69,12 +73,31 @@ export class RollingRestarter {
     if (seen.health.isHealthy) this.journal.leads(seen.health.leader);
     if (isWhole(seen)) this.completeRestart();
     const decision = decide(seen, this.target, this.last);
+    await this.watch(seen.pods, "wait" in decision, seen.versions);
     if ("wait" in decision) return this.explain(decision.wait, seen);
     if ("isComplete" in decision) return { done: undefined };
     const step = decision.do;
     const connected =
       step.kind === "restart" && step.member !== seen.down && (await health.askLinksWithout(step.member));
     return typeof connected === "string" ? connected : { done: { step, seen, health } };
+  }
+
+  /**
+   * The new template may be the cause of a failure, or its cure. Once a member runs with it, those that keep crashing with the
+   * former one need not wait for a turn that their absence would hold up.
+   */
+  private async watch(pods: LivePod[], isHeldUp: boolean, versions?: LiveVersions): Promise<void> {
+    const { cluster, plan } = this;
+    const revision = this.workload?.updateRevision;
+    if (revision === undefined) return;
+    this.rollback.watch(revision, pods, versions);
+    if (!isHeldUp || !pods.some((pod) => pod.revision === revision && pod.running && !pod.failure)) return;
+    for (const pod of pods.filter((each) => each.revision !== revision && isDown(each) && each.failure?.repeats)) {
+      if (!(await keepsVolume(cluster, pod)) || refuseForeignTemplate(await cluster.workload(), revision)) continue;
+      await restartUnready(cluster, pod);
+      const step = rollingStep(plan.rolling, { kind: "restart", member: pod.name });
+      this.journal.note(step, "RestartEtcdPods", "it was down", { member: pod.name, durationMs: 0, wasLeader: false });
+    }
   }
 
   private async observe(check: HealthCheck): Promise<Snapshot> {
@@ -154,9 +177,8 @@ export class RollingRestarter {
     const { cluster, target } = this;
     const { ordinal } = turn.seen.state.members.find(({ name }) => name === step.member)!;
     const member = turn.seen.members.find(({ name }) => name === step.member)!;
-    const schemes = step.kind === "register-both" ? (["http", "https"] as const) : [peerScheme(target.to)];
-    const podUrls = schemes.map((scheme) => target.peerUrl(ordinal, scheme));
-    const urls = keepingPeerService(cluster.spec, ordinal, member.peerUrls, podUrls);
+    const schemes = step.kind === "register-both" ? BOTH_SCHEMES : [peerScheme(target.to)];
+    const urls = urlsWith(cluster, ordinal, member, schemes);
     await this.attempt(
       turn,
       "ETCD_MEMBERSHIP_BLOCKED",
@@ -196,7 +218,9 @@ export class RollingRestarter {
         return;
       }
     }
-    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to);
+    await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to, (now) =>
+      this.watch(now, true),
+    );
     this.restarted = { member, startedAt };
   }
 

@@ -17,6 +17,7 @@ export { mentionOldCa } from "./old-ca";
 export { keptTrust, renewOldServerCert } from "./pause";
 export {
   findDistrust,
+  isTrustIntact,
   mendTrust,
   readTrustAhead,
   renewExpired,

@@ -57,6 +57,11 @@ export const findDistrust: Action<{ wanted: Trust | undefined; phase: RenewalPha
   },
 };
 
+/** Whether a member that restarts now would accept the certificates of the others, and they its own. */
+export async function isTrustIntact(update: Update): Promise<boolean> {
+  return (await findRepair((await update.live()).observation, undefined)) === undefined;
+}
+
 /** Reads and parses the certificates that `findDistrust` will look at. */
 export async function readTrustAhead(observation: Observation): Promise<void> {
   await findRepair(observation, undefined);

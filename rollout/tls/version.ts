@@ -18,7 +18,7 @@ import {
 import { repairTrust } from "./repair";
 
 const UNKNOWN_VERSION =
-  "no member reports its etcd version now: further steps for the change of etcd:version are known when the members trust each other again";
+  "no member reports its etcd version now: further steps for the change of etcd:version are known when the members serve again";
 
 /** Prepares the cluster for another etcd version, before the first member runs it. The result: the steps for afterwards. */
 export const beforeVersion: Action<Plan, VersionStep[]> = {
@@ -47,10 +47,10 @@ async function planPreparation(
   plan: Plan,
   ask: typeof reportedVersions,
 ): Promise<Planned<VersionStep[]>> {
-  const { startsAnew, answers, isPrepared = false } = await planning.look();
+  const { startsAnew, answers, isRevived, isPrepared = false } = await planning.look();
   if (startsAnew) return { result: [] };
   const { spec } = planning.request;
-  const isRepaired = planning.did(repairTrust);
+  const isRepaired = isRevived || planning.did(repairTrust);
   const restarting = restarts(plan) || isPrepared;
   const live = await ask(planning, restarting && !isRepaired);
   const silence = silenceProblem(spec, live, planning.previous?.version);

@@ -51,7 +51,7 @@ const restartMembers: Action<Walk> = {
   async run(running, { plan, rendering, isFinal = false }) {
     const { observation } = await running.look();
     const cluster = observation.cluster.withSpec(rendering.spec);
-    await rollMembers({ ...observation, cluster }, rendering, plan, running.journal, isFinal);
+    await rollMembers({ ...observation, cluster }, rendering, plan, running.journal, isFinal, running.previous);
   },
 
   script(script, { plan, rendering }) {

@@ -2,12 +2,14 @@ import type { EtcdSpec } from "../../config";
 import type { Check, Part, Planning } from "../action";
 import { demandAuthentication, lowerQuotaProblems } from "../checks";
 import { type KubeObservation, type Observation, refuse } from "../cluster";
+import { withAdvice } from "../data";
+import { causeLines } from "../members";
 import { mentionFreeSpace } from "../operations/defragment";
 import { checkOldMembers, mentionOldMembers, oldMembersCause } from "../operations/migrate";
 import { mentionSpread } from "../operations/replace";
 import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
-import { refuseUnhealthy } from "../restarts";
+import { isFailing, refuseUnhealthy } from "../restarts";
 import { mergeTrust } from "../x509";
 import { REQUEST_RULES } from "./order";
 import { checkPods } from "./pods";
@@ -59,8 +61,8 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
   return pods
     .filter(({ name, ready, trouble }) => !ready && trouble && !steps.some(({ member }) => member === name))
     .map(
-      ({ name, trouble }) =>
-        `${name} is down (${trouble}), and no other member restarts until it is back. See ${cluster.platform.words.recovery}`,
+      (pod) =>
+        `${pod.name} is down (${withAdvice(cluster, pod)}), and no other member restarts until it is back. See ${cluster.platform.words.recovery}`,
     );
 }
 
@@ -73,5 +75,6 @@ export async function warnWithoutQuorum(observation: KubeObservation): Promise<v
   if (!workload?.replicas || members || 2 * ready > spec.replicas) return;
   const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
   const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);
-  ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || "See docs/recovery.md#etcd_no_answer"}`);
+  const failures = [...causeLines(cluster, pods.filter(isFailing)), "See docs/recovery.md#etcd_no_answer"];
+  ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || failures.join(". ")}`);
 }

@@ -11,6 +11,7 @@ import { addUsersFirst } from "../operations/qualify";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { RECOVER, RESTORE, restore } from "../operations/restore";
+import { revive } from "../operations/revive";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import {
@@ -18,6 +19,7 @@ import {
   checkApplications,
   deleteTestCertificates,
   findDistrust,
+  isTrustIntact,
   keepsOldServerCert,
   keptTrust,
   learnCas,
@@ -109,6 +111,8 @@ async function prepareData(update: Update, finalCas: Trust | undefined): Promise
 async function bringMembersUp(update: Update): Promise<void> {
   await operate(update, [joinOld]);
   await restoreBundle(update);
+  // No template helps against a full disk, or against certificates that are refused. Those are mended in `prepareRestarts`.
+  if ((await revive.due(update)) && (await isTrustIntact(update))) await operate(update, [grow, revive]);
   await operate(update, [scaleBack, replace, dropPeerServices]);
 }
 
@@ -152,7 +156,7 @@ async function prepareRestarts(update: Update, finalCas: Trust | undefined): Pro
   await update.do(renewExpired, "after certificates");
   const lastCas = await renewForRemoval(update);
   await mendTrust(update, finalCas ?? lastCas);
-  await operate(update, [grow, defragment]);
+  await operate(update, [grow, revive, defragment]);
 }
 
 /** Members serve their new certificates, and applications restart. If the CA changes, the applications come first. */
@@ -194,6 +198,7 @@ async function hasWorkload(update: Update, finalCas: Trust | undefined): Promise
 export const OPERATIONS: Operation[] = [
   restore,
   joinOld,
+  revive,
   scaleBack,
   replace,
   leave,

@@ -1,6 +1,7 @@
 import { bootstrapName } from "../../config";
 import { versionInTag } from "../../config/rules";
 import { PLAIN, stageOf } from "../../manifests";
+import { mistakeIn } from "./mistakes";
 import { type Pod, variablesOf } from "./pods";
 import type { RaftMember } from "./raft";
 import type { World } from "./world";
@@ -46,6 +47,8 @@ function versionOf(world: World, { template }: Pod): string {
 
 /** Why etcd ends at its start. A member with data ignores what it would begin with. */
 export function refusesToStart(world: World, pod: Pod, member: RaftMember | undefined): string | undefined {
+  const mistake = mistakeIn(world, pod);
+  if (mistake) return mistake;
   const variables = variablesOf(pod.template, world.kubelet.view.configMaps);
   if (!variables) return `CreateContainerConfigError: configmap "${bootstrapName(world.spec)}" not found`;
   const data = world.volumes.dataOn(pod.ordinal);

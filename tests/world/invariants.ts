@@ -109,6 +109,12 @@ export class Invariants {
       !this.isToLeave(target)
     )
       this.fail(`${name} is restarted although it is on the newest revision`);
+    // It serves nothing. Without a quorum, nobody can register it under the URL of its new stage before it starts.
+    if (pod?.phase === "waiting" && pod.trouble && !target.process) {
+      this.podsReplaced ||= raft.voters.filter((voter) => !this.world.available(voter)).length > 1;
+      this.takenDown.add(target);
+      return;
+    }
     for (const other of this.takenDown) {
       if (other !== target) this.fail(`${name} is restarted while ${other.name}, restarted before, is not back`);
     }

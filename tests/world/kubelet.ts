@@ -15,6 +15,9 @@ interface KubeletView {
 
 /** Brings Secrets and ConfigMaps to the pods. One stands for the kubelets of all nodes. */
 export class Kubelet {
+  /** By member. */
+  readonly memoryNeeds = new Map<string, string>();
+  readonly fatalFlags = new Set(["--snapshot-count=13"]);
   /** What a kubelet that lags still believes. */
   private stale: KubeletView | undefined;
   private staleUntil = 0;

@@ -4,6 +4,7 @@ import { exitCause } from "../../rollout/adapters/exit-reason";
 import { missingIn } from "../../rollout/adapters/kubernetes/pod";
 import { Failure, type LivePod, type LiveWorkload } from "../../rollout/ports";
 import { frozen } from "./frozen";
+import { failureOf } from "./mistakes";
 import { NODE } from "./room";
 
 export interface PodTemplate {
@@ -41,6 +42,8 @@ export interface Pod {
   phase: "waiting" | "running" | "terminating";
   ready: boolean;
   trouble?: string;
+  /** Kubernetes then calls the pod unready, although `ready` holds for etcd. */
+  hasBrokenSidecar?: boolean;
   /** Kubernetes keeps it while the container runs again. */
   lastExit?: string;
   /** The kubelet says Ready no earlier than this. */
@@ -175,13 +178,15 @@ function revisionOf(template: PodTemplate): string {
 }
 
 export function livePod(pod: Pod): LivePod {
+  const failure = failureOf(pod);
   return {
+    ...(failure && { failure }),
     name: pod.name,
     uid: pod.uid,
     createdAt: pod.createdAt,
     ordinal: pod.ordinal,
     revision: pod.revision,
-    ready: pod.ready,
+    ready: pod.ready && !pod.hasBrokenSidecar,
     node: NODE,
     terminating: pod.phase === "terminating",
     annotations: pod.template.metadata.annotations,

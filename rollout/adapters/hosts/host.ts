@@ -32,6 +32,7 @@ import { HostError } from "./host-error";
 import { Readiness } from "./readiness";
 import { activateScript, inspectScript, sectionsOf, writeLeafScript, writeScript } from "./scripts";
 import type { Ssh } from "./ssh";
+import { unitFailure } from "./unit-failure";
 import { nameIn } from "./verified-name";
 
 /** Enough for a large binary over a slow connection. */
@@ -248,6 +249,7 @@ export class Host {
       ...nameIn(leaf, this.name),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
+      ...(!running && !terminating && unitFailure(service, log, isIdle(service))),
     };
   }
 

@@ -1,48 +1,9 @@
 import type { LivePod } from "../../ports";
-import { exitCause, exitReason } from "../exit-reason";
+import { exitCause, exitLine } from "../exit-reason";
+import { podFailure } from "./pod-failure";
+import { type ContainerStatus, condition, containers, type PodObject } from "./pod-object";
 
-interface ContainerState {
-  waiting?: { reason?: string; message?: string };
-  running?: { startedAt?: string };
-  terminated?: { reason?: string; message?: string; exitCode: number };
-}
-
-interface ContainerStatus {
-  name: string;
-  ready: boolean;
-  started?: boolean;
-  state?: ContainerState;
-  lastState?: ContainerState;
-}
-
-interface Condition {
-  type: string;
-  status: string;
-  reason?: string;
-  message?: string;
-}
-
-/** The fields of a Pod that are used here. */
-export interface PodObject {
-  metadata: {
-    name: string;
-    uid: string;
-    labels?: Record<string, string>;
-    annotations?: Record<string, string>;
-    creationTimestamp?: string;
-    deletionTimestamp?: string;
-    ownerReferences?: { uid: string; controller?: boolean }[];
-  };
-  spec?: { nodeName?: string };
-  status?: {
-    phase?: string;
-    reason?: string;
-    message?: string;
-    conditions?: Condition[];
-    initContainerStatuses?: ContainerStatus[];
-    containerStatuses?: ContainerStatus[];
-  };
-}
+export { containers, type PodObject };
 
 /** Waiting reasons that every new pod has for a moment. They are no problem by themselves. */
 const passing = new Set(["ContainerCreating", "PodInitializing"]);
@@ -51,6 +12,7 @@ const passing = new Set(["ContainerCreating", "PodInitializing"]);
 export function livePod(pod: PodObject, warning?: string): LivePod {
   const trouble = [podTrouble(pod), warning].filter(Boolean).join("; ") || undefined;
   const process = processOf(pod);
+  const failure = podFailure(pod, warning);
   const { metadata } = pod;
   const terminating = metadata.deletionTimestamp !== undefined;
   return {
@@ -64,6 +26,7 @@ export function livePod(pod: PodObject, warning?: string): LivePod {
     annotations: metadata.annotations ?? {},
     trouble,
     ...process,
+    ...(failure && { failure }),
     // An Event stays when its cause has ended.
     ...(!process.running && missingIn(trouble)),
     ...(pod.spec?.nodeName && { node: pod.spec.nodeName }),
@@ -124,14 +87,14 @@ function waitingTrouble({ name, state, lastState }: ContainerStatus): string | u
 /** How the container ended the last time: between two starts of a crashing container, nothing else gives the reason. */
 function lastExit({ lastState }: Pick<ContainerStatus, "lastState">): string {
   const last = lastState?.terminated;
-  return last ? `; it last ended with exit code ${last.exitCode}${exitReason(last.message)}` : "";
+  return last ? `; it last ended with exit code ${last.exitCode}${exitLine(last.message)}` : "";
 }
 
 function terminatedTrouble({ name, state }: ContainerStatus): string | undefined {
   const ended = state?.terminated;
   if (!ended || ended.exitCode === 0) return undefined;
   const code = `container ${name} ended with exit code ${ended.exitCode}`;
-  return words(ended.reason ?? "Error", `${code}${exitReason(ended.message)}`);
+  return words(ended.reason ?? "Error", `${code}${exitLine(ended.message)}`);
 }
 
 function probeTrouble(pod: PodObject): string | undefined {
@@ -140,14 +103,6 @@ function probeTrouble(pod: PodObject): string | undefined {
   const probe = running.started === false ? "startup" : "readiness";
   const text = `container ${running.name} runs, its ${probe} probe has not succeeded yet${lastExit(running)}`;
   return words("ContainersNotReady", text);
-}
-
-export function containers(pod: PodObject): ContainerStatus[] {
-  return [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
-}
-
-function condition(pod: PodObject, type: string): Condition | undefined {
-  return pod.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
 function words(reason: string, message: string | undefined): string {

@@ -24,16 +24,17 @@ describeOnCluster("faults: members that cannot start or serve", () => {
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "changing the image",
-    fault: "the image does not exist; the config is reverted",
+    fault: "the image does not exist, and the update takes it back; the config is reverted",
     edit: ({ stack }) => stack.set({ "etcd:rollout.stepTimeout": "20s" }),
     happens: async (run) => {
       const { stack } = run.scenario;
       const before = stack.saveConfig();
       await stack.set({ "etcd:image": `localhost/no-such:v${DEFAULT_VERSION}` });
       const printed = await run.start().fail();
-      expect(printed).toMatch(/etcd-\d to be ready: (ErrImagePull|ImagePullBackOff|ErrImageNeverPull)/);
-      // The next update must restart only the member that is down.
+      expect(printed).toMatch(/etcd-\d cannot start: the image localhost\/no-such\S+ cannot be pulled/);
+      expect(printed).toContain("the former pod template again, and all members serve");
       stack.restoreConfig(before);
+      await stack.preview({ expectNoChanges: true });
     },
     restarts: 2,
     failedStarts: 1,

@@ -1,0 +1,34 @@
+import type { Cluster } from "../cluster";
+import { withAdvice } from "../data";
+import type { LivePod, StartFailure } from "../ports";
+
+/** A line for each reason why these pods are not ready, with all members that share it. Proven failures come first. */
+export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
+  const groups = new Map<string, LivePod[]>();
+  for (const pod of [...pods].sort((a, b) => Number(!a.failure) - Number(!b.failure))) {
+    // The kubelet has other words for an image during a pull than between two.
+    const key = pod.failure?.kind === "image" ? pod.revision : withAdvice(cluster, pod);
+    groups.set(key, [...(groups.get(key) ?? []), pod]);
+  }
+  return [...groups.values()].map((group) => {
+    const cause = withAdvice(cluster, group[0]!, "");
+    const names = group.map(({ name }) => name).join(", ");
+    return `${names}: ${group.length > 1 ? "are" : "is"} not ready${cause && ` (${cause})`}`;
+  });
+}
+
+const REMEDIES: Record<StartFailure["kind"], string> = {
+  image: "Correct etcd:image or etcd:version, or give access with etcd:pod.imagePullSecrets",
+  memory: "Raise etcd:resources.limits.memory",
+  crash: "If the config is the cause, correct etcd:settings, etcd:extraArgs or etcd:extraEnv",
+  config: "Correct etcd:pod or etcd:extraEnv, or create what they name",
+  node: "Make room on the node, or correct etcd:resources.requests or etcd:pod",
+  volume: "Provide the volume, or correct etcd:pod.volumes",
+};
+
+/** Which keys can end a failure, as an imperative sentence. */
+export function remedyFor({ spec }: Cluster, { kind, isSidecar }: StartFailure): string {
+  if (spec.hosts)
+    return "If the config is the cause, correct etcd:binary, etcd:settings, etcd:extraArgs or etcd:extraEnv";
+  return isSidecar ? "Correct etcd:pod.sidecars" : REMEDIES[kind];
+}

@@ -1,0 +1,132 @@
+import { memberName, minorOf, versionInTag, withoutToken } from "../../../config";
+import { PLAIN, peerScheme, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
+import { hasTlsMembers, type Update } from "../../action";
+import { lastingProblem, type Observation, readReplacement } from "../../cluster";
+import { hasNoData, waitsForCertificate, waitsForConfigMap } from "../../data";
+import type { RollingRestart } from "../../plan";
+import type { LivePod } from "../../ports";
+import {
+  hashOf,
+  hasImage,
+  imageOf,
+  isFailing,
+  isStuck,
+  keepsVolume,
+  memberStates,
+  offeredDefaults,
+  planVersions,
+  type Rendering,
+  readVersions,
+  silenceProblem,
+  versionProblems,
+} from "../../restarts";
+
+/** Members that fail with another template than that of the config. */
+export interface Revival {
+  rolling: RollingRestart;
+  rendering: Rendering;
+  hash: string;
+  /** Whether the workload has another template yet. */
+  isNew: boolean;
+  failing: LivePod[];
+  /** The ordinals of members for which Kubernetes creates no pod. */
+  absent: number[];
+  /** The members that must keep their pods. */
+  spared: string[];
+}
+
+export async function findRevival(update: Update): Promise<Revival | undefined> {
+  const { observation, hasOtherData } = await update.look();
+  const { cluster, workload, pods } = observation;
+  const { spec } = cluster;
+  if (!workload?.replicas || hasOtherData || 2 * pods.filter(hasNoData).length >= spec.replicas) return undefined;
+  if (!pods.some(isFailing) && pods.length >= spec.replicas) return undefined;
+  const rendering = renderingFor(update, observation);
+  const to = stageOf(workload.templateAnnotations) ?? PLAIN;
+  const hash = hashOf(rendering, to);
+  if (hash === undefined) return undefined;
+  const isNew = workload.templateAnnotations[TEMPLATE_HASH] !== hash;
+  const spared = await sparedMembers(update, observation);
+  const outdated = memberStates(spec, observation).filter(({ templateHash }) => templateHash !== hash);
+  const candidates = outdated.map(({ name }) => name).filter((name) => !spared.includes(name));
+  const failing = pods.filter((pod) => isFailing(pod) && candidates.includes(pod.name)).reverse();
+  const absent = isNew ? await absentMembers(observation, candidates) : [];
+  const revival: Revival = {
+    rolling: { reason: "repair", number: 1, of: 1, to },
+    rendering,
+    hash,
+    isNew,
+    failing,
+    absent,
+    spared,
+  };
+  if (failing.length + absent.length === 0 || canWaitForTurn(observation, revival)) return undefined;
+  if ((await waitsForConfigMap(cluster, pods)) || (await waitsForCertificate(cluster, pods))) return undefined;
+  return (await mayRunVersion(update, observation)) ? revival : undefined;
+}
+
+/**
+ * The config, with the TLS of the present template. That works beside every member, even in the middle of a TLS change, and
+ * needs no registration, for which there may be no quorum.
+ */
+function renderingFor({ request }: Update, observation: Observation): Rendering {
+  const { cluster, workload, liveTls } = observation;
+  const trustRevision = workload?.templateAnnotations[TRUST_REVISION];
+  return {
+    spec: cluster.spec,
+    owner: request.owner,
+    offered: offeredDefaults(observation),
+    ...(liveTls && { tls: liveTls }),
+    ...(trustRevision && { trustRevision }),
+  };
+}
+
+async function sparedMembers({ review }: Update, { cluster, workload, pods }: Observation): Promise<string[]> {
+  const replaced = [review.due.replace, readReplacement(workload!).replacing?.token];
+  const kept = await Promise.all(pods.map((pod) => keepsVolume(cluster, pod)));
+  return [
+    ...replaced.flatMap((token) => (token === undefined ? [] : withoutToken(token))),
+    ...pods.filter((pod, index) => hasNoData(pod) || !kept[index]).map(({ name }) => name),
+  ];
+}
+
+/** A pod that was deleted a moment ago does not count. */
+async function absentMembers({ cluster, workload, pods }: Observation, candidates: string[]): Promise<number[]> {
+  const wanted = [...Array(workload!.replicas).keys()].filter((each) =>
+    candidates.includes(memberName(cluster.spec, each)),
+  );
+  const lacking = (present: LivePod[]): number[] | undefined => {
+    const found = wanted.filter((ordinal) => ![...pods, ...present].some((pod) => pod.ordinal === ordinal));
+    return found.length > 0 ? found : undefined;
+  };
+  if (!cluster.platform.recreatesMembers || !lacking([])) return [];
+  return (await lastingProblem(cluster.ports.clock, async () => lacking(await cluster.pods()))) ?? [];
+}
+
+/** A rolling restart begins with the only member that is down. It also registers its URL, and takes away TLS that may be the cause. */
+function canWaitForTurn(observation: Observation, { failing: [pod], rolling }: Revival): boolean {
+  const { spec } = observation.cluster;
+  if (!pod || observation.pods.filter(({ ready }) => ready).length < spec.replicas - 1) return false;
+  const changesScheme = peerScheme(stageOf(pod.annotations) ?? PLAIN) !== peerScheme(rolling.to);
+  return changesScheme || (!spec.tls && hasTlsMembers(observation));
+}
+
+/** A repair takes none of the steps that another release of etcd needs. */
+async function mayRunVersion({ request: { spec }, previous }: Update, observation: Observation): Promise<boolean> {
+  const { cluster, workload, pods } = observation;
+  const live = await readVersions(cluster, pods);
+  const tagged = versionInTag(imageOf(workload));
+  // The template gets a release only when the cluster is prepared for it.
+  const isPrepared = hasImage(observation, spec.image) || (!!tagged && minorOf(tagged) === minorOf(spec.version));
+  if (live.members.length > 0)
+    return (
+      versionProblems(cluster.spec, live).length === 0 && planVersions(cluster.spec, live, true).before.length === 0
+    );
+  if (isPrepared || pods.some(({ exit }) => exit === "older-than-cluster")) return true;
+  return silenceProblem(spec, live, previous?.version).length === 0;
+}
+
+/** Those that restart at once, and then those whose etcd serves beside a failing sidecar. */
+export function restartOrder(pods: LivePod[]): LivePod[] {
+  return pods.filter(isStuck).sort((a, b) => Number(!b.running) - Number(!a.running) || b.ordinal - a.ordinal);
+}

@@ -1,0 +1,53 @@
+import { memberName } from "../../../config";
+import type { Operation } from "../../action";
+import { causeLines } from "../../members";
+import type { PlanStep } from "../../plan";
+import type { LivePod } from "../../ports";
+import { afterRestarts, rollingStep } from "../../restarts";
+import { findRevival, type Revival, restartOrder } from "./find";
+import { Reviver } from "./reviver";
+
+/** Gives the settings of the config to members that fail with others. They serve nothing, so the health check does not apply. */
+export const revive: Operation<Revival> = {
+  due: findRevival,
+
+  async plan(planning, { rolling, hash, isNew, failing, absent, spared }) {
+    const { observation } = await planning.look();
+    const { cluster } = observation;
+    const { spec } = cluster;
+    const restarted = restartOrder(failing);
+    const serving = observation.pods.filter(({ ready, failure }) => ready || failure?.isSidecar);
+    const pauses = 2 * serving.length <= spec.replicas;
+    const restart = ({ name, running }: LivePod): PlanStep => ({
+      ...rollingStep(rolling, { kind: "restart", member: name }),
+      purposes: [{ kind: "revive" } as const],
+      ...(running ? { voters: spec.replicas } : { isDown: true, pauses }),
+    });
+    const coming = absent.map((ordinal): LivePod => {
+      const name = memberName(spec, ordinal);
+      return { name, uid: "", ordinal, revision: "", annotations: {}, ready: false, terminating: false };
+    });
+    // The others wait only for a quorum.
+    const others = observation.pods.map((pod) =>
+      pod.running && !spared.includes(pod.name) ? { ...pod, ready: true } : pod,
+    );
+    const pods = [...others, ...coming].sort((a, b) => a.ordinal - b.ordinal);
+    const names = [...restarted, ...coming].map(({ name }) => name);
+    const after = afterRestarts({ ...observation, pods }, { hash, stage: rolling.to }, names);
+    const causes = [...causeLines(cluster, failing.toReversed()), ...coming.map(({ name }) => `${name}: has no pod`)];
+    return {
+      steps: [...(isNew ? [rollingStep(rolling, { kind: "template" })] : []), ...restarted.map(restart)],
+      // Without a quorum, a warning has the causes.
+      notes: [["this is a repair, in which every member keeps its data", ...(pauses ? [] : causes)].join(". ")],
+      place: "first",
+      after: { observation: { ...observation, ...after }, answers: true, isRevived: true },
+      kind: "template",
+      mends: true,
+    };
+  },
+
+  async run(running, revival) {
+    const { observation } = await running.look();
+    await new Reviver(observation, revival, running.previous, running.journal).run();
+  },
+};

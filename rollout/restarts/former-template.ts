@@ -1,0 +1,55 @@
+import type { EtcdSpec } from "../../config";
+import {
+  FOR_PULUMI,
+  finalStage,
+  type KubeObject,
+  OWNER,
+  stageOf,
+  TEMPLATE_HASH,
+  TLS_SETTINGS,
+  TRUST_REVISION,
+} from "../../manifests";
+import type { LivePod, LiveWorkload } from "../ports";
+import { hashOf, type Rendering, renderStage } from "./render";
+import { sameStage } from "./stages";
+
+/** What is known of the members' templates before a rolling restart. */
+export interface History {
+  rendering: Rendering;
+  /** The spec of the last update. */
+  previous: EtcdSpec | undefined;
+  workload: LiveWorkload | undefined;
+}
+
+/** The workload with the template of this pod; undefined if that is not known. `next`: the one that has replaced it. */
+export function formerTemplate(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
+  return asItWas(history.workload, pod, next) ?? renderedAgain(history, pod);
+}
+
+const OWN_ANNOTATIONS = [...Object.keys(FOR_PULUMI), TLS_SETTINGS, OWNER];
+
+/** With whatever people or admission policies had changed in it. */
+function asItWas(workload: LiveWorkload | undefined, pod: LivePod, next: KubeObject): KubeObject | undefined {
+  const { template } = (workload?.object.spec ?? {}) as { template?: object };
+  if (!template || workload?.updateRevision !== pod.revision) return undefined;
+  const own = Object.entries(workload.annotations).filter(([name]) => OWN_ANNOTATIONS.includes(name));
+  const metadata = { ...next.metadata, annotations: Object.fromEntries(own) };
+  return { ...next, metadata, spec: { ...(next.spec as object), template } };
+}
+
+/** For hosts, and for a template that an interrupted update has replaced. The pod's hash proves the result. */
+function renderedAgain({ rendering, previous }: History, { annotations }: LivePod): KubeObject | undefined {
+  const stage = stageOf(annotations);
+  const { spec: present, owner, offered } = rendering;
+  const { replicas, storage, hosts } = present;
+  // A restart gives the data to the user of the present spec.
+  const last = previous && previous.hosts?.user === hosts?.user ? [{ ...previous, replicas, storage }] : [];
+  const { [TRUST_REVISION]: trustRevision, [TEMPLATE_HASH]: hash } = annotations;
+  const candidates = [...last, present].flatMap((spec) =>
+    [spec.tls, rendering.tls].map(
+      (tls): Rendering => ({ spec, owner, offered, ...(tls && { tls }), ...(trustRevision && { trustRevision }) }),
+    ),
+  );
+  const found = stage && hash ? candidates.find((each) => hashOf(each, stage) === hash) : undefined;
+  return stage && found && renderStage(found, stage, !sameStage(stage, finalStage(found.spec)));
+}

@@ -1,0 +1,132 @@
+import { memberName, minorOf } from "../../config";
+import { type KubeObject, PLAIN, peerScheme, stageOf } from "../../manifests";
+import { type Cluster, DeadlineError, FatalError, failedStep } from "../cluster";
+import { withAdvice } from "../data";
+import { HealthCheck, remedyFor } from "../members";
+import { isFailure, type LivePod } from "../ports";
+import { FailureWatch, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
+import { formerTemplate, type History } from "./former-template";
+import { awaitNewPod } from "./restart";
+import { awaitTemplate, refuseForeignTemplate } from "./template";
+import type { LiveVersions } from "./versions";
+
+/** Members have failed on the new template for so long that waiting ends. */
+export class CannotStart extends FatalError {
+  constructor(cluster: Cluster, pods: LivePod[]) {
+    const first = pods[0]!;
+    const names = pods.filter(({ failure }) => failure?.kind === first.failure?.kind).map(({ name }) => name);
+    // Other exits have advice of their own.
+    const remedy = (first.exit ?? "other") === "other" ? `\n${remedyFor(cluster, first.failure!)}` : "";
+    super("ETCD_MEMBER_NOT_READY", `${names.join(", ")} cannot start: ${withAdvice(cluster, first)}${remedy}`);
+  }
+}
+
+interface WayBack {
+  manifest: KubeObject;
+  /** A pod that has served with it. */
+  witness: LivePod;
+  members: string[];
+}
+
+/** Gives members that cannot start on a new template the former one, so that a failed update leaves the cluster whole. */
+export class Rollback {
+  private readonly failures: FailureWatch;
+  /** The last pod that was seen serving with another template, and whether its etcd was of the new release. */
+  private served: { pod: LivePod; isSameRelease: boolean } | undefined;
+  /** That of the new template; absent until it is set. */
+  private revision: string | undefined;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly next: KubeObject,
+    private readonly history: History,
+  ) {
+    this.failures = new FailureWatch(cluster);
+  }
+
+  /** To be called with each observation once the template is set. Throws `CannotStart` if it is time to go back. */
+  watch(revision: string, pods: LivePod[], versions?: LiveVersions): void {
+    this.revision = revision;
+    const pod = pods.find((each) => each.ready && each.revision !== revision);
+    if (pod && (versions || !this.served)) {
+      const server = versions?.members.find(({ name }) => name === pod.name)?.server;
+      this.served = { pod, isSameRelease: !!server && minorOf(server) === minorOf(this.cluster.spec.version) };
+    }
+    const failed = this.failures.definite(pods.filter((each) => each.revision === revision));
+    if (failed.length > 0 && this.wayBack(pods)) throw new CannotStart(this.cluster, failed);
+  }
+
+  /** Goes back if that is safe and may help. Returns the error, with what has become of the members. */
+  async after(error: unknown): Promise<unknown> {
+    const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
+    if (!isOverdue && !(error instanceof CannotStart)) return error;
+    const { template } = this.cluster.platform.words;
+    try {
+      const pods = await this.cluster.pods();
+      const stuck = pods.filter((pod) => pod.revision === this.revision && isStuck(pod));
+      if (stuck.length > 0 && error.failureCode === "ETCD_MEMBER_NOT_READY")
+        error.message = new CannotStart(this.cluster, stuck).message;
+      const way = this.wayBack(pods);
+      if (!way) return this.withAdvice(error, pods);
+      await this.goBack(way);
+      error.message += `\nThe update has given ${way.members.join(", ")} the former ${template} again, and all members serve. Each update with this config tries the new one again`;
+    } catch (second) {
+      error.message += `\nThe former ${template} has not helped: ${failedStep(second).message}`;
+    }
+    return error;
+  }
+
+  private wayBack(pods: LivePod[]): WayBack | undefined {
+    const { served, revision } = this;
+    const updated = pods.filter((pod) => pod.revision === revision);
+    const failed = updated.filter((pod) => isStuck(pod) || (isFailing(pod) && !pod.starting));
+    const members = [...failed.map(({ name }) => name), ...this.withoutPod(pods)].sort();
+    if (!served || members.length === 0) return undefined;
+    // Members that have changed their scheme could not be found if their pods came back with the former one.
+    const schemeOf = ({ annotations }: LivePod): string => peerScheme(stageOf(annotations) ?? PLAIN);
+    if (updated.some((pod) => !failed.includes(pod) && schemeOf(pod) !== schemeOf(served.pod))) return undefined;
+    // Once every member has run a newer release, etcd may have migrated the data.
+    const hasRun = failed.some(({ exit, running }) => exit || running);
+    if (hasRun && !served.isSameRelease && !pods.some((pod) => pod.revision === served.pod.revision)) return undefined;
+    const manifest = formerTemplate(this.history, served.pod, this.next);
+    return manifest && { manifest, members, witness: served.pod };
+  }
+
+  private withoutPod(pods: LivePod[]): string[] {
+    const { spec, platform } = this.cluster;
+    const all = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
+    return platform.recreatesMembers ? all.filter((name) => !pods.some((pod) => pod.name === name)) : [];
+  }
+
+  private async goBack({ manifest, members, witness }: WayBack): Promise<void> {
+    const { cluster } = this;
+    const { template } = cluster.platform.words;
+    cluster.ports.report.progress?.(
+      `${members.join(", ")} cannot start, so the update restores the former ${template}`,
+    );
+    refuseForeignTemplate(await cluster.workload(), this.revision!);
+    await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
+    const { updateRevision } = await awaitTemplate(cluster);
+    const restarted = await cluster.retry(`${members.join(", ")} to restart`, async () => {
+      const pods = (await cluster.pods()).filter(
+        (pod) => members.includes(pod.name) && pod.revision !== updateRevision,
+      );
+      for (const pod of pods) if (!pod.ready && (await keepsVolume(cluster, pod))) await restartUnready(cluster, pod);
+      return pods;
+    });
+    for (const name of members) {
+      const old = restarted.find((pod) => pod.name === name);
+      if (!old?.ready)
+        await awaitNewPod(cluster, { name, uid: old?.uid }, updateRevision, stageOf(witness.annotations)!);
+    }
+    await new HealthCheck(cluster).untilHealthy();
+  }
+
+  private withAdvice(error: FatalError, pods: LivePod[]): FatalError {
+    const down = pods.filter(({ ready, exit = "other" }) => !ready && exit === "other").map(({ name }) => name);
+    const [name, ...others] = [...down, ...this.withoutPod(pods)];
+    if (error.failureCode === "ETCD_MEMBER_NOT_READY" && name && others.length === 0)
+      error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${this.cluster.platform.words.template}`;
+    return error;
+  }
+}

@@ -1,0 +1,49 @@
+import "../world/hosts/commands";
+import "../world/quick";
+import { HostsScenario } from "../world/hosts/scenario";
+import { crashFaulty } from "../world/mistakes";
+
+const serving = ({ world }) => world.raft.members.filter((member) => world.available(member)).length;
+
+const CHANGES = [
+  ["nothing else", { ca: "a" }, { ca: "a" }],
+  ["adding TLS", {}, { ca: "a" }],
+  ["another CA", { ca: "a" }, { ca: "b" }],
+  ["removing TLS", { ca: "a" }, {}],
+];
+
+async function repairs(scenario, goal) {
+  expect(await scenario.attempts(goal, 1)).toEqual(["succeeded"]);
+  await scenario.checkQuiet(goal);
+  scenario.verify();
+  expect(serving(scenario)).toBe(3);
+}
+
+test.each(CHANGES)("a unit that cannot start is taken back, with %s", async (_, from, to) => {
+  const scenario = new HostsScenario(3, []);
+  await scenario.until(from);
+  const [error] = await scenario.attempts({ ...to, snapshotCount: 13 }, 1);
+  expect(error).toMatch(/^db-\d cannot start: .*invalid flag\n.*\n.*the former unit again/);
+  expect(serving(scenario)).toBe(3);
+  await repairs(scenario, to);
+});
+
+describe.each([0, 15, 30])("all members crash after %i changes of an update", (change) => {
+  test.each(CHANGES)("with %s, and the corrected config repairs them", async (_, from, to) => {
+    const scenario = new HostsScenario(3, []);
+    await scenario.until({ ...from, snapshotCount: 7 });
+    scenario.disturb([{ kind: "kill-before", change, call: 0, choice: 0 }]);
+    await scenario.attempts({ ...to, snapshotCount: 7 }, 1);
+    scenario.disturb([]);
+    scenario.world.kubelet.fatalFlags.add("--snapshot-count=7");
+    crashFaulty(scenario.world);
+    expect(serving(scenario)).toBe(0);
+    await repairs(scenario, to);
+  });
+});
+
+test("a first install with a wrong flag takes the correction", async () => {
+  const scenario = new HostsScenario(3, []);
+  expect(await scenario.attempts({ ca: "a", snapshotCount: 13 }, 1)).toEqual([expect.stringContaining("invalid flag")]);
+  await repairs(scenario, { ca: "a" });
+});

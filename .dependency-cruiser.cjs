@@ -63,7 +63,7 @@ const MAY_USE = {
   ...Object.fromEntries(
     Object.entries(OPERATIONS).map(([name, uses]) => [
       `rollout/operations/${name}`,
-      [...FOR_ACTIONS, "rollout/users", ...uses.map((other) => `rollout/operations/${other}`)],
+      [...FOR_ACTIONS, "rollout/users", "rollout/scheduling", ...uses.map((other) => `rollout/operations/${other}`)],
     ]),
   ),
   "rollout/tls": [

@@ -10,11 +10,13 @@ export {
   type FieldChange,
   fixedProblems,
   hostChanges,
+  isMoved,
   isRestore,
   lostServerNames,
   type Operation,
   type OperationKind,
   restartingKeys,
+  surroundingProblems,
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";

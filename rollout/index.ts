@@ -46,13 +46,17 @@ export {
   bootstrapDrift,
   claimDrift,
   closeBootstrap,
+  deleteUnusedBackupClaim,
   deployedBackupSize,
   forgetCluster,
   guardBootstrap,
   livenessOf,
   markVolumes,
+  mustRemakeBackupClaim,
+  withLiveBackupClaim,
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
+export { isUnformed } from "./operations/create";
 export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export { settlePeerServices } from "./operations/peers";
 export {
@@ -91,6 +95,7 @@ export {
   settledWorkload,
   type TokenWork,
   type TrustRequest,
+  verifyFirstStart,
   verifyMembership,
   widenTrust,
 } from "./update";

@@ -46,6 +46,7 @@ import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { failIfOutageIsNear } from "./near-outages";
 import { Protection } from "./protection";
+import { ifMoved, ifReplaced } from "./replaceable";
 import { existingWorkload, onlyAfterWalk, withOwner, workloadArgs } from "./workload";
 
 const OUTPUTS = [
@@ -221,6 +222,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   private declareSurroundings(place: Place, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
     const { existing } = identity;
+    const late = ifMoved(identity);
     const namespace = cluster.shape.createNamespace
       ? [
           kubernetesResource(
@@ -229,6 +231,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
             {
               parent: this,
               existing,
+              late,
               dependsOn: [identity],
               // Deleting the namespace would delete the members' volumes.
               retainOnDelete: true,
@@ -242,6 +245,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
       parent: this,
       existing,
+      late,
       dependsOn: [identity, ...namespace],
       ...protection(cluster.protect),
     });
@@ -300,6 +304,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
         dependsOn: [rollout],
         hideDiffs: FOLLOWING,
         ignoreChanges: KEPT,
+        late: ifReplaced(rollout),
         ...opts,
         ...protection(cluster.protect),
       },

@@ -3,6 +3,7 @@ import { CodedError, type EtcdSpec, type Liveness } from "../../config";
 import { fullName, ownerText } from "../../manifests";
 import {
   claimCluster,
+  deleteUnusedBackupClaim,
   demandOwner,
   demandOwnNamespace,
   deployedBackupSize,
@@ -20,10 +21,11 @@ import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
 import { type CommonInputs, ifKnown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
+import { type Corrections, findCorrections } from "./corrections";
 import { failureText } from "./failure-text";
 import type { ProviderPorts } from "./ports";
 
-interface IdentityInputs extends CommonInputs, Clearance {
+interface IdentityInputs extends CommonInputs, Clearance, Corrections {
   /** Organization, project and stack: the owner's name for people. */
   stack: string;
   /** Where the cluster is. Absent on hosts: there the rollout itself checks the owner. */
@@ -60,7 +62,8 @@ interface IdentityInputs extends CommonInputs, Clearance {
 export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
   id: ({ ownerId }) => ownerId!,
 
-  async check(ports, olds, news, { command }) {
+  async check(ports, olds, news, session) {
+    const { command } = session;
     const { place, stack, adopt, createNamespace, defaultVersion, backupSize, dryRun } = news;
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.ownerId === undefined)
@@ -77,6 +80,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
+    const corrections = early(findCorrections(ports, olds.place, ifKnown(news.coming)));
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -91,9 +95,13 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
+    const { formerService, remakesBackupClaim } = await corrections;
+    session.remakesBackupClaim = remakesBackupClaim === true;
     return {
       ...kept,
       ...route,
+      formerService,
+      remakesBackupClaim,
       ...reviewWorkload(ports, place, await live, olds, news),
       adopts,
       existing: await existing,
@@ -103,9 +111,10 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     };
   },
 
-  needsApply: ({ reclaims, shares }) => reclaims === true || shares === true,
+  needsApply: ({ reclaims, shares, remakesBackupClaim }) => Boolean(reclaims || shares || remakesBackupClaim),
 
-  async apply(ports, _olds, { place, reclaims, shares }) {
+  async apply(ports, _olds, { place, reclaims, shares, remakesBackupClaim }) {
+    if (remakesBackupClaim) await deleteUnusedBackupClaim(ports!, place!);
     if (reclaims) await reclaimFields(ports!, place!);
     // Pulumi may write the workload in an update without a rollout, as for a new name of the stack.
     if (shares) await shareFields(ports!, place!);
@@ -130,6 +139,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     olds.stop !== news.stop ||
     olds.contested !== news.contested ||
     !same(olds.existing, news.existing) ||
+    ((olds.formerService ?? news.formerService) !== undefined && !same(olds.place, news.place)) ||
+    news.remakesBackupClaim === true ||
     news.reclaims === true ||
     news.adopts === true,
 };

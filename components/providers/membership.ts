@@ -24,6 +24,7 @@ import {
   surroundingsOf,
   tolerate,
   trustOutputs,
+  verifyFirstStart,
   verifyMembership,
 } from "../../rollout";
 import type { NearOutages } from "../state/outputs";
@@ -72,7 +73,9 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const cluster = new Cluster(ports, spec);
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
-    const facts = await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec));
+    const facts = olds.spec
+      ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
+      : await verifyFirstStart(cluster, holder);
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
     );

@@ -47,6 +47,7 @@ function section(title: string, lines: string[]): string[] {
 }
 
 function headline({ steps, cost }: Page): string {
+  if (steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
   const count = rollingRestartsIn(steps).length;
   const parts = [
     ...(cost.replacesData ? ["the data is replaced"] : cost.passes > count ? ["members are stopped or replaced"] : []),

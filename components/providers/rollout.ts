@@ -1,4 +1,4 @@
-import type { PemLeaf, TlsSpec } from "../../config";
+import type { EtcdSpec, PemLeaf, TlsSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   Cluster,
@@ -8,12 +8,14 @@ import {
   forgetCluster,
   isGone,
   joinHalves,
+  type KubeCluster,
   previewRollout,
   type RolloutRequest,
   readBundle,
   readPodDefaults,
   recordedText,
   unforeseenCost,
+  withLiveBackupClaim,
   withLiveMigration,
 } from "../../rollout";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
@@ -24,6 +26,7 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet 
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun, pageLines, pageOf, warnOf } from "./plan-text";
 import type { ProviderPorts } from "./ports";
+import type { Session } from "./session";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
   spec: WalkedSpec;
@@ -51,6 +54,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   cost?: Cost;
   /** The uid of the workload before the update. */
   workloadUid?: string | undefined;
+  /** The uid of a workload whose members never formed a cluster, and which Pulumi must replace. */
+  replacedWorkload?: string | undefined;
   /** An output, if the update has created or deleted the workload itself. */
   workloadChange?: WorkloadChange;
 }
@@ -72,22 +77,36 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const cluster = new Cluster(ports, news.spec);
     const defaults = early(readPodDefaults(cluster));
     const last = olds.spec && declaredSpec(olds.spec);
-    const previous = await withLiveMigration(cluster, last);
+    const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-    const { operation, plan, holdsServer, tokens, ...found } = await previewRollout(ports, request, previous);
+    const { operation, plan, holdsServer, tokens, startsOver, ...found } = await previewRollout(
+      ports,
+      request,
+      previous,
+    );
     const page = pageOf(joinHalves(firstHalf, found), last, news.spec);
-    session.whole = { ...page, tokens };
+    session.whole = { ...page, tokens, startsOver: startsOver !== undefined };
     // In an update, TrustBundle has warned of its own steps before it did them.
     const own = { steps: found.steps, lockouts: page.lockouts?.slice(firstHalf?.lockouts?.length) };
     warnOf(ports.report, news.dryRun ? page : { ...page, ...own });
     // An update reports its steps one by one, so only a preview prints the plan.
     if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
     session.previewsRestarts = news.dryRun && page.cost.restarts > 0;
-    const getsNewTemplate = page.steps.some(({ kind }) => kind === "template");
+    const getsNewTemplate = page.steps.some(({ kind }) => kind === "template" || kind === "start-over");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
     const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const workloadUid = (await cluster.workload())?.uid;
-    const inputs = { spec, operation, plan, wholePlan: page.steps.map(recordedText), cost: page.cost, workloadUid };
+    // An interrupted update may have deleted it, and not created the next one.
+    const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? olds.replacedWorkload : undefined);
+    const inputs = {
+      spec,
+      operation,
+      plan,
+      wholePlan: page.steps.map(recordedText),
+      cost: page.cost,
+      workloadUid,
+      replacedWorkload,
+    };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
     session.onlyReconnects = true;
     const bundle = spec.tls && (await readBundle(cluster));
@@ -107,9 +126,10 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 
   async apply(ports, olds, news, session) {
     const cluster = new Cluster(ports, declaredSpec(news.spec));
-    const previous = await withLiveMigration(cluster, olds.spec && declaredSpec(olds.spec));
+    const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
-    const { timeline, ...outcome } = await carryOut(ports, { ...request, tokens: session.whole?.tokens }, previous);
+    const { tokens, startsOver } = session.whole ?? {};
+    const { timeline, ...outcome } = await carryOut(ports, { ...request, tokens, startsOver }, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
     const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>
@@ -132,6 +152,15 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 
   delete: (ports, { spec }) => forgetCluster(new Cluster(ports, spec)),
 };
+
+async function previousOf(
+  cluster: KubeCluster,
+  { spec }: Partial<RolloutInputs>,
+  session: Session,
+): Promise<EtcdSpec | undefined> {
+  const last = await withLiveBackupClaim(cluster, spec && declaredSpec(spec), session.remakesBackupClaim);
+  return withLiveMigration(cluster, last);
+}
 
 /** A preview does not know the results of TrustBundle, nor a CA that the update creates. */
 function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRequest {

@@ -17,11 +17,18 @@ export interface Session {
   /** Whether a preview has begun to fill the cache with the cluster's objects. */
   hasReadAhead?: boolean;
   /** What the check of TrustBundle has found. `previous`: the last config that it knows. */
-  firstHalf?: Findings & { previous?: EtcdSpec | undefined; isIdle?: boolean; staleTokens?: string[] };
+  firstHalf?: Findings & {
+    previous?: EtcdSpec | undefined;
+    isIdle?: boolean;
+    staleTokens?: string[];
+    startsOver?: true;
+  };
   /** What its update has done. */
   firstRecord?: UpdateRecord | undefined;
   /** What the check of Rollout has found, for both halves. */
-  whole?: Findings & { tokens: TokenWork | undefined };
+  whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
+  /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
+  remakesBackupClaim?: boolean;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /**

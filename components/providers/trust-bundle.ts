@@ -10,6 +10,7 @@ import {
   releaseTrustBundle,
   type TrustRequest,
   widenTrust,
+  withLiveBackupClaim,
 } from "../../rollout";
 import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
@@ -17,6 +18,7 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
 import { warnOf } from "./plan-text";
 import type { ProviderPorts } from "./ports";
+import type { Session } from "./session";
 
 interface TrustInputs extends AwaitingInputs {
   owner: string;
@@ -48,7 +50,10 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     if ((await notYet(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     const bundle = early(readBundle({ ports, spec: news.spec }));
-    const { plan, settled, unfinished, ...part } = await previewTrust(ports, requestOf(olds, news));
+    const { plan, settled, unfinished, ...part } = await previewTrust(
+      ports,
+      await requestOf(ports, olds, news, session),
+    );
     const present = (await bundle) !== undefined;
     const found = { present, unfinished, expected: settled && trustRevision(settled) };
     const isDue = differs(olds, { ...news, ...found });
@@ -65,7 +70,8 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
 
   async apply(ports, olds, news, session) {
     const outcome = await widenTrust(ports, {
-      ...requestOf(olds, news),
+      ...(await requestOf(ports, olds, news, session)),
+      startsOver: session.firstHalf?.startsOver,
       holder,
       staleTokens: session.firstHalf?.staleTokens,
     });
@@ -101,7 +107,13 @@ function differs(olds: Partial<TrustInputs>, news: TrustInputs): boolean {
 }
 
 /** A preview does not know a CA that the update creates. */
-function requestOf(olds: Partial<TrustInputs>, { spec, owner, ca, caKey }: TrustInputs): TrustRequest {
+async function requestOf(
+  ports: ProviderPorts,
+  olds: Partial<TrustInputs>,
+  { spec, owner, ca, caKey }: TrustInputs,
+  session: Session,
+): Promise<TrustRequest> {
+  const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
   const createsCaKey = isUnknown(caKey);
-  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, previous: olds.spec };
+  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, previous };
 }

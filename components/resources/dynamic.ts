@@ -53,6 +53,7 @@ export class Identity extends Gatekeeper {
       stop: undefined,
       otherOwner: undefined,
       contested: undefined,
+      formerService: undefined,
       existing: undefined,
       recorded: args.place && recordedObjects(),
     };
@@ -68,6 +69,11 @@ export class Identity extends Gatekeeper {
   /** Whether another tool has owned fields of the workload. */
   get contested(): pulumi.Output<boolean | undefined> {
     return pulumi.output(ifPresent(this.output<boolean>("contested")));
+  }
+
+  /** See `Corrections`. */
+  get formerService(): Promise<string | undefined> {
+    return ifPresent(this.output<string>("formerService"));
   }
 
   /** The version of etcd if the arguments have none. */
@@ -167,7 +173,7 @@ export interface RolloutArgs {
 export class Rollout extends WalkResource {
   constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
     const secrets = args.formerLeaf && { additionalSecretOutputs: ["__formerLeaf"] };
-    const outputs = { ...WALK_RECORD, workloadChange: undefined };
+    const outputs = { ...WALK_RECORD, workloadChange: undefined, replacedWorkload: undefined };
     super("rollout", "Rollout", name, { ...args, ...outputs }, { ...opts, ...secrets, hideDiffs: ["cost"] });
   }
 
@@ -179,6 +185,11 @@ export class Rollout extends WalkResource {
   /** A preview does not know it. */
   get workloadChange(): Promise<WorkloadChange | undefined> {
     return ifPresent(this.output<WorkloadChange>("workloadChange"));
+  }
+
+  /** The uid of a workload whose members never formed a cluster, and which Pulumi must replace. */
+  get replacedWorkload(): Promise<string | undefined> {
+    return ifPresent(this.output<string>("replacedWorkload"));
   }
 
   get trustRevision(): pulumi.Output<string | undefined> {

@@ -20,6 +20,8 @@ export interface ObjectOptions extends pulumi.CustomResourceOptions {
   parent: pulumi.Resource;
   /** The objects to import. */
   existing: Promise<ExistingObjects>;
+  /** Options that depend on what earlier resources find. They take precedence. */
+  late?: Promise<pulumi.CustomResourceOptions>;
 }
 
 /** Declares a rendered object. `name` begins with the component's name, so that two clusters never share a name. */
@@ -44,20 +46,21 @@ export function declareObject(
 export function kubernetesResource(
   name: string,
   object: KubeObject,
-  { existing, ...opts }: ObjectOptions,
+  { existing, late, ...early }: ObjectOptions,
   outline = object,
 ): ComingObject {
   const Kind = classOf(object);
   const declare = async (): ComingObject => {
     const found = (await existing)[objectKey(outline)];
+    const opts = { ...early, ...(await late) };
     const wanted = withFieldManager(object, found);
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
-    const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), opts.parent));
+    const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), early.parent));
     const ignoreChanges = [...ignored, ...(await changedByAdmission(urn!, wanted, ignored))];
     return new Kind(name, wanted as never, { ...opts, ignoreChanges, ...(found && { import: found.id }) });
   };
   const coming = declare();
-  noteComingChild(opts.parent, coming);
+  noteComingChild(early.parent, coming);
   return coming;
 }
 

@@ -6,5 +6,5 @@ export { droppedHosts, hostChanges } from "./hosts";
 export { changedCaProblems } from "./issuer";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";
-export { fixedProblems } from "./refusals";
+export { fixedProblems, isMoved, surroundingProblems } from "./refusals";
 export type * from "./types";

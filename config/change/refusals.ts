@@ -27,10 +27,7 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   const others = changesWithoutSize(old, next, changes);
   yield* fixedProblems(old, next, others);
   yield* sizeProblems(old, next, others);
-  if (old.createNamespace && !next.createNamespace && old.namespace === next.namespace) {
-    const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
-    yield problem("createNamespace", false, rule, "Set it back to true");
-  }
+  yield* keptNamespace(old, next);
   yield* versionProblems(old, next, changes);
   yield* mixedElectionTimes(old, next);
   yield* serviceProblems(old, next);
@@ -57,6 +54,23 @@ export function* refusals(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[])
   yield* mixedAllowedNames(old, next);
   yield* keptKeys(old, next);
   yield* keptSecrets(old, next);
+}
+
+/** The refusals that concern other objects than the members, and so hold also for a cluster that has never formed. */
+export function surroundingProblems(old: EtcdSpec, next: EtcdSpec): ConfigProblem[] {
+  if (old.name !== next.name || old.namespace !== next.namespace) return [...keptNamespace(old, next)];
+  return [...keptNamespace(old, next), ...serviceProblems(old, next), ...backupVolumeProblems(old, next)];
+}
+
+/** Whether the members belong to another workload. */
+export function isMoved(old: EtcdSpec, next: EtcdSpec): boolean {
+  return old.name !== next.name || old.namespace !== next.namespace || old.workload.kind !== next.workload.kind;
+}
+
+function* keptNamespace(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigProblem> {
+  if (!old.createNamespace || next.createNamespace || old.namespace !== next.namespace) return;
+  const rule = "must stay true, because Pulumi would delete the namespace and everything in it";
+  yield problem("createNamespace", false, rule, "Set it back to true");
 }
 
 /** The changes of keys that are fixed once the cluster runs, and those of hosts that no update can make. */

@@ -4,7 +4,13 @@ import type { KubeCluster } from "../cluster";
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
-  spec?: { storageClassName?: string; volumeName?: string; resources?: { requests?: { storage?: string } } };
+  spec?: {
+    storageClassName?: string;
+    volumeName?: string;
+    resources?: { requests?: { storage?: string } };
+    dataSource?: object;
+    dataSourceRef?: object;
+  };
   status?: {
     phase?: string;
     capacity?: { storage?: string };
@@ -48,4 +54,9 @@ export function isLess(size: string | undefined, wanted: string): boolean {
 export function asksOtherSize(claim: Claim | undefined, size: string): boolean {
   const asked = claim?.spec?.resources?.requests?.storage ?? size;
   return quantityValue(asked) !== quantityValue(size);
+}
+
+/** Whether a claim has never had a volume. */
+export function isUnbound({ spec, status }: Claim): boolean {
+  return status?.phase === "Pending" && !spec?.volumeName;
 }

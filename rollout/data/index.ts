@@ -1,3 +1,4 @@
+export { deleteUnusedBackupClaim, mustRemakeBackupClaim, ownBackupVolume, withLiveBackupClaim } from "./backup-claim";
 export {
   admitMember,
   beginBootstrap,
@@ -8,7 +9,7 @@ export {
   keepClosed,
   lostClusterProblems,
 } from "./bootstrap";
-export { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
+export { asksOtherSize, type Claim, claimName, claimNames, isLess, isUnbound, keptOrdinals, readClaim } from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { deployedBackupSize, livenessOf } from "./kept-defaults";
@@ -22,9 +23,9 @@ export {
   withAdvice,
 } from "./lost-data";
 export { roomProblem } from "./room";
+export { classProblems, missingClass } from "./storage-classes";
 export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
-  classProblems,
   deleteVolume,
   isMisplaced,
   isUnwanted,
@@ -36,4 +37,4 @@ export {
   type VolumeState,
   volumeState,
 } from "./volume-class";
-export { checkVolumes, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
+export { checkVolumes, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";

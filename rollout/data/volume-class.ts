@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import {
   claimFromTemplate,
@@ -40,25 +40,6 @@ export async function misplacedMembers(
 /** Whether a volume has another StorageClass than it should; false if that is not said. */
 export function isMisplaced(claim: Claim | undefined, wanted: EtcdSpec["storage"] | undefined): boolean {
   return claim !== undefined && wanted?.className !== undefined && classOf(claim) !== wanted.className;
-}
-
-/** The problem that the StorageClass of the spec does not exist. Who may not read StorageClasses learns that later. */
-export async function classProblems({ ports: { kube }, spec }: KubeCluster): Promise<CodedProblem[]> {
-  const { className } = spec.storage;
-  if (!className) return [];
-  const right = { group: "storage.k8s.io", resource: "storageclasses", verb: "get" };
-  if ((await kube.missingRights([right])).length > 0) return [];
-  if (await kube.get("storage.k8s.io/v1", "StorageClass", undefined, className)) return [];
-  const rule = "there is no such StorageClass: members would wait for their volumes";
-  return [
-    {
-      code: "ETCD_VOLUME_UNAVAILABLE",
-      path: "etcd:storage.class",
-      value: className,
-      rule,
-      fix: "Write one that kubectl get storageclass shows",
-    },
-  ];
 }
 
 /**

@@ -68,6 +68,11 @@ export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
 }
 
+/** Whether an update has seen a member run on this claim. */
+export function isVerified({ metadata: { annotations = {} } }: KubeObject): boolean {
+  return PEER_SCHEME in annotations || LEFT in annotations;
+}
+
 interface Claim {
   ordinal: number;
   name: string;

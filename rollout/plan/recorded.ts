@@ -266,6 +266,10 @@ function singleWords(step: SingleStep): string {
       return "add each member's Service to its peer URLs, and check that the others reach it";
     case "drop-peer-services":
       return "remove each member's Service from its peer URLs";
+    case "start-over":
+      return `${step.stops ? "stop the members, and " : ""}create the cluster again, because it has never formed`;
+    case "discard-claims":
+      return `delete PersistentVolumeClaim ${step.claims.join(", ")}, which never held a write`;
     case "decline":
       return `record as declined: ${step.request}`;
     case "grow-volumes":

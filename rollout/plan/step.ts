@@ -110,6 +110,9 @@ export type SingleStep = { during?: undefined } & (
   | VersionStep
   | HostStep
   | { kind: "take-snapshot" | "add-peer-services" | "drop-peer-services" }
+  /** `stops`: whether the failed attempt has left a workload. */
+  | { kind: "start-over"; stops: boolean }
+  | { kind: "discard-claims"; claims: string[] }
   | { kind: "decline"; request: string }
   | { kind: "grow-volumes"; members: string[]; size: string }
   | { kind: "scale-back"; workload: string; from: number; to: number }

@@ -6,5 +6,5 @@ export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
 export type { TokenWork } from "./tokens";
-export { inspectMembership, verifyMembership } from "./verification";
+export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";
 export { previewTrust, type TrustRequest, widenTrust } from "./widen";

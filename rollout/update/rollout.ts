@@ -2,15 +2,17 @@ import type { EtcdSpec, OperationKind } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { clockSkew, explainFailure, lateClockProblem } from "../checks";
-import { Cluster, early, readBundle, refuse, type UpdateRecord } from "../cluster";
+import { early, readBundle, refuse, type UpdateRecord } from "../cluster";
+import { startOver } from "../operations/create";
 import type { KubePorts } from "../ports";
 import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
+import { afterAttempt, rehearse } from "./anew";
 import { type Execution, execute } from "./execution";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
-import { Rehearsal } from "./rehearsal";
+import type { Rehearsal } from "./rehearsal";
 import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from "./tokens";
 import { wholeUpdate } from "./whole";
 
@@ -23,6 +25,8 @@ export interface RolloutRequest extends UpdateRequest {
   firstRecord?: UpdateRecord | undefined;
   /** From the preview right before the update. */
   tokens?: TokenWork | undefined;
+  /** Likewise: whether the cluster has never formed, and is created again. */
+  startsOver?: boolean | undefined;
 }
 
 export interface Preview extends Findings {
@@ -33,6 +37,8 @@ export interface Preview extends Findings {
   holdsServer?: true;
   /** Absent if no workload is concerned. */
   tokens?: TokenWork;
+  /** Present if the cluster is created again. `replaced`: the uid of the workload, if Pulumi must replace that. */
+  startsOver?: { replaced: string | undefined };
 }
 
 export interface Outcome extends UpdateRecord {
@@ -43,7 +49,7 @@ export interface Outcome extends UpdateRecord {
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
 export async function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
-  const rehearsal = new Rehearsal(new Cluster(ports, request.spec), request, previous);
+  const { rehearsal, attempt } = await rehearse(ports, request, previous);
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
   const rehearseWidening = async (): Promise<Trust | undefined> => {
     const settled = request.spec.tls && (await beforeCertificates(rehearsal));
@@ -56,10 +62,12 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
     lockouts = early(findLockouts(rehearsal, settled));
     return settled;
   };
-  const preview = await previewOf(rehearsal, async () => ({
-    operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }),
-  }));
-  return withLockouts(preview, await lockouts);
+  const preview = await previewOf(rehearsal, async () => {
+    if (attempt) await rehearsal.do(startOver, attempt);
+    return { operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }) };
+  });
+  const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
+  return { ...withLockouts(preview, await lockouts), ...(attempt && { startsOver: { replaced } }) };
 }
 
 /** What a rehearsal has found when `play` has ended. */
@@ -92,9 +100,9 @@ export async function previewOf<T extends Pick<Preview, "operation">>(
 export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
   const { settled, renewed, tokens } = request;
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
-  return execute(ports, request, previous, async (execution) =>
-    outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens })),
-  );
+  const run = async (execution: Execution): Promise<Outcome> =>
+    outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens }));
+  return execute(ports, request, previous, request.startsOver ? (each) => afterAttempt(each, true, run) : run);
 }
 
 export async function outcomeOf({ cluster, journal }: Execution, operation: OperationKind): Promise<Outcome> {

@@ -1,8 +1,9 @@
 import { certificateOf, endpointsOf, memberHost, memberName, peerUrl, withoutPeerService } from "../../config";
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
-import { CALL_DEADLINE_MS, type Cluster, FatalError, ordinalOf, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
 import { readHealth } from "../members";
+import { explainHang, renewLeftVolumes, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 
 export interface MemberFacts {
@@ -30,6 +31,15 @@ export interface MembershipFacts {
 export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
   return awaitVerified(cluster, knocks).catch(async (error) => {
     throw await explainFailure(cluster, error);
+  });
+}
+
+/** As `verifyMembership`, for a cluster that no update has verified yet. */
+export async function verifyFirstStart(cluster: KubeCluster, holder: string | undefined): Promise<MembershipFacts> {
+  await startMembers(cluster);
+  await renewLeftVolumes(cluster, holder);
+  return awaitVerified(cluster, true).catch(async (error) => {
+    throw await explainFailure(cluster, await explainHang(cluster, error));
   });
 }
 

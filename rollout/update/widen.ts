@@ -7,13 +7,13 @@ import type { KubePorts } from "../ports";
 import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
+import { afterAttempt, rehearse } from "./anew";
 import { checkMembers, warnWithoutQuorum } from "./checks";
 import { type Execution, execute } from "./execution";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
 import { checkPods } from "./pods";
-import { Rehearsal } from "./rehearsal";
 import { planTokens } from "./tokens";
 
 export interface TrustRequest extends UpdateRequest {
@@ -21,6 +21,7 @@ export interface TrustRequest extends UpdateRequest {
   previous?: EtcdSpec;
   /** From the preview right before the update. */
   staleTokens?: string[] | undefined;
+  startsOver?: boolean | undefined;
 }
 
 export interface TrustPreview extends Findings {
@@ -32,6 +33,8 @@ export interface TrustPreview extends Findings {
   unfinished: boolean;
   /** The workloads whose tokens its steps invalidate; absent if there are none. */
   staleTokens?: string[];
+  /** Whether the cluster has never formed, and is created again. */
+  startsOver?: true;
 }
 
 export interface TrustOutcome extends UpdateRecord {
@@ -44,11 +47,12 @@ export interface TrustOutcome extends UpdateRecord {
 
 /** Previews widening the trust bundle, without changing anything. Throws `Refusal`. */
 export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
-  const { spec, previous } = request;
+  const { spec } = request;
   const cluster = new Cluster(ports, spec);
   await demandRights(cluster);
   await demandGivenSecrets(cluster);
-  const rehearsal = new Rehearsal(cluster, request, previous);
+  const { rehearsal, attempt } = await rehearse(ports, request, request.previous);
+  const { previous } = rehearsal;
   const { observation, bundle } = await rehearsal.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation);
   await rehearsal.check(checkMembers);
@@ -60,12 +64,13 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   ]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
-  const changes = findings.steps.length > issuersOf(spec).length;
+  const changes = findings.steps.length > issuersOf(spec).length || attempt !== undefined;
   return {
     ...withPlan(findings),
     ...withLockouts(lockout ? { lockouts: [lockout] } : {}, lockouts),
     ...(work.hit.length > 0 && { staleTokens: work.hit }),
     ...(isKnown && { settled: settled.pem! }),
+    ...(attempt && { startsOver: true }),
     unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
   };
 }
@@ -84,7 +89,8 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
  * certificate of a new CA may be issued only afterwards.
  */
 export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
-  return execute(ports, request, request.previous, (execution) => runFirstHalf(execution, request));
+  const run = (execution: Execution): Promise<TrustOutcome> => runFirstHalf(execution, request);
+  return execute(ports, request, request.previous, request.startsOver ? (each) => afterAttempt(each, false, run) : run);
 }
 
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {

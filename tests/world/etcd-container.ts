@@ -1,6 +1,7 @@
 import { bootstrapName } from "../../config";
 import { versionInTag } from "../../config/rules";
 import { PLAIN, stageOf } from "../../manifests";
+import { ABSENT_CLASS } from "./founding";
 import { mistakeIn } from "./mistakes";
 import { type Pod, variablesOf } from "./pods";
 import type { RaftMember } from "./raft";
@@ -46,7 +47,10 @@ function versionOf(world: World, { template }: Pod): string {
 }
 
 /** Why etcd ends at its start. A member with data ignores what it would begin with. */
-export function refusesToStart(world: World, pod: Pod, member: RaftMember | undefined): string | undefined {
+export function refusesToStart(world: World, pod: Pod): string | undefined {
+  let member = world.member(pod);
+  if (world.volumes.classOf(pod.ordinal) === ABSENT_CLASS)
+    return "Unschedulable: 0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims";
   const mistake = mistakeIn(world, pod);
   if (mistake) return mistake;
   const variables = variablesOf(pod.template, world.kubelet.view.configMaps);
@@ -60,6 +64,7 @@ export function refusesToStart(world: World, pod: Pod, member: RaftMember | unde
   const { ETCD_INITIAL_CLUSTER: list = "", ETCD_INITIAL_CLUSTER_STATE: state } = variables;
   if (!list.split(",").some((entry) => entry.startsWith(`${pod.name}=`)))
     return `Error: couldn't find local name "${pod.name}" in the initial cluster configuration`;
+  if (state === "new") member = world.founding.begin(pod.ordinal, list);
   if (!member) return `Error: ${NOBODY_REACHED}`;
   if (state === "existing") {
     if (member.lost || list.includes("//127.0.0.1:")) return `Error: ${NOBODY_REACHED}`;

@@ -219,7 +219,8 @@ export class SimulatedEtcd implements EtcdPort {
     return {
       id: member.id,
       version,
-      applied: member.stored,
+      // The log begins with an entry for each member.
+      applied: this.world.raft.committed === 0 ? this.world.raft.members.length : member.stored,
       revision: this.world.data.revisionOf(member),
       leads: this.world.raft.leader === member && this.world.raft.hasQuorum(),
     };

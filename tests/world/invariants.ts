@@ -72,7 +72,7 @@ export class Invariants {
   /** After every step. */
   check(): void {
     const { world } = this;
-    if (!world.workload) return;
+    if (!world.workload || world.founding.isStranded) return;
     this.checks += 1;
     this.ranOut ||= world.raft.members.some((member) => this.leaves.isOutOfTime(member));
     this.noteRecovery();
@@ -98,7 +98,7 @@ export class Invariants {
       this.fail(`${name} is restarted from a template that somebody else has edited`);
     const target = raft.members.find((member) => member.name === name);
     const pod = this.world.pods.find((candidate) => candidate.name === name);
-    if (!target || target.isLearner) return;
+    if (!target || target.isLearner || target.stranded) return;
     const closure = this.world.room.refusal(UNASKED_MS);
     if (closure && pod?.ready && !this.isToLeave(target))
       this.fail(`${name} is stopped although its next pod meets a ${closure}`);

@@ -40,7 +40,7 @@ export class SimulatedKube implements KubePort {
   }
 
   async workload({ name }: Pick<EtcdSpec, "name">) {
-    return name === OLD ? this.world.old?.live() : this.world.workload?.live();
+    return name === OLD ? this.world.old?.live() : this.world.founding.dated(this.world.workload?.live());
   }
 
   async pods({ name }: Pick<EtcdSpec, "name">) {
@@ -58,6 +58,7 @@ export class SimulatedKube implements KubePort {
       this.world.workload!.record(options.fieldManager, object);
     else if (options.fieldManager === "pulumi-etcd-migration") this.migrate(options.fieldManager, object);
     else if (options.fieldManager === "pulumi-etcd-restore") this.recordRestore(options.fieldManager, object);
+    else if (options.fieldManager === "pulumi-etcd-start-over") this.scale(object);
     else if (kind === "StatefulSet" || kind === "PetSet") this.world.applyWorkload(object);
     else if (kind === "Certificate") this.world.certManager.apply(frozen(object));
     else if (kind === "Issuer") this.world.certManager.applyIssuer(object.metadata.name, object.commonName);
@@ -78,8 +79,12 @@ export class SimulatedKube implements KubePort {
 
   /** The record of a restore comes with the number of pods. */
   private recordRestore(fieldManager: string, object: KubeObject): void {
+    this.world.workload!.record(fieldManager, object);
+    this.scale(object);
+  }
+
+  private scale(object: KubeObject): void {
     const workload = this.world.workload!;
-    workload.record(fieldManager, object);
     const { replicas } = object.spec as { replicas: number };
     this.world.changeWorkload({ ...workload.own(), spec: { ...workload.own().spec, replicas } });
   }
@@ -145,7 +150,9 @@ export class SimulatedKube implements KubePort {
 
   private claim(kind: string, name: string): KubeObject | undefined {
     const { workload, data, volumes } = this.world;
-    return kind === "PersistentVolumeClaim" && (workload || data.matters) ? volumes.object(name) : undefined;
+    return kind === "PersistentVolumeClaim" && (workload || data.matters || this.world.founding.matters)
+      ? volumes.object(name)
+      : undefined;
   }
 
   async list(
@@ -171,6 +178,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
     if (kind === "PersistentVolume" || kind === "Event") return [];
+    if (kind === "StorageClass") return this.world.founding.classes();
     if (kind === "ResourceQuota") return this.world.room.quotas();
     if (kind === "PodDisruptionBudget") return this.world.room.budgets();
     if (kind === "Node") return [this.world.room.node()];

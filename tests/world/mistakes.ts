@@ -1,6 +1,7 @@
 import { quantityValue } from "../../config";
 import { podFailure } from "../../rollout/adapters/kubernetes/pod-failure";
 import type { StartFailure } from "../../rollout/ports";
+import { ABSENT_CLASS, WRONG_DOMAIN } from "./founding";
 import type { Pod } from "./pods";
 import type { World } from "./world";
 
@@ -10,6 +11,13 @@ export const MISTAKES = {
   flag: { extraArgs: { "snapshot-count": 13 } },
   memory: { resources: { requests: { memory: "64Mi" }, limits: { memory: "64Mi" } } },
   node: { pod: { labels: { fits: "nowhere" } } },
+};
+
+/** The same for keys that matter only at the creation, or are fixed afterwards. */
+export const FIRST_MISTAKES = {
+  class: { storage: { class: ABSENT_CLASS } },
+  size: { storage: { class: ABSENT_CLASS, size: "100Ti" } },
+  domain: { clusterDomain: WRONG_DOMAIN },
 };
 
 const LEAST_MEMORY = "100Mi";

@@ -29,6 +29,8 @@ export class State {
   readonly ownCa = new OwnCa();
   /** Pulumi keeps the claim template with which it has created the workload. */
   storage: EtcdSpec["storage"] | undefined;
+  /** Whether Pulumi leaves the workload alone, as it does if its inputs are unchanged. */
+  skipsWorkload = false;
   /** The Certificates, by name, as Pulumi applied them last. */
   readonly certificates = new Map<string, KubeObject>();
 
@@ -128,8 +130,12 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const leaves = tls && (await declareCertificates(run, ports, spec, state));
   const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves, ...paused });
   const { trustRevision, completedAt } = rollout;
-  if (!run.dryRun) {
+  if (!run.dryRun && !state.skipsWorkload) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
+    if (rollout.replacedWorkload && JSON.stringify(state.storage) !== JSON.stringify(spec.storage)) {
+      await ports.kube.delete("apps/v1", workload.kind, namespace, name);
+      state.storage = undefined;
+    }
     state.storage ??= spec.storage;
     await ports.kube.apply(
       renderWorkload({ ...mountedSpec(spec, rollout.spec), storage: state.storage }, template, { owner }),

@@ -42,6 +42,8 @@ export interface RaftMember {
   begun: boolean;
   /** Its volume was lost, and nobody has added it anew. */
   lost: boolean;
+  /** Its volume names its peers by a domain that does not resolve. */
+  stranded?: boolean;
   /** Number of entries on its volume. */
   stored: number;
   data: VersionedData;
@@ -91,8 +93,8 @@ export class Raft {
   }
 
   /** A cluster's first start: every member is registered under the URL that it listens on. */
-  bootstrap(scheme: "http" | "https", learner?: number): void {
-    this.members = Array.from({ length: this.spec.replicas }, (_, ordinal) => ({
+  bootstrap(scheme: "http" | "https", learner?: number, size = this.spec.replicas): void {
+    this.members = Array.from({ length: size }, (_, ordinal) => ({
       id: `a${ordinal}`,
       name: memberName(this.spec, ordinal),
       ordinal,
@@ -245,7 +247,7 @@ export class Raft {
   /** Dialling rotates through the registered URLs. */
   private dial(from: RaftMember, to: RaftMember): boolean {
     const [dialler, listener] = [from.process, to.process];
-    if (!dialler || !listener) return false;
+    if (!dialler || !listener || from.stranded || to.stranded) return false;
     const scheme = listener.stage.peer === "tls" ? "https" : "http";
     if (!to.isOld && !to.peerUrls.includes(peerUrl(this.spec, to.ordinal, scheme))) return false;
     if (scheme === "http") return true;

@@ -4,11 +4,13 @@ import { templateStorage } from "../../rollout/cluster";
 import { PEER_SCHEME } from "../../rollout/data/volumes";
 import { Failure } from "../../rollout/ports";
 import type { Content } from "./data/content";
+import { ABSENT_CLASS } from "./founding";
 import type { RaftMember } from "./raft";
 import type { World } from "./world";
 
 interface Volume {
   uid: string;
+  createdAt: number;
   /** Somebody has deleted the claim, and a pod still uses it. */
   deleted?: boolean;
   /** ID of the member whose data it holds. */
@@ -58,6 +60,7 @@ export class Volumes {
     const uid = `claim-${this.claims}`;
     return {
       uid,
+      createdAt: this.world.now(),
       marks: {},
       finalizers: [],
       className,
@@ -183,13 +186,17 @@ export class Volumes {
   /** A pod is gone. */
   release(ordinal: number): void {
     const volume = this.volumes.get(ordinal);
-    if (volume?.deleted && volume.finalizers.length === 0) this.volumes.delete(ordinal);
+    if (!volume?.deleted || volume.finalizers.length > 0) return;
+    this.volumes.delete(ordinal);
+    this.world.founding.forget(volume.writer);
   }
 
   /** Whether a claim holds the data of somebody who is in the member list. */
   isOfMember(name: string): boolean {
     const data = this.dataOn(this.ordinalOf(name));
-    return data !== undefined && this.world.raft.members.some(({ id }) => id === data);
+    const { founding, raft } = this.world;
+    if (founding.matters && raft.committed === 0) return false;
+    return data !== undefined && raft.members.some(({ id }) => id === data);
   }
 
   mark({ metadata: { name, annotations = {} } }: KubeObject): void {
@@ -233,16 +240,26 @@ export class Volumes {
     const volume = this.volumes.get(ordinal);
     if (!volume) return undefined;
     const { members } = this.world.raft;
-    const isMember = !this.world.data.matters && members.some((member) => member.ordinal === ordinal);
+    const { data, founding } = this.world;
+    const isMember = !data.matters && !founding.matters && members.some((member) => member.ordinal === ordinal);
     const marked: Record<string, string> = members.every(({ clientUrls }) => clientUrls.length > 0)
       ? { [PEER_SCHEME]: "https" }
       : {};
     const deleted = volume.deleted && { deletionTimestamp: "2030-01-01T00:00:00Z" };
     const finalizers = [...volume.finalizers, ...(this.isUsed(ordinal) ? ["kubernetes.io/pvc-protection"] : [])];
-    const metadata = { name, uid: volume.uid, annotations: isMember ? marked : volume.marks, finalizers, ...deleted };
+    const labels = { "app.kubernetes.io/instance": this.world.spec.name };
+    const born = founding.matters && { labels, creationTimestamp: new Date(volume.createdAt).toISOString() };
+    const metadata = {
+      name,
+      uid: volume.uid,
+      annotations: isMember ? marked : volume.marks,
+      finalizers,
+      ...deleted,
+      ...born,
+    };
     const { asked, has } = volume.size ?? {};
     const spec = { storageClassName: volume.className, resources: { requests: { storage: asked } } };
-    const status = { capacity: { storage: has } };
+    const status = volume.className === ABSENT_CLASS ? { phase: "Pending" } : { capacity: { storage: has } };
     return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, ...(asked !== undefined && { spec, status }) };
   }
 

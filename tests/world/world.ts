@@ -8,6 +8,7 @@ import { LiveData } from "./data/live";
 import { Snapshots } from "./data/snapshots";
 import { Databases } from "./databases";
 import { probe, refusesToStart, runEtcd } from "./etcd-container";
+import { Founding } from "./founding";
 import { frozen } from "./frozen";
 import { nextGivenRenewal, renewGiven } from "./given";
 import { Jobs } from "./jobs";
@@ -51,6 +52,7 @@ export class World {
   readonly certManager: CertManager;
   readonly kubelet = new Kubelet(this);
   readonly volumes = new Volumes(this);
+  readonly founding = new Founding(this);
   readonly jobs = new Jobs(this);
   readonly accounts = new SimulatedAccounts();
   readonly databases = new Databases(this);
@@ -170,6 +172,7 @@ export class World {
   applyWorkload(object: KubeObject): void {
     if (!this.workload) {
       this.workload = new Workload(frozen(object));
+      this.founding.since = this.now();
       this.hadWorkload = true;
       const stage = stageOf(this.workload.observed.template.metadata.annotations) ?? PLAIN;
       // A cluster that comes back finds its data on its volumes.
@@ -270,8 +273,8 @@ export class World {
   protected start(pod: Pod): void {
     if (pod.phase !== "waiting") return;
     const missing = this.kubelet.missingVolumes(pod.template);
+    const trouble = missing ? `ContainerCreating: ${missing} not found` : refusesToStart(this, pod);
     const member = this.member(pod);
-    const trouble = missing ? `ContainerCreating: ${missing} not found` : refusesToStart(this, pod, member);
     if (trouble !== undefined || !member) {
       if (trouble !== undefined) pod.trouble = trouble;
       this.timeline.after(1000, () => this.start(pod));

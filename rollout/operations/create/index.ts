@@ -17,6 +17,15 @@ import { createStopped, oldSetRemarks, planMigration } from "../migrate";
 import { ADD_PEER_SERVICES } from "../peers";
 import { planSize, sizePlanStep } from "../resize";
 import { callOffStep, firstRestore, planRestore, recordFirstRestore } from "../restore";
+import { classWarnings } from "./classes";
+import { leftVolumeNotes } from "./left-volumes";
+import { startOver } from "./start-over";
+
+export { type Attempt, findAttempt, isUnformed } from "./attempt";
+export { explainHang } from "./hang";
+export { renewLeftVolumes } from "./left-volumes";
+export { startMembers } from "./start-over";
+export { startOver };
 
 /**
  * Makes what the first members need before there is a workload. A cluster whose data comes from elsewhere gets its
@@ -62,7 +71,9 @@ export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
   const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
   if (usesPeerServices(spec) && steps.some(({ kind }) => kind === "start" || kind === "resume"))
     steps.push(ADD_PEER_SERVICES);
-  return { steps, notes: [...notes, ...old.notes], warnings: old.warnings };
+  const left = previous || restoring || planning.did(startOver) ? [] : await leftVolumeNotes(cluster);
+  const warnings = [...(await classWarnings(cluster)), ...(old.warnings ?? [])];
+  return { steps, notes: [...notes, ...left, ...old.notes], warnings };
 }
 
 async function planData(

@@ -1,0 +1,58 @@
+import { backupClaimName, type EtcdSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { type KubeCluster, waitFor } from "../cluster";
+import type { KubePorts, ManagedFields, Named } from "../ports";
+import { type Claim, isUnbound } from "./claim";
+
+const KIND = "PersistentVolumeClaim";
+
+/** No pod can use a claim without a volume, so nothing holds it for long. */
+const DELETION_MS = 60_000;
+
+/** The claim for snapshots that the cluster creates; undefined if the config has none, or names an existing one. */
+export function ownBackupVolume(spec: EtcdSpec | undefined): { size: string; class?: string | undefined } | undefined {
+  const volume = spec?.backup?.volume;
+  return volume && "size" in volume ? volume : undefined;
+}
+
+/** Whether the claim for snapshots has never had a volume, and was created with another StorageClass than the config's. */
+export async function mustRemakeBackupClaim(cluster: KubeCluster): Promise<boolean> {
+  const volume = ownBackupVolume(cluster.spec);
+  const claim = volume && (await readBackupClaim(cluster));
+  if (!claim || !isUnbound(claim)) return false;
+  // Kubernetes fills in the default class, without an owner.
+  const { managedFields = [] } = claim.metadata as { managedFields?: ManagedFields[] };
+  const isAsked = managedFields.some(
+    ({ operation, fieldsV1 }) => operation === "Apply" && fieldsV1["f:spec"]?.["f:storageClassName"],
+  );
+  return volume.class !== (isAsked ? claim.spec?.storageClassName : undefined);
+}
+
+function readBackupClaim(cluster: KubeCluster): Promise<(KubeObject & Claim) | undefined> {
+  return cluster.get("v1", KIND, backupClaimName(cluster.spec));
+}
+
+/** Pulumi never deletes this claim, so it could not replace it. */
+export function deleteUnusedBackupClaim({ kube, clock }: KubePorts, place: Named): Promise<void> {
+  const name = backupClaimName(place as EtcdSpec);
+  const what = `${KIND} ${name} to be deleted`;
+  return waitFor({ clock, code: "ETCD_DELETION_BLOCKED", what, deadlineMs: DELETION_MS }, async () => {
+    const claim = await kube.get("v1", KIND, place.namespace, name);
+    if (!claim || !isUnbound(claim as Claim)) return { done: undefined };
+    await kube.delete("v1", KIND, place.namespace, name);
+    return "it is still there";
+  });
+}
+
+/** The last config, without a StorageClass for snapshots that never gave a volume. `isRemade`: whether this update has found that. */
+export async function withLiveBackupClaim(
+  cluster: KubeCluster,
+  previous: EtcdSpec | undefined,
+  isRemade = false,
+): Promise<EtcdSpec | undefined> {
+  const [before, volume] = [ownBackupVolume(previous), ownBackupVolume(cluster.spec)];
+  if (!before || !volume || before.class === volume.class) return previous;
+  const claim = await readBackupClaim(cluster);
+  if (!isRemade && claim && !isUnbound(claim)) return previous;
+  return { ...previous!, backup: { ...previous!.backup!, volume: cluster.spec.backup!.volume! } };
+}

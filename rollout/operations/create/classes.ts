@@ -1,0 +1,31 @@
+import { describeProblem } from "../../../config";
+import type { KubeCluster } from "../../cluster";
+import {
+  claimName,
+  hasSpareVolume,
+  isUnbound,
+  LIST_VOLUMES,
+  may,
+  missingClass,
+  ownBackupVolume,
+  readClaim,
+} from "../../data";
+
+/** Names the StorageClasses that a new cluster lacks. That is no refusal, because the same program may create them. */
+export async function classWarnings(cluster: KubeCluster): Promise<string[]> {
+  const backups = ownBackupVolume(cluster.spec);
+  const [ofMembers, ofBackups] = await Promise.all([
+    missingClass(cluster, "storage.class", cluster.spec.storage.className),
+    backups ? missingClass(cluster, "backup.volume.class", backups.class) : [],
+  ]);
+  return ofMembers.length > 0 && (await hasVolume(cluster)) ? [] : [...ofMembers, ...ofBackups].map(describeProblem);
+}
+
+/** Volumes that are made in advance need no StorageClass. */
+async function hasVolume(cluster: KubeCluster): Promise<boolean> {
+  const { className = "", size } = cluster.spec.storage;
+  const claim = await readClaim(cluster, 0);
+  if (claim && !isUnbound(claim) && (claim.spec?.storageClassName ?? "") === className) return true;
+  const name = claimName(cluster.spec, 0);
+  return (await may(cluster, LIST_VOLUMES)) && hasSpareVolume(cluster, name, { className, size });
+}

@@ -1,0 +1,66 @@
+import type { KubeObject } from "../../../manifests";
+import { type KubeCluster, MOST_MEMBERS } from "../../cluster";
+import { type Claim, hasStaticVolume, isUnbound, readClaim } from "../../data";
+import { type LivePod, tolerate } from "../../ports";
+
+/** What is known of the content of a member's volume. */
+export type Content =
+  /** The claim was never bound. */
+  | "no-volume"
+  /** Its first pod still exists, and has never started etcd. */
+  | "untouched"
+  /** etcd runs on it, and has applied nothing but the list of the first members. */
+  | "unformed"
+  | "written"
+  | "unknown";
+
+export interface Volume {
+  ordinal: number;
+  claim: KubeObject & Claim;
+  content: Content;
+}
+
+/** The controller creates a pod right after its claim. No cluster forms, takes a write and loses that pod in this time. */
+const FIRST_POD_MS = 5000;
+
+/** The claims of all possible members. `founders`: with how many members the pods were to form a cluster. */
+export async function readVolumes(cluster: KubeCluster, pods: LivePod[], founders: number): Promise<Volume[]> {
+  const read = async (ordinal: number): Promise<Volume[]> => {
+    const claim = await readClaim(cluster, ordinal);
+    const pod = pods.find((each) => each.ordinal === ordinal && !each.terminating);
+    return claim ? [{ ordinal, claim, content: await contentOf(cluster, claim, pod, founders) }] : [];
+  };
+  return (await Promise.all([...Array(MOST_MEMBERS).keys()].map(read))).flat();
+}
+
+async function contentOf(
+  cluster: KubeCluster,
+  claim: Volume["claim"],
+  pod: LivePod | undefined,
+  founders: number,
+): Promise<Content> {
+  // A claim that is filled from a snapshot or another volume is somebody's way to bring data.
+  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) return "unknown";
+  if (isUnbound(claim)) return "no-volume";
+  if (!pod || pod.exit) return "unknown";
+  if (!pod.running) return Math.abs(pod.createdAt! - createdAt(claim)) <= FIRST_POD_MS ? "untouched" : "unknown";
+  const vitals = await cluster.vitals(pod).catch(tolerate("no-answer"));
+  // It has not read its log yet.
+  if (!vitals?.applied) return "unknown";
+  // The log begins with an entry for each member, and the first leader adds one. Restored data has a higher revision.
+  return vitals.applied > founders || (vitals.revision ?? 0) > 1 || vitals.leads ? "written" : "unformed";
+}
+
+/** In milliseconds since 1970. */
+export function createdAt({ metadata }: KubeObject): number {
+  return Date.parse(metadata.creationTimestamp ?? "");
+}
+
+/** Whether it is proven that the volume never held a write. One that was made in advance may have come with data. */
+export function isEmpty({ claim, content }: Volume): boolean {
+  return content === "no-volume" || content === "unformed" || (content === "untouched" && !hasStaticVolume(claim));
+}
+
+export function namesOf(volumes: Volume[]): string[] {
+  return volumes.map(({ claim }) => claim.metadata.name);
+}

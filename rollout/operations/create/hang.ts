@@ -1,0 +1,76 @@
+import { describeProblem, memberHost, PEER_PORT } from "../../../config";
+import { DeadlineError, type KubeCluster } from "../../cluster";
+import { isUnbound, missingClass } from "../../data";
+import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
+import { CannotStart, isStuck } from "../../restarts";
+import { namesOf, readVolumes, type Volume } from "./evidence";
+import { readLeft } from "./left-volumes";
+
+/** Gives the timeout of a cluster's first start its cause, and the keys that can end it. */
+export async function explainHang(cluster: KubeCluster, error: unknown): Promise<unknown> {
+  const isOverdue = error instanceof DeadlineError && error.failureCode === "ETCD_MEMBER_NOT_READY";
+  if (!isOverdue || isFailure(error.cause, "unreached")) return error;
+  const cause = await causeOf(cluster, error.message).catch(tolerate(...ANY_FAILURE));
+  if (cause) error.message = cause;
+  return error;
+}
+
+async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | undefined> {
+  const pods = await cluster.pods();
+  if (pods.length === 0) return `${timeout}\n${withoutPods(cluster)}`;
+  const volumes = (await readVolumes(cluster, [], 0)).filter(({ ordinal }) => ordinal < cluster.spec.replicas);
+  // Many classes make a volume only when its pod has a node.
+  const waits = (pod: LivePod | undefined): boolean => pod !== undefined && pod.failure?.kind !== "node";
+  const unbound = volumes.filter(
+    ({ claim, ordinal }) => isUnbound(claim) && waits(pods.find((pod) => pod.ordinal === ordinal)),
+  );
+  const stuck = pods.filter(isStuck);
+  const cause =
+    (unbound.length > 0 && (await withoutVolumes(cluster, unbound))) ||
+    (stuck.length > 0 && new CannotStart(cluster, stuck).message) ||
+    (pods.every(({ running, ready }) => running && !ready) && (await withoutPeers(cluster, pods)));
+  return cause
+    ? `${cause}\nThen run pulumi up again. If the cause passes by itself, a longer etcd:rollout.stepTimeout waits for that`
+    : undefined;
+}
+
+function withoutPods({ spec: { workload } }: KubeCluster): string {
+  return workload.kind === "PetSet"
+    ? "Unless Kubernetes refuses the pods, start KubeDB's controller of PetSets, or set etcd:workload to StatefulSet"
+    : "Correct etcd:pod or etcd:resources, or whatever refuses the pods";
+}
+
+async function withoutVolumes(cluster: KubeCluster, volumes: Volume[]): Promise<string> {
+  const { spec, ports } = cluster;
+  const opening = `PersistentVolumeClaim ${namesOf(volumes).join(", ")} ${volumes.length > 1 ? "get" : "gets"} no volume`;
+  const [missing] = await missingClass(cluster, "storage.class", spec.storage.className);
+  if (missing) return `${opening}: ${describeProblem(missing)}`;
+  const events = (await ports.kube.list("v1", "Event", spec.namespace).catch(tolerate("forbidden"))) ?? [];
+  const [last] = events
+    .filter(({ involvedObject }) => (involvedObject as { uid?: string }).uid === volumes[0]!.claim.metadata.uid)
+    .sort(
+      (a, b) =>
+        Number(b.type === "Warning") - Number(a.type === "Warning") ||
+        String(b.lastTimestamp).localeCompare(String(a.lastTimestamp)),
+    );
+  const why = last ? ` (${last.reason}: ${String(last.message).replace(/\s+/g, " ")})` : "";
+  return `${opening}${why}\nCorrect etcd:storage.class or etcd:storage.size, or start the provisioner of the StorageClass`;
+}
+
+async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<string | undefined> {
+  const { spec } = cluster;
+  const peers = await Promise.all(pods.map((pod) => cluster.peers(pod).catch(tolerate("no-answer"))));
+  if (spec.replicas === 1 || peers.some((each) => each?.length)) return undefined;
+  const left = namesOf(await readLeft(cluster, []));
+  const kubectl = `kubectl -n ${spec.namespace}`;
+  const members = pods.map(({ name }) => name);
+  return [
+    `${members.join(", ")} run, but do not reach each other under DNS names such as ${memberHost(spec, 0)}`,
+    `Set etcd:clusterDomain to the domain of Kubernetes, which usually is cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`${kubectl} logs ${members[0]} -c etcd\` shows what etcd sees`,
+    ...(left.length > 0
+      ? [
+          `The volumes are those of an earlier cluster, which may have had other names. If you need nothing on them, run \`${kubectl} delete pvc ${left.join(" ")} --wait=false && ${kubectl} delete pod ${members.join(" ")}\``,
+        ]
+      : []),
+  ].join("\n");
+}

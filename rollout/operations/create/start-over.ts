@@ -1,0 +1,64 @@
+import type { KubeAction } from "../../action";
+import type { KubeCluster } from "../../cluster";
+import { readClaim } from "../../data";
+import type { PlanStep } from "../../plan";
+import type { LiveWorkload } from "../../ports";
+import { type Attempt, staticVolumeWarnings } from "./attempt";
+import { namesOf, type Volume } from "./evidence";
+
+/** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
+export const startOver: KubeAction<Attempt> = {
+  needsKubernetes: true,
+
+  plan: async (_planning, attempt) => ({
+    steps: stepsOf(attempt),
+    warnings: staticVolumeWarnings(attempt.discarded),
+  }),
+
+  async run({ journal }, attempt) {
+    const { cluster, workload, discarded } = attempt;
+    // The claims come first, because the proof that they are empty ends with the pods.
+    await deleteClaims(cluster, discarded);
+    if (workload) await scale(cluster, workload, 0);
+    await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
+      const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
+      if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
+      const claims = await Promise.all(discarded.map(({ ordinal }) => readClaim(cluster, ordinal)));
+      const left = claims.flatMap((claim) => claim?.metadata.name ?? []);
+      return left.length > 0 ? `PersistentVolumeClaim ${left.join(", ")} is still there` : { done: undefined };
+    });
+    for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
+  },
+};
+
+function stepsOf({ workload, discarded }: Attempt): PlanStep[] {
+  return [{ kind: "start-over", stops: workload !== undefined }, ...discardSteps(discarded)];
+}
+
+export function discardSteps(volumes: Volume[]): PlanStep[] {
+  return volumes.length > 0 ? [{ kind: "discard-claims", claims: namesOf(volumes) }] : [];
+}
+
+/** Kubernetes keeps a claim until its pod is gone. */
+export async function deleteClaims(cluster: KubeCluster, volumes: Volume[]): Promise<void> {
+  const { ports, spec } = cluster;
+  for (const { claim } of volumes.filter((each) => !each.claim.metadata.deletionTimestamp))
+    await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, claim.metadata.name);
+}
+
+/** Pulumi writes the workload only if its own state differs, so the members may still be stopped. */
+export async function startMembers(cluster: KubeCluster): Promise<void> {
+  const workload = await cluster.retry("the workload to be read", () => cluster.workload());
+  if (workload?.replicas === 0) await scale(cluster, workload, cluster.spec.replicas);
+}
+
+/** The next apply of the whole workload takes the field back. */
+const SCALE_MANAGER = "pulumi-etcd-start-over";
+
+function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number): Promise<unknown> {
+  const { apiVersion, kind } = object;
+  const metadata = { name: cluster.spec.name, namespace: cluster.spec.namespace };
+  return cluster.retry(`the ${kind} to be scaled`, () =>
+    cluster.ports.kube.apply({ apiVersion, kind, metadata, spec: { replicas } }, { fieldManager: SCALE_MANAGER }),
+  );
+}

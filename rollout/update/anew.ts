@@ -1,0 +1,73 @@
+import type { EtcdSpec } from "../../config";
+import { finalStage } from "../../manifests";
+import { renderingOf, type UpdateRequest } from "../action";
+import { Cluster, type KubeCluster } from "../cluster";
+import { type Attempt, findAttempt, startOver } from "../operations/create";
+import type { KubePort, KubePorts } from "../ports";
+import { renderStage } from "../restarts";
+import { Execution } from "./execution";
+import { Rehearsal } from "./rehearsal";
+
+/**
+ * The cluster as an update sees it after a failed attempt to create it. Pulumi's state has the workload, so that must stay.
+ * It is hidden instead, with the claims that go, and the update takes the ordinary steps of a new cluster.
+ */
+function asNew(ports: KubePorts, spec: EtcdSpec, { discarded }: Attempt): KubeCluster {
+  const hidden: Partial<KubePort> = {
+    async get(...place) {
+      const found = await ports.kube.get(...place);
+      return discarded.some(({ claim }) => claim.metadata.uid === found?.metadata.uid) ? undefined : found;
+    },
+    workload: async (place) => (place.name === spec.name ? undefined : ports.kube.workload(place)),
+    pods: async (place) => (place.name === spec.name ? [] : ports.kube.pods(place)),
+  };
+  const kube = new Proxy(ports.kube, {
+    get(original, name) {
+      const own = Reflect.get(hidden, name) ?? Reflect.get(original, name);
+      return typeof own === "function" ? own.bind(original) : own;
+    },
+  });
+  return new Cluster({ ...ports, kube }, spec);
+}
+
+/** Begins the preview of either half. */
+export async function rehearse(
+  ports: KubePorts,
+  request: UpdateRequest,
+  previous: EtcdSpec | undefined,
+): Promise<{ rehearsal: Rehearsal; attempt?: Attempt }> {
+  const cluster = new Cluster(ports, request.spec);
+  const attempt = await findAttempt(cluster, request, previous);
+  if (!attempt) return { rehearsal: new Rehearsal(cluster, request, previous) };
+  return { rehearsal: new Rehearsal(asNew(ports, request.spec, attempt), request, undefined), attempt };
+}
+
+/**
+ * Runs a half of the update for a new cluster, if the attempt that its check has found is still there. `clears`: whether
+ * this half replaces the members.
+ */
+export async function afterAttempt<T>(
+  execution: Execution,
+  clears: boolean,
+  run: (execution: Execution) => Promise<T>,
+): Promise<T> {
+  const { request, previous, journal } = execution;
+  const cluster = execution.cluster as KubeCluster;
+  const attempt = await cluster.despiteOutage(() => findAttempt(cluster, request, previous));
+  if (!attempt) return run(execution);
+  const anew = new Execution(asNew(cluster.ports, cluster.spec, attempt), request, undefined, journal);
+  if (clears) await anew.do(startOver, attempt);
+  const result = await run(anew);
+  if (clears) await prepareWorkload(anew, attempt);
+  return result;
+}
+
+/** Members start only when Pulumi has recorded the config: an interrupted update must not leave a cluster of another one. */
+async function prepareWorkload(anew: Execution, { workload, isReplaced }: Attempt): Promise<void> {
+  if (!workload || isReplaced) return;
+  const { cluster, request } = anew;
+  anew.forget();
+  const manifest = renderStage(renderingOf(request, await anew.look()), finalStage(request.spec), false);
+  const stopped = { ...manifest, spec: { ...(manifest.spec as object), replicas: 0 } };
+  await cluster.retry("the template to be set", () => cluster.platform.members.setTemplate(stopped));
+}

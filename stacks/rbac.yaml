@@ -154,10 +154,10 @@ rules:
   - apiGroups: [cert-manager.io]
     resources: [issuers]
     verbs: [list]
-  # Optional: the preview then says if there is no such `etcd:storage.class`.
+  # Optional: the preview then says if there is no such `etcd:storage.class`, and which classes exist.
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
-    verbs: [get]
+    verbs: [get, list]
   # Optional: a member is then stopped only if a node takes its next pod, and the preview says if most members share a
   # node or a zone.
   - apiGroups: [""]

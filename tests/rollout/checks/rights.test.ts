@@ -36,6 +36,7 @@ const OPTIONAL = [
   "ClusterRole get namespaces",
   "ClusterRole list persistentvolumes",
   "ClusterRole get storageclasses.storage.k8s.io",
+  "ClusterRole list storageclasses.storage.k8s.io",
 ];
 
 const written = objects.flatMap(({ kind, rules = [] }) =>

@@ -1,4 +1,5 @@
 import { quantityValue } from "./formats";
+import { goInteger } from "./go-values";
 import { DEFAULT_BACKUP } from "./input";
 import { chosenFlags } from "./setting-flags";
 import type { EtcdSpec } from "./types";
@@ -9,7 +10,7 @@ const LEAST_BACKUP_GI = 16;
 
 /** The size of the database at which members of this spec accept no more writes, in bytes. */
 export function quotaOf(spec: EtcdSpec): number {
-  const quota = Number(chosenFlags(spec)["quota-backend-bytes"] ?? 0);
+  const quota = Number(goInteger(chosenFlags(spec)["quota-backend-bytes"] ?? "0") ?? 0);
   // To etcd, 0 means its default, and less means no limit.
   return quota < 0 ? Number.POSITIVE_INFINITY : quota || DEFAULT_QUOTA;
 }

@@ -9,6 +9,7 @@ import { authProblems } from "./auth";
 import { backupProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
 import { serviceProblems } from "./exposure";
+import { goVariableProblems, goVariableWarnings } from "./go-variables";
 import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
 import { podProblems } from "./pod";
@@ -16,6 +17,7 @@ import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
 import { riskyFlagProblems, riskyFlagWarnings } from "./risky-flags";
 import { settingsProblems, settingsWarnings } from "./settings";
+import { sizeProblems, sizeWarnings } from "./sizes";
 import { tlsProblems } from "./tls";
 
 /** Namespaces that exist in every Kubernetes cluster. */
@@ -40,6 +42,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
     yield problem("workload.podPlacementPolicy", podPlacementPolicy, "cannot be combined with a StatefulSet", fix);
   }
   yield* limitProblems(spec);
+  yield* sizeProblems(spec);
   yield* requestProblems(spec);
   yield* migrationProblems(spec);
   if (spec.pod) yield* podProblems(spec.pod, spec);
@@ -50,7 +53,8 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   if (config.backup) yield* backupProblems(config.backup, spec);
   if (config.tls) yield* tlsProblems(config.tls, spec);
   yield* admissionProblems(spec);
-  yield* flagProblems(spec);
+  yield* flagProblems(spec, versionInTag(spec.image));
+  yield* goVariableProblems(spec);
   yield* settingsProblems(config.settings, spec);
   yield* riskyFlagProblems(spec);
   yield* imageProblems(config, spec);
@@ -107,6 +111,8 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
   yield* settingsWarnings(spec);
   yield* riskyFlagWarnings(spec);
+  yield* sizeWarnings(spec);
+  yield* goVariableWarnings(spec);
   yield* admissionWarnings(spec);
   if (tls?.client.alsoPlaintext) {
     const rule = "plaintext clients on port 2379 are not encrypted and need no certificate";

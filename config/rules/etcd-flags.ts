@@ -1,7 +1,10 @@
 import { type ConfigProblem, joinPath, problem, type RuleAndFix } from "../problems";
 import { suggestion } from "../suggestion";
 import type { EtcdSpec } from "../types";
-import { isNewerMinor, type Minor, minorOf } from "../versions";
+import { isAtLeast, isNewerMinor, type Minor, minorOf } from "../versions";
+import { dependentFlagProblems } from "./dependent-flags";
+import { gatesOf, typeProblem } from "./flag-values";
+import { hasReference } from "./spellings";
 
 /** The newest minor release whose flags are known here; the oldest is 3.5. */
 const NEWEST: Minor = "3.7";
@@ -103,16 +106,42 @@ const GATES: Record<string, Minor> = {
   TxnModeWriteWithSharedBuffer: "3.6",
 };
 
-/** Flags with which etcd of the spec's version exits: the first member that restarts would stay down. */
-export function* flagProblems({
-  extraArgs,
-  version,
-}: Pick<EtcdSpec, "extraArgs" | "version">): Iterable<ConfigProblem> {
-  const minor = minorOf(version);
-  for (const [flag, value] of Object.entries(extraArgs)) {
-    const found = flagProblem(flag, minor) ?? valueProblem(flag, value, minor) ?? setTwice(flag, extraArgs);
-    if (found) yield problem(joinPath("extraArgs", flag), value, found.rule, found.fix);
-  }
+/** Flags that came with a patch release of 3.5. */
+const BACKPORTED: Record<string, string> = {
+  "experimental-compaction-sleep-interval": "3.5.16",
+  "experimental-snapshot-catchup-entries": "3.5.14",
+  "experimental-stop-grpc-service-on-defrag": "3.5.14",
+};
+
+/**
+ * Flags with which etcd of the spec's version exits: the first member that restarts would stay down.
+ *
+ * @param release the exact version, if the image tells it
+ */
+export function* flagProblems(
+  spec: Pick<EtcdSpec, "extraArgs" | "version" | "hosts">,
+  release?: string,
+): Iterable<ConfigProblem> {
+  const { extraArgs } = spec;
+  const minor = minorOf(spec.version);
+  const isKnown = (value: string): boolean => !hasReference(value, spec) && !isNewerMinor(minor, NEWEST);
+  const single = Object.entries(extraArgs).flatMap(([flag, value]) => {
+    const found =
+      flagProblem(flag, minor) ??
+      backportProblem(flag, release) ??
+      (isKnown(value) ? valueProblem(flag, value, minor) : undefined) ??
+      setTwice(flag, extraArgs);
+    return found ? [[flag, found] as const] : [];
+  });
+  const all =
+    single.length === 0 && Object.values(extraArgs).every(isKnown) ? dependentFlagProblems(extraArgs) : single;
+  for (const [flag, { rule, fix }] of all) yield problem(joinPath("extraArgs", flag), extraArgs[flag], rule, fix);
+}
+
+function backportProblem(flag: string, release: string | undefined): RuleAndFix | undefined {
+  const first = BACKPORTED[flag];
+  if (!first || !release || isAtLeast(release, first)) return undefined;
+  return unknown(release, ` (${first} is the first release with it)`, "Leave it out, or raise etcd:version");
 }
 
 /** Why etcd of a minor release exits with a flag; undefined if it starts, or if the release is too new to tell. */
@@ -129,15 +158,15 @@ export function flagProblem(flag: string, minor: Minor): RuleAndFix | undefined 
   return undefined;
 }
 
-function unknown(minor: Minor, detail: string, fix: string): RuleAndFix {
-  return { rule: `is not a flag of etcd ${minor}${detail}, and etcd exits on unknown flags`, fix };
+function unknown(release: string, detail: string, fix: string): RuleAndFix {
+  return { rule: `is not a flag of etcd ${release}${detail}, and etcd exits on unknown flags`, fix };
 }
 
 function valueProblem(flag: string, value: string, minor: Minor): RuleAndFix | undefined {
-  if (flag === "v2-deprecation" && value === "not-yet" && isNewerMinor(minor, "3.5")) {
-    return { rule: `is not a valid value in etcd ${minor}, and etcd exits on it`, fix: "Leave it out" };
-  }
-  if (flag !== "feature-gates" || isNewerMinor(minor, NEWEST)) return undefined;
+  return (flag === "feature-gates" ? gateProblem(value, minor) : undefined) ?? typeProblem(flag, value, minor);
+}
+
+function gateProblem(value: string, minor: Minor): RuleAndFix | undefined {
   const known = Object.keys(GATES).filter((name) => !isNewerMinor(GATES[name]!, minor));
   const wrong = gatesIn(value).find((name) => !known.includes(name));
   if (wrong === undefined) return undefined;
@@ -154,8 +183,7 @@ export function optionsOf(flag: string, value: string): string[] {
 }
 
 function gatesIn(value: string): string[] {
-  const names = value.split(",").map((each) => each.split("=")[0]!.trim());
-  return names.filter((name) => name !== "");
+  return gatesOf(value).flatMap(([name]) => name || []);
 }
 
 /** etcd exits if an option is set by its old and by its new name, or by a flag and by a feature gate. */

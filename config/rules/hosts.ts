@@ -4,6 +4,7 @@ import type { Alias, EtcdSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
 import { retentionProblems } from "./backup";
 import { flagProblems } from "./etcd-flags";
+import { goVariableProblems } from "./go-variables";
 import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
 import { riskyFlagProblems } from "./risky-flags";
@@ -29,6 +30,7 @@ export function* hostsProblems(
   if (backup) yield* retentionProblems(backup.retention);
   if (backup) yield* directoryProblems(backup.directory, { dataDir, configDir });
   yield* flagProblems(spec);
+  yield* goVariableProblems(spec);
   yield* settingsProblems(settings, spec);
   yield* riskyFlagProblems(spec);
   if (!tls) return;

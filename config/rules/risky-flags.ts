@@ -82,7 +82,7 @@ const IS_FALSE = /^(0|f|false)$/i;
 const RISKS: [flag: string, applies: (value: string) => boolean, rule: string, fix: string][] = [
   [
     "unsafe-no-fsync",
-    (value) => value !== "false",
+    (value) => !IS_FALSE.test(value),
     "a node that loses power loses acknowledged writes",
     "Leave it out if the data matters",
   ],

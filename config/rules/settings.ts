@@ -1,9 +1,11 @@
 import { durationSeconds, quantityValue } from "../formats";
+import { goInteger } from "../go-values";
 import type { ClusterConfig } from "../input";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { chosenFlags, settingFlags } from "../setting-flags";
 import type { EtcdSpec, SettingsSpec } from "../types";
 import { optionsOf } from "./etcd-flags";
+import { hasReference } from "./spellings";
 
 /** From etcd's documentation ("System limits") and its source: etcd warns at its start about larger values. */
 const SUGGESTED_QUOTA = "8Gi";
@@ -59,19 +61,30 @@ function* compactionProblems({
   }
 }
 
-/** The two times of the members in milliseconds, also if they are set in `extraArgs`. */
+/**
+ * The two times of the members in milliseconds, also if they are set in `extraArgs`. The state of an earlier release may have
+ * one that etcd cannot read: the timeout is 0 then, with which no member runs either.
+ */
 export function electionTimes(spec: EtcdSpec): { heartbeat: number; election: number } {
   const flags = chosenFlags(spec);
-  return {
-    heartbeat: Number(flags["heartbeat-interval"] ?? HEARTBEAT),
-    election: Number(flags["election-timeout"] ?? ELECTION),
-  };
+  const read = (text: string | undefined, usual: number): number =>
+    text === undefined || hasReference(text, spec) ? usual : Number(goInteger(text));
+  const [heartbeat, election] = [
+    read(flags["heartbeat-interval"], HEARTBEAT),
+    read(flags["election-timeout"], ELECTION),
+  ];
+  return heartbeat > 0 && election > 0 ? { heartbeat, election } : { heartbeat: HEARTBEAT, election: 0 };
 }
 
 /** Times with which etcd exits: the first member that restarts would stay down. */
 function* electionProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   const { heartbeat, election } = electionTimes(spec);
   const [path, value] = electionKey(spec);
+  const isUnknown = ["heartbeat-interval", "election-timeout"].some((flag) =>
+    hasReference(spec.extraArgs[flag] ?? "", spec),
+  );
+  // A time that etcd cannot read is a problem of its flag.
+  if (isUnknown || election === 0) return;
   if (5 * heartbeat > election) {
     const rule = `leads to an election timeout of ${election}ms and a heartbeat interval of ${heartbeat}ms, and etcd exits if the timeout is less than 5 times the interval`;
     const fix = "Set the interval to about the round-trip time between members, and the timeout to 10 times as much";

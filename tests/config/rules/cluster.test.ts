@@ -125,12 +125,15 @@ describe("refusals", () => {
     expect(fix("cipher-suites")).toBe("Use etcd:tls.cipherSuites");
   });
 
-  test.each(["quota-backend-bytes", "tls-max-version", "initial-election-tick-advance", "client-crl-file", "metrics"])(
-    "the user may set the flag %s",
-    (flag) => {
-      expect(problemsOf({ extraArgs: { [flag]: "x" } })).toEqual([]);
-    },
-  );
+  test.each([
+    ["quota-backend-bytes", "1"],
+    ["tls-max-version", "TLS1.3"],
+    ["initial-election-tick-advance", "false"],
+    ["client-crl-file", "x"],
+    ["metrics", "x"],
+  ])("the user may set the flag %s", (flag, value) => {
+    expect(problemsOf({ extraArgs: { [flag]: value } })).toEqual([]);
+  });
 
   test("one error lists all problems, one per line", () => {
     const raw = { nmae: "x", replicas: 0, storage: { size: "8GB" } };

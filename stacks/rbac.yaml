@@ -57,8 +57,8 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch]
-  # Optional: a dry run shows whether the namespace admits a member's next pod, before the member is stopped. No pod is
-  # created this way.
+  # Optional: a dry run shows whether the namespace admits a member's next pod, before the member is stopped, and
+  # whether its ServiceAccount and PriorityClass exist. No pod is created this way.
   - apiGroups: [""]
     resources: [pods]
     verbs: [create]

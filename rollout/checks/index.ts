@@ -28,6 +28,7 @@ export {
 } from "./ownership";
 export { placementWarnings } from "./placement";
 export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
+export { checkPodObjects } from "./pod-objects";
 export { admittedMemberPod, tryPods } from "./pods";
 export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";

@@ -5,6 +5,7 @@ import { fixedByRestart } from "../data";
 import { awaitWayBack, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
 import { expected, type LivePod, type LiveWorkload } from "../ports";
+import { awaitPodObjects } from "../scheduling";
 import { decide, isWhole, type Snapshot, type Wait } from "./decide";
 import { isDown, keepsVolume, restartUnready } from "./down";
 import { memberStates } from "./member-states";
@@ -50,6 +51,7 @@ export class RollingRestarter {
 
   async run(): Promise<void> {
     const { cluster, plan } = this;
+    await awaitPodObjects(cluster);
     this.journal.beginRollingRestart(
       plan.rolling,
       plan.steps.flatMap((step) => (step.kind === "restart" ? step.member : [])),

@@ -1,10 +1,13 @@
+import { describeProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import type { LivePod, LiveWorkload } from "../ports";
 import { admissionHindrances, dryRunPod, memberPod } from "./admission";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
+import { missingObjects } from "./missing-objects";
 import { placementHindrances, type Replacement, readOwnNodes } from "./placement";
 import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
 import { readQuotas } from "./quotas";
+import { memberReferences } from "./references";
 import { withAdditionsOf } from "./requests";
 
 /**
@@ -18,7 +21,7 @@ export async function findHindrances(
   isPreview: boolean,
 ): Promise<Required<Hindrances>> {
   const { spec } = cluster;
-  const stops = all.filter(({ pod }) => (pod.running || pod.ready) && !pod.terminating);
+  const stops = all.filter(({ pod }) => isServing(pod));
   const asks = (check: "admission" | "nodes"): boolean => !spec.rollout.skipChecks?.includes(check);
   if (stops.length === 0) return { problems: [], warnings: [] };
   const evicted = stops.find(({ isEvicted }) => isEvicted)?.pod.name;
@@ -58,6 +61,10 @@ export async function findHindrances(
   };
 }
 
+function isServing({ running, ready, terminating }: LivePod): boolean {
+  return (running || ready) && !terminating;
+}
+
 /** The pod as admission would probably leave it. */
 function guessed(present: PodFields, template: PodFields): PodFields {
   const { priority, overhead, tolerations = [] } = present;
@@ -76,6 +83,11 @@ export async function whyNotStop(
   if (!isOnKubernetes(cluster)) return undefined;
   const { template } = workload.object.spec as { template: PodTemplate };
   const stop = { pod, keepsVolume: true, isEvicted };
-  const { problems } = await findHindrances(cluster, [stop], memberPod(cluster.spec, template, workload), false);
-  return problems[0] && `${problems[0].rule}. ${problems[0].fix}`;
+  // The dry run of the whole pod tells whether the others exist.
+  const mounted = memberReferences(cluster.spec).filter(({ keys }) => keys);
+  const [{ problems }, [missing]] = await Promise.all([
+    findHindrances(cluster, [stop], memberPod(cluster.spec, template, workload), false),
+    missingObjects(cluster, isServing(pod) ? mounted : []),
+  ]);
+  return problems[0] ? `${problems[0].rule}. ${problems[0].fix}` : missing && describeProblem(missing);
 }

@@ -1,6 +1,13 @@
 import { describeProblem } from "../../config";
 import { type Check, kubeCheck } from "../action";
-import { admittedMemberPod, checkFormerPolicy, checkPolicy, placementWarnings, tryPods } from "../checks";
+import {
+  admittedMemberPod,
+  checkFormerPolicy,
+  checkPodObjects,
+  checkPolicy,
+  placementWarnings,
+  tryPods,
+} from "../checks";
 import { early, type KubeCluster, type Observation, refuse } from "../cluster";
 import { costOf, effectOf, type PlanStep } from "../plan";
 import type { LivePod } from "../ports";
@@ -19,18 +26,23 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
+  const { notes, ...objects } = await checkPodObjects(cluster, {
+    makesPods: makesPods || steps.some(({ kind }) => kind === "template"),
+    restores,
+  });
   const hindered = early(hindranceWarnings(observation, cluster, steps));
   const warnings = [
+    ...objects.warnings,
     ...(await checkPolicy(cluster, { makesPods, restores })),
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
     ...(await hindered),
   ];
-  if (members === "none") return { warnings };
+  if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.
   const staying = restores
     ? []
     : pods.filter(({ name }) => !steps.some((step) => effectOf(step) === "delete-volume" && step.member === name));
-  return { warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
+  return { notes, warnings: [...warnings, ...(await placementWarnings(cluster, staying))] };
 });
 
 /** Throws `Refusal` if a member that the steps stop could not start again. `cluster`: with the spec of the update. */

@@ -1,0 +1,55 @@
+import { type CodedProblem, describeProblem } from "../../config";
+import { type KubeCluster, refuse } from "../cluster";
+import { jobReferences, memberReferences, missingObjects, type PodTemplate, type Reference } from "../scheduling";
+
+export interface ObjectUse {
+  /** Whether the update writes the members' template, or starts a member. */
+  makesPods: boolean;
+  restores: boolean;
+  /** Whether the program certainly does not create what is missing. */
+  createsNoObjects?: boolean | undefined;
+}
+
+/**
+ * Throws `Refusal` if the update would make pods that name a missing object, unless the program may still create it. An
+ * object that was deleted under running members or under the schedule must not block the renewal of certificates.
+ */
+export async function checkPodObjects(
+  cluster: KubeCluster,
+  { makesPods, restores, createsNoObjects }: ObjectUse,
+): Promise<{ notes: string[]; warnings: string[] }> {
+  const ofJobs = jobReferences(cluster.spec, restores);
+  const scheduled = restores ? [] : await scheduledAlready(cluster, ofJobs);
+  const added = ofJobs.filter((reference) => !scheduled.includes(reference));
+  const [members, oldJobs, newJobs] = await Promise.all([
+    missingObjects(cluster, memberReferences(cluster.spec)),
+    missingObjects(cluster, scheduled),
+    missingObjects(cluster, added),
+  ]);
+  const [needed, deleted] = makesPods ? [members, oldJobs] : [[], [...members, ...oldJobs]];
+  if (createsNoObjects) refuse([...needed, ...newJobs].map(withWaysOut));
+  return {
+    notes: needed.map(({ path, value, rule }) => `${path} = "${value}": ${rule}. ${AWAITED}`),
+    warnings: [...deleted, ...newJobs].map(describeProblem),
+  };
+}
+
+const AWAITED = "Unless this program creates it, the update will fail before it changes a member";
+
+function withWaysOut(problem: CodedProblem): CodedProblem {
+  return {
+    ...problem,
+    fix: `${problem.fix}. If a resource of this program creates it, list that in the cluster's \`dependsOn\``,
+  };
+}
+
+/** The references that the CronJob has now. */
+async function scheduledAlready(cluster: KubeCluster, references: Reference[]): Promise<Reference[]> {
+  const cronJob = references.length > 0 && (await cluster.get("batch/v1", "CronJob", cluster.spec.name));
+  if (!cronJob) return [];
+  const { jobTemplate } = cronJob.spec as { jobTemplate: { spec: { template: PodTemplate } } };
+  const { serviceAccountName, priorityClassName } = jobTemplate.spec.template.spec;
+  return references.filter(
+    ({ kind, name }) => name === (kind === "ServiceAccount" ? serviceAccountName : priorityClassName),
+  );
+}

@@ -1,0 +1,98 @@
+import { type CodedProblem, codedProblem, describeProblem, type PodSpec } from "../../config";
+import type { KubeObject } from "../../manifests";
+import { type Cluster, isOnKubernetes, type KubeCluster, overdue, refuse } from "../cluster";
+import { may } from "../data";
+import { tolerate } from "../ports";
+import { dryRunPod } from "./admission";
+import { memberReferences, type Reference } from "./references";
+
+const RESOURCES = {
+  ServiceAccount: { group: "", resource: "serviceaccounts" },
+  PriorityClass: { group: "scheduling.k8s.io", resource: "priorityclasses" },
+  Secret: { group: "", resource: "secrets" },
+  ConfigMap: { group: "", resource: "configmaps" },
+  PersistentVolumeClaim: { group: "", resource: "persistentvolumeclaims" },
+};
+
+/** The field of a pod that admission looks up. */
+const ADMITTED: Partial<Record<Reference["kind"], string>> = {
+  ServiceAccount: "serviceAccountName",
+  PriorityClass: "priorityClassName",
+};
+
+/** The objects and keys that are certainly missing. What the deployer may not see counts as present. */
+export async function missingObjects(cluster: KubeCluster, references: Reference[]): Promise<CodedProblem[]> {
+  if (cluster.spec.rollout.skipChecks?.includes("admission")) return [];
+  return (await Promise.all(references.map((reference) => problemsOf(cluster, reference)))).flat();
+}
+
+/**
+ * Before a template is written: waits for what the members' next pods name, which the program may be creating. Throws
+ * `Refusal` if it does not come. A check of Pulumi must not wait so, because no other resource begins during one.
+ */
+export async function awaitPodObjects(cluster: Cluster, references = memberReferences(cluster.spec)): Promise<void> {
+  if (references.length === 0 || !isOnKubernetes(cluster)) return;
+  const find = (): Promise<CodedProblem[]> => missingObjects(cluster, references);
+  const look = async (): Promise<{ done: true } | string> =>
+    (await find()).map(describeProblem).join("; ") || { done: true };
+  const isThere = await cluster
+    .wait("ETCD_PREREQUISITE_MISSING", "the objects that the members' pods name", look, { intervalMs: 1000 })
+    .catch(overdue);
+  if (isThere !== true) refuse(await find());
+}
+
+/**
+ * The same at the start of an update, for what the workload does not name yet: a refusal then leaves everything as it was.
+ * `evenIfNew`: also for a cluster without a workload.
+ */
+export async function awaitAddedPodObjects(cluster: Cluster, evenIfNew: boolean): Promise<void> {
+  const wanted = memberReferences(cluster.spec);
+  if (wanted.length === 0) return;
+  const workload = await cluster.despiteOutage(() => cluster.workload());
+  if (!workload && !evenIfNew) return;
+  const { template } = (workload?.object.spec ?? {}) as { template?: { spec: PodSpec & { containers: [] } } };
+  const pod = { ...template?.spec, sidecars: template?.spec.containers ?? [] };
+  const idOf = ({ kind, name, keys = [] }: Reference): string => [kind, name, ...keys.map(({ key }) => key)].join();
+  const present = memberReferences({ ...cluster.spec, pod }).map(idOf);
+  await awaitPodObjects(
+    cluster,
+    wanted.filter((reference) => !present.includes(idOf(reference))),
+  );
+}
+
+async function problemsOf(cluster: KubeCluster, reference: Reference): Promise<CodedProblem[]> {
+  const { path, kind, name, keys = [], isVariable } = reference;
+  const object = (await askAdmission(cluster, reference)) ?? (await read(cluster, reference));
+  if (object === "present") return [];
+  if (object === "missing") {
+    const place = kind === "PriorityClass" ? "the Kubernetes cluster" : `the namespace ${cluster.spec.namespace}`;
+    const rule = `there is no such ${kind} in ${place}, and a pod that names it does not start`;
+    return [codedProblem("ETCD_PREREQUISITE_MISSING", path, name, rule, "Correct the name, or create it")];
+  }
+  const present = Object.keys({ ...(object.data as object), ...(isVariable ? {} : (object.binaryData as object)) });
+  const rule = `${kind} ${name} has no such key, and a pod that names it does not start`;
+  const fix = present.length > 0 ? `Add it, or write one that it has: ${present.join(", ")}` : "Add it";
+  return keys
+    .filter(({ key }) => !present.includes(key))
+    .map(({ path: at, key }) => codedProblem("ETCD_PREREQUISITE_MISSING", at, key, rule, fix));
+}
+
+type Presence = "present" | "missing";
+
+/** A dry run needs no right to read the object. Other rules judge a pod only after these objects were looked up. */
+async function askAdmission(cluster: KubeCluster, { kind, name }: Reference): Promise<Presence | undefined> {
+  const field = ADMITTED[kind];
+  if (!field) return undefined;
+  const containers = [{ name: "etcd", image: cluster.spec.image, resources: cluster.spec.resources }];
+  const { pod, refusal } = await dryRunPod(cluster, { spec: { containers, [field]: name } });
+  if (!pod && !refusal) return undefined;
+  return refusal?.rule === "missing-object" ? "missing" : "present";
+}
+
+async function read(cluster: KubeCluster, { kind, name }: Reference): Promise<KubeObject | Presence> {
+  const { group, resource } = RESOURCES[kind];
+  const namespace = group ? undefined : cluster.spec.namespace;
+  if (!(await may(cluster, { group, resource, verb: "get", ...(namespace && { namespace }) }))) return "present";
+  const found = cluster.ports.kube.get(group ? `${group}/v1` : "v1", kind, namespace, name);
+  return (await found.then((object) => object ?? "missing").catch(tolerate("forbidden"))) ?? "present";
+}

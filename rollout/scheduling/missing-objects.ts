@@ -1,6 +1,6 @@
 import { type CodedProblem, codedProblem, describeProblem, type PodSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type Cluster, isOnKubernetes, type KubeCluster, overdue, refuse } from "../cluster";
+import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { may } from "../data";
 import { tolerate } from "../ports";
 import { dryRunPod } from "./admission";
@@ -27,22 +27,20 @@ export async function missingObjects(cluster: KubeCluster, references: Reference
 }
 
 /**
- * Before a template is written: waits for what the members' next pods name, which the program may be creating. Throws
- * `Refusal` if it does not come. A check of Pulumi must not wait so, because no other resource begins during one.
+ * Before a template is written: waits for what the members' next pods name, which the program may be creating. A check of
+ * Pulumi must not wait so, because no other resource begins during one.
  */
 export async function awaitPodObjects(cluster: Cluster, references = memberReferences(cluster.spec)): Promise<void> {
   if (references.length === 0 || !isOnKubernetes(cluster)) return;
-  const find = (): Promise<CodedProblem[]> => missingObjects(cluster, references);
-  const look = async (): Promise<{ done: true } | string> =>
-    (await find()).map(describeProblem).join("; ") || { done: true };
-  const isThere = await cluster
-    .wait("ETCD_PREREQUISITE_MISSING", "the objects that the members' pods name", look, { intervalMs: 1000 })
-    .catch(overdue);
-  if (isThere !== true) refuse(await find());
+  const look = async (): Promise<{ done: undefined } | string> =>
+    (await missingObjects(cluster, references)).map(describeProblem).join("; ") || { done: undefined };
+  await cluster.wait("ETCD_PREREQUISITE_MISSING", "the objects that the members' pods name", look, {
+    intervalMs: 1000,
+  });
 }
 
 /**
- * The same at the start of an update, for what the workload does not name yet: a refusal then leaves everything as it was.
+ * The same at the start of an update, for what the workload does not name yet: a failure then leaves everything as it was.
  * `evenIfNew`: also for a cluster without a workload.
  */
 export async function awaitAddedPodObjects(cluster: Cluster, evenIfNew: boolean): Promise<void> {

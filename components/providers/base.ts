@@ -178,7 +178,7 @@ export function provider<I extends CommonInputs, P>(
 type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
 
 /** Inputs that do not reach the state. */
-const ONLY_FOR_CHECK = ["dryRun", "coming", "recorded", "ownServer", "former"];
+const ONLY_FOR_CHECK = ["dryRun", "createsNoObjects", "coming", "recorded", "ownServer", "former"];
 
 const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
@@ -252,6 +252,8 @@ export interface AwaitingInputs extends CommonInputs {
   spec: EtcdSpec;
   /** Whether the program may create them: an argument of the cluster is an Output, or the cluster has `dependsOn`. */
   awaits?: boolean;
+  /** See `UpdateRequest`. `check` removes it from the inputs. */
+  createsNoObjects?: boolean;
 }
 
 /**

@@ -171,6 +171,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     settled: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
+    createsNoObjects: news.createsNoObjects,
     leaves: typeof leaves === "string" ? {} : leaves,
     formerTls: formerTlsOf(olds),
     formerLeaf: isUnknown(news.formerLeaf) ? "unknown" : (news.formerLeaf ?? undefined),

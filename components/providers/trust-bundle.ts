@@ -110,10 +110,10 @@ function differs(olds: Partial<TrustInputs>, news: TrustInputs): boolean {
 async function requestOf(
   ports: ProviderPorts,
   olds: Partial<TrustInputs>,
-  { spec, owner, ca, caKey }: TrustInputs,
+  { spec, owner, ca, caKey, createsNoObjects }: TrustInputs,
   session: Session,
 ): Promise<TrustRequest> {
   const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
   const createsCaKey = isUnknown(caKey);
-  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, previous };
+  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, createsNoObjects, previous };
 }

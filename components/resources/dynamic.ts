@@ -15,6 +15,7 @@ import { renamedText } from "../state/renamed";
 import type { WalkedSpec } from "../state/walked-spec";
 import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
 import { ifPresent } from "./known";
+import { aboutProgram } from "./other-resources";
 import { findOwner } from "./own-state";
 import { recordedObjects } from "./recorded-objects";
 
@@ -114,7 +115,7 @@ export interface TrustBundleArgs {
 /** The CA certificates that members accept. It adds a new CA before a certificate of that CA is issued. */
 export class TrustBundle extends EtcdDynamicResource {
   constructor(name: string, args: TrustBundleArgs, opts: DynamicOptions) {
-    super("trustBundle", "TrustBundle", name, { ...args, settled: undefined }, opts);
+    super("trustBundle", "TrustBundle", name, { ...args, ...aboutProgram(args), settled: undefined }, opts);
   }
 
   /** The spec whose issuers all members trust. */
@@ -174,7 +175,8 @@ export class Rollout extends WalkResource {
   constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
     const secrets = args.formerLeaf && { additionalSecretOutputs: ["__formerLeaf"] };
     const outputs = { ...WALK_RECORD, workloadChange: undefined, replacedWorkload: undefined };
-    super("rollout", "Rollout", name, { ...args, ...outputs }, { ...opts, ...secrets, hideDiffs: ["cost"] });
+    const inputs = { ...args, ...aboutProgram(args) };
+    super("rollout", "Rollout", name, { ...inputs, ...outputs }, { ...opts, ...secrets, hideDiffs: ["cost"] });
   }
 
   /** The spec that all members match. */

@@ -19,6 +19,8 @@ export interface UpdateRequest extends Claim {
   createsCaKey?: boolean;
   /** Only in a preview: fingerprints of the certificates that Pulumi will write, by alias. An unknown one matches none. */
   leaves?: Record<string, string> | undefined;
+  /** Only in a preview: whether the program certainly creates none of the objects that pods name. */
+  createsNoObjects?: boolean | undefined;
   /** While a change of the CA is paused: the settings before it. */
   formerTls?: TlsSpec | undefined;
   /** If these have `tls.ca`: a server certificate of that CA. `unknown` in a preview if the update creates it. */

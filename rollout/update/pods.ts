@@ -29,6 +29,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   const { notes, ...objects } = await checkPodObjects(cluster, {
     makesPods: makesPods || steps.some(({ kind }) => kind === "template"),
     restores,
+    createsNoObjects: planning.request.createsNoObjects,
   });
   const hindered = early(hindranceWarnings(observation, cluster, steps));
   const warnings = [

@@ -8,6 +8,7 @@ import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
 import { displayText } from "../plan";
 import { memberStates } from "../restarts";
+import { awaitAddedPodObjects } from "../scheduling";
 import { dropSecrets, planFinal, syncMetadata } from "../tls";
 import { noteStaleTokens } from "../users";
 import type { Trust } from "../x509";
@@ -50,6 +51,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     const { cluster, request, previous, journal } = running;
     const { spec, planned = "none" } = request;
     const { kind: changed } = classify(previous, spec);
+    await awaitAddedPodObjects(cluster, true);
     const start = await running.do(admit, firstHalf);
     if (isOnKubernetes(cluster)) await noteStaleTokens(cluster, tokens?.hit);
     await running.do(syncMetadata);

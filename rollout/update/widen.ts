@@ -4,6 +4,7 @@ import type { UpdateRequest } from "../action";
 import { demandRights } from "../checks";
 import { Cluster, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
+import { awaitAddedPodObjects } from "../scheduling";
 import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
@@ -95,6 +96,7 @@ export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<Tru
 
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {
   const { cluster, journal } = execution;
+  await awaitAddedPodObjects(cluster, false);
   await demandGivenSecrets(cluster as KubeCluster);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const settled = (await beforeCertificates(execution))!.pem!;

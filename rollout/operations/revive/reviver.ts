@@ -16,7 +16,7 @@ import {
   restartUnready,
   rollingStep,
 } from "../../restarts";
-import { whyNotStop } from "../../scheduling";
+import { awaitPodObjects, whyNotStop } from "../../scheduling";
 import { type Revival, restartOrder } from "./find";
 
 /** Carries out a revival. Members that crash in turns are restarted as soon as each is seen down. */
@@ -44,6 +44,7 @@ export class Reviver {
   async run(): Promise<void> {
     const { cluster, journal } = this;
     const { rolling, failing, isNew } = this.revival;
+    await awaitPodObjects(cluster);
     journal.beginRollingRestart(
       rolling,
       restartOrder(failing).map(({ name }) => name),

@@ -1,0 +1,43 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { EtcdSpec } from "../../config";
+import { ifPresent } from "./known";
+
+/** Pulumi's SDK has no public way to list the resources that a program has declared. */
+interface Internals {
+  __pulumiType?: string;
+  __childResources?: Set<Internals>;
+}
+
+/** This package's components, providers, and Kubernetes objects from which nothing follows that a pod could name. */
+const UNRELATED =
+  /^(etcd:index:|pulumi:providers:|kubernetes:(apps|policy|networking\.k8s\.io|rbac\.authorization\.k8s\.io)\/|kubernetes:core\/v1:Service$)/;
+
+interface Args {
+  spec: pulumi.Input<EtcdSpec>;
+  owner: pulumi.Input<string>;
+  awaits?: boolean | undefined;
+}
+
+/** The input `createsNoObjects`, for a config that adds something to pods. */
+export function aboutProgram({ spec, owner, awaits }: Args): pulumi.Inputs {
+  const find = async (): Promise<boolean | undefined> => {
+    // The owner is known only after Pulumi has answered, and by then the program has declared what follows the cluster.
+    const [known] = await Promise.all([ifPresent(pulumi.output(spec)), ifPresent(pulumi.output(owner))]);
+    const adds = known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => key !== "liveness");
+    return adds ? createsNoObjects() : undefined;
+  };
+  return awaits ? {} : { createsNoObjects: find() };
+}
+
+/**
+ * Whether the program has declared nothing so far that could create a ServiceAccount, a Secret or another object that a pod
+ * names. It judges by types alone: the name of a resource may depend on the cluster, and a chart does not tell its objects.
+ */
+function createsNoObjects(): boolean {
+  const { __childResources: declared } = (pulumi.runtime.getStackResource() ?? {}) as Internals;
+  return declared !== undefined && [...declared].every(isUnrelated);
+}
+
+function isUnrelated({ __pulumiType: type = "", __childResources: children = new Set() }: Internals): boolean {
+  return UNRELATED.test(type) && (type.startsWith("etcd:") || [...children].every(isUnrelated));
+}

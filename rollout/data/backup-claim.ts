@@ -20,10 +20,10 @@ export async function mustRemakeBackupClaim(cluster: KubeCluster): Promise<boole
   const volume = ownBackupVolume(cluster.spec);
   const claim = volume && (await readBackupClaim(cluster));
   if (!claim || !isUnbound(claim)) return false;
-  // Kubernetes fills in the default class, without an owner.
+  // Pulumi does not own a class that Kubernetes has filled in.
   const { managedFields = [] } = claim.metadata as { managedFields?: ManagedFields[] };
   const isAsked = managedFields.some(
-    ({ operation, fieldsV1 }) => operation === "Apply" && fieldsV1["f:spec"]?.["f:storageClassName"],
+    ({ manager, fieldsV1 }) => manager.startsWith("pulumi") && fieldsV1["f:spec"]?.["f:storageClassName"],
   );
   return volume.class !== (isAsked ? claim.spec?.storageClassName : undefined);
 }

@@ -1,10 +1,8 @@
 import type { EtcdSpec } from "../../config";
-import { finalStage } from "../../manifests";
-import { renderingOf, type UpdateRequest } from "../action";
+import type { UpdateRequest } from "../action";
 import { Cluster, type KubeCluster } from "../cluster";
-import { type Attempt, findAttempt, startOver } from "../operations/create";
+import { type Attempt, findAttempt, setStoppedWorkload, startOver } from "../operations/create";
 import type { KubePort, KubePorts } from "../ports";
-import { renderStage } from "../restarts";
 import { Execution } from "./execution";
 import { Rehearsal } from "./rehearsal";
 
@@ -58,16 +56,6 @@ export async function afterAttempt<T>(
   const anew = new Execution(asNew(cluster.ports, cluster.spec, attempt), request, undefined, journal);
   if (clears) await anew.do(startOver, attempt);
   const result = await run(anew);
-  if (clears) await prepareWorkload(anew, attempt);
+  if (clears) await setStoppedWorkload(anew, attempt);
   return result;
-}
-
-/** Members start only when Pulumi has recorded the config: an interrupted update must not leave a cluster of another one. */
-async function prepareWorkload(anew: Execution, { workload, isReplaced }: Attempt): Promise<void> {
-  if (!workload || isReplaced) return;
-  const { cluster, request } = anew;
-  anew.forget();
-  const manifest = renderStage(renderingOf(request, await anew.look()), finalStage(request.spec), false);
-  const stopped = { ...manifest, spec: { ...(manifest.spec as object), replicas: 0 } };
-  await cluster.retry("the template to be set", () => cluster.platform.members.setTemplate(stopped));
 }

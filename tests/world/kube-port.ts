@@ -85,7 +85,7 @@ export class SimulatedKube implements KubePort {
 
   private scale(object: KubeObject): void {
     const workload = this.world.workload!;
-    const { replicas } = object.spec as { replicas: number };
+    const { replicas } = (object.spec ?? workload.object.spec) as { replicas: number };
     this.world.changeWorkload({ ...workload.own(), spec: { ...workload.own().spec, replicas } });
   }
 

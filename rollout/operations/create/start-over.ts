@@ -1,8 +1,11 @@
-import type { KubeAction } from "../../action";
+import { finalStage } from "../../../manifests";
+import { type KubeAction, type Running, renderingOf } from "../../action";
+import { shareFields } from "../../checks";
 import type { KubeCluster } from "../../cluster";
 import { readClaim } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
+import { renderStage } from "../../restarts";
 import { type Attempt, staticVolumeWarnings } from "./attempt";
 import { namesOf, type Volume } from "./evidence";
 
@@ -46,19 +49,39 @@ export async function deleteClaims(cluster: KubeCluster, volumes: Volume[]): Pro
     await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, claim.metadata.name);
 }
 
+/**
+ * Gives the workload the corrected template. Its members start only when Pulumi has recorded the config, so that an interrupted
+ * update cannot leave a running cluster whose state has another one.
+ */
+export async function setStoppedWorkload(running: Running, { cluster, workload, isReplaced }: Attempt): Promise<void> {
+  if (!workload || isReplaced) return;
+  const { request } = running;
+  running.forget();
+  const manifest = renderStage(renderingOf(request, await running.look()), finalStage(request.spec), false);
+  await cluster.retry("the template to be set", async () => {
+    await shareFields(cluster.ports, cluster.spec);
+    await cluster.platform.members.setTemplate({ ...manifest, spec: { ...(manifest.spec as object), replicas: 0 } });
+  });
+  // Pulumi cannot change a field that has a second owner.
+  await scale(cluster, workload, undefined);
+}
+
 /** Pulumi writes the workload only if its own state differs, so the members may still be stopped. */
 export async function startMembers(cluster: KubeCluster): Promise<void> {
   const workload = await cluster.retry("the workload to be read", () => cluster.workload());
   if (workload?.replicas === 0) await scale(cluster, workload, cluster.spec.replicas);
 }
 
-/** The next apply of the whole workload takes the field back. */
 const SCALE_MANAGER = "pulumi-etcd-start-over";
 
-function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number): Promise<unknown> {
+/** Without a number, it gives up the ownership of the field. */
+function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number | undefined): Promise<unknown> {
   const { apiVersion, kind } = object;
   const metadata = { name: cluster.spec.name, namespace: cluster.spec.namespace };
   return cluster.retry(`the ${kind} to be scaled`, () =>
-    cluster.ports.kube.apply({ apiVersion, kind, metadata, spec: { replicas } }, { fieldManager: SCALE_MANAGER }),
+    cluster.ports.kube.apply(
+      { apiVersion, kind, metadata, ...(replicas !== undefined && { spec: { replicas } }) },
+      { fieldManager: SCALE_MANAGER },
+    ),
   );
 }

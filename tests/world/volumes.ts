@@ -180,6 +180,8 @@ export class Volumes {
     const ordinal = this.ordinalOf(name);
     const volume = this.volumes.get(ordinal);
     if (volume) volume.deleted = true;
+    // A pod without a node does not keep its claim, and the controller makes another one for it.
+    if (volume?.className === ABSENT_CLASS && ordinal < this.world.replicas) this.volumes.set(ordinal, this.fresh());
     if (!this.isUsed(ordinal)) this.release(ordinal);
   }
 

@@ -61,6 +61,6 @@ export function isEmpty({ claim, content }: Volume): boolean {
   return content === "no-volume" || content === "unformed" || (content === "untouched" && !hasStaticVolume(claim));
 }
 
-export function namesOf(volumes: Volume[]): string[] {
+export function namesOf(volumes: Pick<Volume, "claim">[]): string[] {
   return volumes.map(({ claim }) => claim.metadata.name);
 }

@@ -26,9 +26,11 @@ export const startOver: KubeAction<Attempt> = {
     await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
       const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
       if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
+      // The controller makes a claim again at once for a pod that has no node yet.
       const claims = await Promise.all(discarded.map(({ ordinal }) => readClaim(cluster, ordinal)));
-      const left = claims.flatMap((claim) => claim?.metadata.name ?? []);
-      return left.length > 0 ? `PersistentVolumeClaim ${left.join(", ")} is still there` : { done: undefined };
+      const left = claims.flatMap((claim) => (claim ? { claim } : []));
+      await deleteClaims(cluster, left);
+      return left.length > 0 ? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there` : { done: undefined };
     });
     for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
   },
@@ -43,7 +45,7 @@ export function discardSteps(volumes: Volume[]): PlanStep[] {
 }
 
 /** Kubernetes keeps a claim until its pod is gone. */
-export async function deleteClaims(cluster: KubeCluster, volumes: Volume[]): Promise<void> {
+export async function deleteClaims(cluster: KubeCluster, volumes: Pick<Volume, "claim">[]): Promise<void> {
   const { ports, spec } = cluster;
   for (const { claim } of volumes.filter((each) => !each.claim.metadata.deletionTimestamp))
     await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, claim.metadata.name);

@@ -2,6 +2,7 @@ import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import { type Claim, sharedManagers } from "../checks";
 import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
+import { endedAlarms } from "../members";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
 import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
 import { revisionOf, type Trust } from "../x509";
@@ -72,7 +73,9 @@ export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?
   const bundle = pem === undefined ? undefined : { pem };
   const rendering = renderingOf(request, { observation: observed, bundle });
   const observation = await detectEdits(observed, rendering, isWritten(observed, request.spec, previous));
-  const present = observation.cluster.withSpec(withSize(running, observed));
+  const present = observation.cluster
+    .withSpec(withSize(running, observed))
+    .tolerating(endedAlarms(request.spec, previous));
   const lastTls = previous?.tls && { lastTls: previous.tls };
   return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
 }

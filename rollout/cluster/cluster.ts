@@ -49,23 +49,30 @@ export class Cluster<P extends Ports = Ports> {
     readonly tls: MemberTls | undefined = spec.tls,
     /** CAs that calls to the members trust, PEM. Absent: those of the cluster's trust bundle. */
     private readonly bundle?: string,
+    /** Alarms that the update ends later, and that do not fail the health check. */
+    readonly tolerated: string[] = [],
   ) {
     this.platform = platformOf(ports, spec);
   }
 
   /** The same cluster; calls to its members trust this bundle. */
   trusting(bundle: string): Cluster<P> {
-    return new Cluster(this.ports, this.spec, this.tls, bundle);
+    return new Cluster(this.ports, this.spec, this.tls, bundle, this.tolerated);
+  }
+
+  tolerating(alarms: string[]): Cluster<P> {
+    return new Cluster(this.ports, this.spec, this.tls, this.bundle, alarms);
   }
 
   /** The same cluster, with the volumes and the TLS settings that are in its workload. */
   asRenderedIn(workload: LiveWorkload | undefined): Cluster<P> {
-    return new Cluster(this.ports, withTemplateStorage(this.spec, workload), workload && tlsOf(workload));
+    const spec = withTemplateStorage(this.spec, workload);
+    return new Cluster(this.ports, spec, workload && tlsOf(workload), undefined, this.tolerated);
   }
 
   /** The same members with another spec. */
   withSpec(spec: EtcdSpec): Cluster<P> {
-    return new Cluster(this.ports, spec, this.tls, this.bundle);
+    return new Cluster(this.ports, spec, this.tls, this.bundle, this.tolerated);
   }
 
   /** The same cluster with another number of members. */

@@ -60,7 +60,12 @@ export async function readHealth(
   if (workload.observedGeneration < workload.generation)
     return unhealthy([`${workload.kind} ${cluster.spec.name}: its controller has not seen the newest settings yet`]);
   return {
-    ...(await checkMembers(cluster, pods, { exempt, tolerated, removed, listed: seen?.members })),
+    ...(await checkMembers(cluster, pods, {
+      exempt,
+      tolerated: [...tolerated, ...cluster.tolerated],
+      removed,
+      listed: seen?.members,
+    })),
     seen: { workload, pods },
   };
 }
@@ -79,7 +84,8 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], question: Questio
 
 /** What an alarm means, and how to end it. etcd never ends an alarm by itself. */
 const ALARMS: Record<string, string> = {
-  NOSPACE: " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm)",
+  NOSPACE:
+    " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
   CORRUPT:
     " (the data of a member differs: etcdctl endpoint hashkv --cluster shows which. Run etcdctl alarm disarm, then replace that member)",
 };

@@ -55,7 +55,7 @@ function codeFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): Fai
 
 function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): string {
   if (reasons.length === 1 && alarms.includes(NO_SPACE))
-    return "Set etcd:maintenance.defragment to a new value in an update of its own, then run this update again";
+    return "Set etcd:maintenance.defragment to a new value, or raise etcd:settings.quota. The rest of the update then goes ahead";
   if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";
   if (!cluster.spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
     return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";

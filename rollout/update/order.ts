@@ -1,6 +1,6 @@
 import { appliesTo, hasTlsMembers, type Operation, type Update } from "../action";
 import { prepareFirst } from "../operations/create";
-import { DEFRAGMENT, defragment } from "../operations/defragment";
+import { DEFRAGMENT, defragment, disarm } from "../operations/defragment";
 import { grow } from "../operations/grow";
 import { join } from "../operations/join";
 import { leave } from "../operations/leave";
@@ -89,7 +89,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
   // New members start on the template that the others have by now. One may find a smaller claim that was left.
-  await operate(update, [resize, move, grow, removeOld, addPeerServices]);
+  await operate(update, [disarm, resize, move, grow, removeOld, addPeerServices]);
 }
 
 /** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
@@ -205,6 +205,7 @@ export const OPERATIONS: Operation[] = [
   join,
   grow,
   defragment,
+  disarm,
   resize,
   move,
   removeOld,

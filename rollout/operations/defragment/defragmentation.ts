@@ -14,7 +14,7 @@ import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
 import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
-import { doneFor, maintenanceState, type Task } from "./plan";
+import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
 import { writeProgress } from "./progress";
 import { readStorage } from "./storage";
 
@@ -76,9 +76,9 @@ export class Defragmentation {
     const { members, leader } = verdict;
     this.journal.leads(leader);
     const pods = await this.cluster.pods();
-    const alarms = this.task.disarms ? await this.cluster.alarms(pods) : [];
+    const alarms = needsAlarms(this.task) ? await this.cluster.alarms(pods) : [];
     const observed = { pods, members, leader, alarms, defragmented: this.defragmented };
-    return { pods, health, state: maintenanceState(this.cluster.spec, observed) };
+    return { pods, health, state: maintenanceState(this.cluster.spec, observed, this.task) };
   }
 
   /** Returns what there is to wait for; undefined if the step is done. */
@@ -173,7 +173,7 @@ export class Defragmentation {
     if (full) {
       throw new FatalError(
         "ETCD_DATABASE_FULL",
-        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise the quota`,
+        `${full.name}: its database needs ${bytes(full.sizeInUse)} even after a defragmentation, and the quota is ${bytes(full.quota!)}, so the alarm NOSPACE stays. Delete keys and set etcd:maintenance.defragment to another value, or raise etcd:settings.quota`,
       );
     }
     await this.cluster.askAny(pods, (address) => etcd.disarm(address, NO_SPACE, CALL_DEADLINE_MS));

@@ -1,10 +1,11 @@
 import { type Operation, type Part, type Planning, wantedCluster } from "../../action";
-import { NO_SPACE } from "../../members";
+import { NO_SPACE, raisesQuota } from "../../members";
 import type { RequestRule } from "../../requests";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planAbove, planMaintenance } from "./plan";
 import { probeWarnings, readStorage, storageNotes } from "./storage";
 
+export { disarm } from "./disarm";
 export { readStorage, storageNotes } from "./storage";
 
 export const DEFRAGMENT: RequestRule = {
@@ -19,7 +20,9 @@ export const defragment: Operation<MaintenancePlan> = {
     const { request, review, previous } = update;
     const { observation } = await update.look();
     const { defragment: token, ...others } = review.due;
-    if (token !== undefined) return planMaintenance(observation, request.spec, { token, disarms: true });
+    // The data need not fit a quota that is about to rise. `disarm` ends the alarm then.
+    const disarms = !raisesQuota(request.spec, previous);
+    if (token !== undefined) return planMaintenance(observation, request.spec, { token, disarms });
     // A preview cannot know the databases of members that this update gives their data.
     return previous && Object.keys(others).length === 0 ? planAbove(observation, request.spec) : undefined;
   },

@@ -10,7 +10,7 @@ export interface MaintenanceState {
   keep: number;
   /** Names of the members that are defragmented; absent as long as the history is not compacted. */
   defragmented?: string[] | undefined;
-  /** Whether the alarm NOSPACE is raised. */
+  /** Whether the alarm NOSPACE is raised, and is to be disarmed. */
   isFull: boolean;
 }
 

@@ -39,15 +39,20 @@ export async function planMaintenance(
 ): Promise<MaintenancePlan | undefined> {
   const { cluster, leader } = observation;
   const defragmented = await doneFor(cluster, task);
-  const alarms = task.disarms ? ((await cluster.alarms(observation.pods).catch(tolerate("no-answer"))) ?? []) : [];
+  const alarms = needsAlarms(task) ? ((await cluster.alarms(observation.pods).catch(tolerate("no-answer"))) ?? []) : [];
   const present = { ...spec, replicas: cluster.spec.replicas };
-  const from = maintenanceState(present, { ...observation, alarms, leader, defragmented });
+  const from = maintenanceState(present, { ...observation, alarms, leader, defragmented }, task);
   const { steps, state } = allSteps(from, nextMaintenanceStep, afterStep);
   if (steps.length === 0) return undefined;
   const voters = votersOf(observation);
   const planned = steps.map((step): PlanStep => ({ during: "maintenance", ...step, voters }));
   const notes = steps.some(({ kind }) => kind === "defragment") ? [holdNote(voters)] : [];
   return { task, steps: planned, notes, leader: state.leader };
+}
+
+/** NOSPACE also decides how much history a compaction keeps. */
+export function needsAlarms({ token, disarms }: Task): boolean {
+  return disarms || token !== undefined;
 }
 
 /** See `MaintenanceState.defragmented`. */
@@ -63,13 +68,14 @@ interface Observed extends Pick<Observation, "pods" | "members">, Pick<Maintenan
 export function maintenanceState(
   spec: EtcdSpec,
   { alarms, leader, defragmented, ...live }: Observed,
+  { disarms }: Task,
 ): MaintenanceState {
   const isFull = alarms.includes(NO_SPACE);
   return {
     members: memberStates(spec, live),
     leader,
     defragmented,
-    isFull,
+    isFull: isFull && disarms,
     // While nobody can write, watches that are up to date need no history.
     keep: spec.maintenance?.keepRevisions ?? (isFull ? 0 : DEFAULT_KEEP),
   };

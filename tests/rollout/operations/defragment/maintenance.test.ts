@@ -59,7 +59,7 @@ describe("while the alarm NOSPACE is raised", () => {
     const scenario = await filled(3000);
     const refused = scenario.once(plainSpec(3, restart));
     await expect(refused).rejects.toThrow(
-      /alarm NOSPACE is raised.*Set etcd:maintenance\.defragment to a new value in an update of its own/,
+      /alarm NOSPACE is raised.*Set etcd:maintenance\.defragment to a new value, or raise etcd:settings\.quota/,
     );
   });
 

@@ -1,0 +1,16 @@
+import { type EtcdSpec, quotaOf } from "../../config";
+import { NO_SPACE } from "./health";
+
+export function raisesQuota(spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
+  return previous !== undefined && quotaOf(spec) > quotaOf(previous);
+}
+
+/**
+ * The alarms that an update with this config ends. Members vote, restart and join during NOSPACE, and may have to before it
+ * can end: a quota takes a restart, and a defragmentation needs every member.
+ */
+export function endedAlarms(spec: EtcdSpec, previous: EtcdSpec | undefined): string[] {
+  const token = spec.maintenance?.defragment;
+  const defragments = previous !== undefined && token !== undefined && token !== previous.maintenance?.defragment;
+  return defragments || raisesQuota(spec, previous) ? [NO_SPACE] : [];
+}

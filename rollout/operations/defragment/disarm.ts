@@ -1,0 +1,45 @@
+import { codedProblem, memberName, quotaOf } from "../../../config";
+import { type Operation, type Planning, wantedCluster } from "../../action";
+import { bytes } from "../../cluster";
+import { NO_SPACE, raisesQuota } from "../../members";
+import { tolerate } from "../../ports";
+import { Defragmentation } from "./defragmentation";
+import { readStorage } from "./storage";
+
+/** Ends the alarm NOSPACE once all members run with a larger quota. etcd never ends it by itself. */
+export const disarm: Operation<true> = {
+  async due(update) {
+    // Restored data comes without alarms.
+    return raisesQuota(update.request.spec, update.previous) && !(await update.look()).hasOtherData ? true : undefined;
+  },
+
+  async problems(planning) {
+    if (planning.review.due.defragment !== undefined || !(await isRaised(planning))) return [];
+    const { spec } = planning.request;
+    const { cluster, pods } = (await planning.live()).observation;
+    const full = (await readStorage(cluster, pods)).find(({ size }) => size >= quotaOf(spec));
+    if (!full) return [];
+    const rule = `does not end the alarm ${NO_SPACE}, because the database of ${full.name} has ${bytes(full.size)}`;
+    const fix = "Raise it further, or also set etcd:maintenance.defragment to a new value";
+    return [codedProblem("ETCD_DATABASE_FULL", "settings.quota", spec.settings?.quota, rule, fix)];
+  },
+
+  async plan(planning) {
+    const voters = planning.request.spec.replicas;
+    return (await isRaised(planning)) ? { steps: [{ during: "maintenance", kind: "disarm", voters }] } : {};
+  },
+
+  assume: async () => ({}),
+
+  async run(running) {
+    const state = await running.look();
+    const cluster = wantedCluster(running.request, state);
+    const spared = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster.spec, ordinal));
+    await new Defragmentation(cluster, { spared, disarms: true }, running.journal).run();
+  },
+};
+
+async function isRaised(planning: Planning): Promise<boolean> {
+  const { cluster, pods } = (await planning.live()).observation;
+  return (await cluster.alarms(pods).catch(tolerate("no-answer")))?.includes(NO_SPACE) ?? false;
+}

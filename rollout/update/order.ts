@@ -14,6 +14,7 @@ import { RECOVER, RESTORE, restore } from "../operations/restore";
 import { revive } from "../operations/revive";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
+import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
   checkApplications,
@@ -112,6 +113,7 @@ async function bringMembersUp(update: Update): Promise<void> {
   await operate(update, [joinOld]);
   await restoreBundle(update);
   // No template helps against a full disk, or against certificates that are refused. Those are mended in `prepareRestarts`.
+  if ((await update.look()).observation.pods.some(isFailing)) await operate(update, [grow]);
   if ((await revive.due(update)) && (await isTrustIntact(update))) await operate(update, [grow, revive]);
   await operate(update, [scaleBack, replace, dropPeerServices]);
 }

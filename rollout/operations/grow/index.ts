@@ -19,9 +19,11 @@ export const grow: KubeOperation<number[]> = {
   },
 
   async plan(planning, small) {
-    const { grownVolumes = [] } = await planning.look();
+    const { grownVolumes = [], observation } = await planning.look();
     const after = { grownVolumes: [...grownVolumes, ...small] };
-    return { steps: [growthStep(planning.request.spec, small)], after, kind: "expand" };
+    // etcd crashes on a full volume, and does not always say so in its last words.
+    const mends = observation.pods.some(({ ordinal, failure }) => small.includes(ordinal) && failure?.kind === "crash");
+    return { steps: [growthStep(planning.request.spec, small)], after, kind: "expand", mends };
   },
 
   async run(running, small) {

@@ -1,5 +1,5 @@
 import { describeProblem, type EtcdSpec, memberName } from "../../../config";
-import { finalStage } from "../../../manifests";
+import { finalStage, TEMPLATE_HASH } from "../../../manifests";
 import {
   carryOutSteps,
   FatalError,
@@ -23,7 +23,7 @@ import {
 } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LiveWorkload } from "../../ports";
-import { awaitTemplate, type Rendering, renderStage, templateHash } from "../../restarts";
+import { awaitTemplate, type Rendering, renderStage, restartUnready, templateHash } from "../../restarts";
 import { nextSizeStep, type SizeState, sizePlanStep } from "./next-step";
 
 const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
@@ -144,6 +144,12 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
 
   private async promote(ordinal: number, look: Look): Promise<string | undefined> {
     const { members } = look.state;
+    // It has begun to join in an earlier update, and rolling restarts leave it out. It may have failed for its settings.
+    const pod = look.pods.find((each) => each.ordinal === ordinal);
+    if (pod && pod.annotations[TEMPLATE_HASH] !== look.workload.templateAnnotations[TEMPLATE_HASH]) {
+      if (!pod.terminating) await restartUnready(this.cluster, pod);
+      return "it restarts with the present settings";
+    }
     // From now on, the new member needs its data like any other.
     if (this.marked !== ordinal) {
       await closeBootstrap(this.cluster.ofSize(members));

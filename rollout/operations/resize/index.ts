@@ -24,7 +24,10 @@ export const resize: KubeOperation<SizePlan> = {
 
   async problems(planning, { steps }) {
     const { spec } = planning.request;
-    const { observation, hasOtherData } = await planning.look();
+    const { observation, hasOtherData, isRevived } = await planning.look();
+    // Until the repair is done, nobody can tell how far an earlier change has come, so no value of `replicas` would pass.
+    const isUnfinished = planning.previous !== undefined && planning.previous.replicas !== observation.size?.pods;
+    if (isRevived && isUnfinished) return [];
     // The volumes that would be in the way are deleted before.
     const problems = hasOtherData ? [] : await sizeProblems(observation, spec, steps);
     const { workload, cluster } = (await planning.live()).observation;

@@ -11,7 +11,7 @@ import { addUsersFirst } from "../operations/qualify";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { RECOVER, RESTORE, restore } from "../operations/restore";
-import { revive } from "../operations/revive";
+import { revive, reviveLearner } from "../operations/revive";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import { isFailing } from "../restarts";
@@ -115,7 +115,7 @@ async function bringMembersUp(update: Update): Promise<void> {
   // No template helps against a full disk, or against certificates that are refused. Those are mended in `prepareRestarts`.
   if ((await update.look()).observation.pods.some(isFailing)) await operate(update, [grow]);
   if ((await revive.due(update)) && (await isTrustIntact(update))) await operate(update, [grow, revive]);
-  await operate(update, [scaleBack, replace, dropPeerServices]);
+  await operate(update, [scaleBack, reviveLearner, replace, dropPeerServices]);
 }
 
 /** Adds the CAs of the certificates to come to the trust bundle, and restarts the members, which read it only when they start. */
@@ -202,6 +202,7 @@ export const OPERATIONS: Operation[] = [
   joinOld,
   revive,
   scaleBack,
+  reviveLearner,
   replace,
   leave,
   join,

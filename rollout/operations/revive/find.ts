@@ -69,7 +69,7 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
  * The config, with the TLS of the present template. That works beside every member, even in the middle of a TLS change, and
  * needs no registration, for which there may be no quorum.
  */
-function renderingFor({ request }: Update, observation: Observation): Rendering {
+export function renderingFor({ request }: Update, observation: Observation): Rendering {
   const { cluster, workload, liveTls } = observation;
   const trustRevision = workload?.templateAnnotations[TRUST_REVISION];
   return {
@@ -112,7 +112,10 @@ function canWaitForTurn(observation: Observation, { failing: [pod], rolling }: R
 }
 
 /** A repair takes none of the steps that another release of etcd needs. */
-async function mayRunVersion({ request: { spec }, previous }: Update, observation: Observation): Promise<boolean> {
+export async function mayRunVersion(
+  { request: { spec }, previous }: Update,
+  observation: Observation,
+): Promise<boolean> {
   const { cluster, workload, pods } = observation;
   const live = await readVersions(cluster, pods);
   const tagged = versionInTag(imageOf(workload));

@@ -7,6 +7,8 @@ import { afterRestarts, rollingStep } from "../../restarts";
 import { findRevival, type Revival, restartOrder } from "./find";
 import { Reviver } from "./reviver";
 
+export { reviveLearner } from "./learner";
+
 /** Gives the settings of the config to members that fail with others. They serve nothing, so the health check does not apply. */
 export const revive: Operation<Revival> = {
   due: findRevival,

@@ -4,7 +4,7 @@ import { type Claim, sharedManagers } from "../checks";
 import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
 import { endedAlarms } from "../members";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
-import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
+import { detectEdits, mayGoBack, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
 import { revisionOf, type Trust } from "../x509";
 
 /**
@@ -67,7 +67,9 @@ interface Foreseen {
 /** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
 export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
   const [observed, live] = await Promise.all([observe(cluster), readBundle(cluster)]);
-  const running = runningRelease(observed.workload, cluster.spec, previous);
+  const running = mayGoBack(observed, cluster.spec)
+    ? cluster.spec
+    : runningRelease(observed.workload, cluster.spec, previous);
   const lacksBundle = live === undefined && hasTlsMembers(observed);
   const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
   const bundle = pem === undefined ? undefined : { pem };

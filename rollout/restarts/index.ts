@@ -1,12 +1,13 @@
 export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
-export { FailureWatch, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
+export { FailureWatch, isDown, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
 export { detectEdits } from "./edits";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { registerCutOff } from "./peer-urls";
 export { notesWithoutLeader, type Plan, type PlannedRestart, pauseNote, rollingStep } from "./plan";
 export { offeredDefaults, readPodDefaults } from "./pod-defaults";
+export { mayGoBack } from "./refused-data";
 export { hashOf, type Rendering, renderStage, templateHash } from "./render";
 export { afterPlan, planRestarts, rollMembers } from "./roll-members";
 export { CannotStart, Rollback } from "./rollback";

@@ -12,6 +12,7 @@ import {
   isFailing,
   isStuck,
   keepsVolume,
+  mayGoBack,
   memberStates,
   offeredDefaults,
   planVersions,
@@ -125,7 +126,7 @@ export async function mayRunVersion(
     return (
       versionProblems(cluster.spec, live).length === 0 && planVersions(cluster.spec, live, true).before.length === 0
     );
-  if (isPrepared || pods.some(({ exit }) => exit === "older-than-cluster")) return true;
+  if (isPrepared || mayGoBack(observation, spec) || pods.some(({ exit }) => exit === "older-than-cluster")) return true;
   return silenceProblem(spec, live, previous?.version).length === 0;
 }
 

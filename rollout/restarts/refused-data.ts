@@ -1,0 +1,10 @@
+import { type EtcdSpec, minorOf, minorsBetween, versionInTag } from "../../config";
+import type { Observation } from "../cluster";
+import { imageOf } from "./running-release";
+
+/** Whether the spec returns from an upgrade whose release has refused the data of every member, and so has migrated none. */
+export function mayGoBack({ workload, pods }: Observation, { version }: EtcdSpec): boolean {
+  const tagged = versionInTag(imageOf(workload));
+  if (tagged === undefined || minorsBetween(minorOf(version), minorOf(tagged)) !== 1) return false;
+  return pods.length === workload?.replicas && pods.every(({ exit }) => exit === "log-of-3.5" || exit === "v2-data");
+}

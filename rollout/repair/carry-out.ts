@@ -1,14 +1,14 @@
 import { TEMPLATE_HASH } from "../../manifests";
 import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
-import { readHealth } from "../members";
+import { NO_SPACE, readHealth } from "../members";
 import type { RollingRestart } from "../plan";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage, rollingStep } from "../restarts";
 import { whyNotStop } from "../scheduling";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
-import { type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
+import { downWithOtherSettings, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /**
  * Carries out a repair; see `Repair`. Expects that the trust bundle already has every CA that members are to trust. An
@@ -27,6 +27,9 @@ export async function carryOutRepair(
 class RepairWalker {
   private readonly cluster: Cluster;
   private readonly rolling: RollingRestart;
+  /** Those that restart for their settings. */
+  private readonly down: string[];
+  private readonly members: string[];
 
   constructor(
     private readonly owner: string,
@@ -36,14 +39,16 @@ class RepairWalker {
   ) {
     this.cluster = observation.cluster;
     this.rolling = repairRestart(observation, repair);
+    this.down = downWithOtherSettings(owner, observation, repair);
+    this.members = [...new Set([...repair.members, ...this.down])];
   }
 
   async run(): Promise<void> {
-    this.journal.beginRollingRestart(this.rolling, this.repair.members);
+    this.journal.beginRollingRestart(this.rolling, this.members);
     const workload = await this.setTemplate();
     for (;;) {
       const pods = await this.allPods();
-      const left = await this.unrepaired(pods);
+      const left = await this.unrepaired(pods, workload);
       if (left.length === 0) break;
       // If members refuse each other, none of them becomes ready until enough of them have been restarted. So the walk
       // does not wait for them.
@@ -56,7 +61,8 @@ class RepairWalker {
     }
     await this.cluster.wait("ETCD_TRUST_BROKEN", "the members to serve again", async () => {
       this.cluster.forgetCredentials();
-      const verdict = await readHealth(this.cluster, lostMember(await this.cluster.pods(), this.cluster.spec.replicas));
+      const lost = lostMember(await this.cluster.pods(), this.cluster.spec.replicas);
+      const verdict = await readHealth(this.cluster, lost, [NO_SPACE]);
       if (!verdict.isHealthy) return verdict.reasons.join("; ");
       this.journal.leads(verdict.leader);
       return { done: undefined };
@@ -85,12 +91,13 @@ class RepairWalker {
     });
   }
 
-  /** The members that still have to restart: they were started without some CA of the repair's trust bundle. */
-  private async unrepaired(pods: LivePod[]): Promise<string[]> {
+  /** The members that still have to restart: they were started without some CA of the repair's trust bundle, or are down. */
+  private async unrepaired(pods: LivePod[], { updateRevision }: LiveWorkload): Promise<string[]> {
     const data = await readRevisions(this.cluster);
     return pods
-      .filter(({ name }) => this.repair.members.includes(name))
-      .filter(({ annotations }) => {
+      .filter(({ name }) => this.members.includes(name))
+      .filter(({ name, revision, annotations }) => {
+        if (this.down.includes(name)) return revision !== updateRevision;
         const started = startedBundle(data, annotations);
         return started === undefined || subjectsBeyond(this.repair.bundle, started).length > 0;
       })
@@ -107,7 +114,7 @@ class RepairWalker {
 
   private async restart(pod: LivePod, workload: LiveWorkload, left: number): Promise<void> {
     const { clock } = this.cluster.ports;
-    const { members } = this.repair;
+    const { members } = this;
     await this.demandVolume(pod);
     const before = await this.cluster.despiteOutage(() => this.cluster.vitals(pod).catch(tolerate("no-answer")));
     const wasLeader = before?.leads === true;

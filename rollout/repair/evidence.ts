@@ -1,10 +1,11 @@
-import { type CodedProblem, type EtcdSpec, memberName, minorOf, minorsBetween } from "../../config";
+import { type CodedProblem, type EtcdSpec, memberName, minorOf, minorsBetween, versionInTag } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { missingRightsProblem } from "../checks";
 import { type Cluster, isOnKubernetes, type Observation } from "../cluster";
 import { claimName, hasNoData, lostMember, PEER_SCHEME, withAdvice } from "../data";
+import { NO_SPACE } from "../members";
 import { type LivePod, type Right, tolerate, type Vitals } from "../ports";
-import { hasImage, imageOf } from "../restarts";
+import { hasImage, imageOf, isDown } from "../restarts";
 
 /** The right that only a repair needs: while members refuse each other, a PodDisruptionBudget allows no eviction. */
 export function repairRights({ namespace }: Pick<EtcdSpec, "namespace">): Right[] {
@@ -79,7 +80,8 @@ function podSigns(observation: Observation, pod: LivePod, found: Vitals | undefi
   if (!found) return foreignSigns(observation, pod);
   const { version: wanted } = observation.cluster.spec;
   return [
-    ...(found.alarm ? [`alarm ${found.alarm} is raised`] : []),
+    // NOSPACE says nothing against the data, and nobody can end it while members refuse each other.
+    ...(found.alarm && found.alarm !== NO_SPACE ? [`alarm ${found.alarm} is raised`] : []),
     // A change of version asks the members for their version before every restart, but now they accept no client.
     ...(found.version !== undefined &&
     Math.abs(minorsBetween(minorOf(found.version), minorOf(wanted))) > (prepared ? 1 : 0)
@@ -94,6 +96,10 @@ function foreignSigns(observation: Observation, pod: LivePod): string[] {
   const image = imageOf(workload);
   if (image === undefined || hasImage(observation, cluster.spec.image) || pod.ready) return [];
   if (pod.revision !== workload?.updateRevision) return [];
+  // The repair gives it the image of the config, which is safe unless another release of etcd has run on the data.
+  const tagged = versionInTag(image);
+  const isSameRelease = tagged !== undefined && minorOf(tagged) === minorOf(cluster.spec.version);
+  if (isDown(pod) && (isSameRelease || pod.failure?.kind === "image")) return [];
   return [
     `${pod.name} does not run, with the image ${image} instead of ${cluster.spec.image}: restore the image in the template`,
   ];

@@ -55,7 +55,9 @@ export async function expiredMounts(observation: KubeObservation, known?: Map<st
     // `restoreHeld` asks the old CA first.
     if (!exists && secretName === heldSecretName(cluster.spec) && holdsServer(cluster.spec, liveTls)) return [];
     if (exists && !(await hasExpired(cluster, secretName))) return [];
-    if (await isRenewed(cluster, secretName, alias)) return [];
+    // An issuer that has let a certificate expire may be the reason why the config has left it.
+    const isGivenUp = exists && !secretsFor(cluster.spec.tls, alias).includes(secretName);
+    if (!isGivenUp && (await isRenewed(cluster, secretName, alias))) return [];
     const source = await sourceOf(observation, others);
     return exists || source.from !== undefined ? [{ alias, secretName, ...source }] : [];
   };

@@ -1,5 +1,5 @@
 import type { Alias } from "../../config";
-import { PLAIN, type Stage, stageOf, TRUST_BUNDLE_KEY, trustRevision } from "../../manifests";
+import { PLAIN, type Stage, stageOf, TEMPLATE_HASH, TRUST_BUNDLE_KEY, trustRevision } from "../../manifests";
 import {
   type Cluster,
   hasKubernetes,
@@ -11,10 +11,10 @@ import {
   startedBundle,
 } from "../cluster";
 import { lostMember } from "../data";
-import { readHealth } from "../members";
+import { NO_SPACE, readHealth } from "../members";
 import type { RollingRestart } from "../plan";
 import { type LivePod, type SecretMaterial, tolerate } from "../ports";
-import { offeredDefaults, type Rendering } from "../restarts";
+import { hashOf, isDown, offeredDefaults, type Rendering, sameStage } from "../restarts";
 import { certificatesOf, chainFault, chainsTo, refusedCas, unionOfKnown, withoutExpired } from "../x509";
 import { expiredMounts, isRenewed, mountedSecrets } from "./expired-mounts";
 import type { awaitReissued } from "./reissued";
@@ -92,7 +92,7 @@ export async function findRepair(
   });
   // If one member is lost, each restart of another one removes the majority for a moment.
   const pauses = refusesPeers || lost !== undefined;
-  if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost)).isHealthy)
+  if (!refusesPeers && (await readHealth(cluster.trusting(bundle), lost, [NO_SPACE])).isHealthy)
     return unknownSigners(shown, unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted));
   return { repair: repairOf(refusing, pauses, bundle) };
 }
@@ -199,6 +199,19 @@ export function repairStage(observation: Observation, { members }: Repair): Stag
 
 export function repairRestart(observation: Observation, repair: Repair): RollingRestart {
   return { reason: "repair", number: 1, of: 1, to: repairStage(observation, repair) };
+}
+
+/**
+ * Members that are down with other settings than those of the repair. They restart even if they have its CAs already: an
+ * earlier repair may have given them a config with which they cannot start.
+ */
+export function downWithOtherSettings(owner: string, observation: Observation, repair: Repair): string[] {
+  const stage = repairStage(observation, repair);
+  const hash = hashOf(repairRendering(owner, observation, repair), stage);
+  const isOnStage = ({ annotations }: LivePod): boolean => sameStage(stageOf(annotations) ?? PLAIN, stage);
+  return observation.pods
+    .filter((pod) => isDown(pod) && isOnStage(pod) && pod.annotations[TEMPLATE_HASH] !== hash)
+    .map(({ name }) => name);
 }
 
 /** The order of the restarts: members that are down first, then from the highest ordinal down, the leader last. */

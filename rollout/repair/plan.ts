@@ -2,7 +2,15 @@ import { TEMPLATE_HASH } from "../../manifests";
 import { type Observation, votersOf } from "../cluster";
 import { needsEveryVoter, type PlanStep } from "../plan";
 import { afterRestarts, hashOf, pauseNote, rollingStep } from "../restarts";
-import { majorityOf, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
+import {
+  downWithOtherSettings,
+  majorityOf,
+  type Repair,
+  repairOrder,
+  repairRendering,
+  repairRestart,
+  repairStage,
+} from "./find";
 
 /** The preview of a repair: its steps, notes, and the cluster afterwards. */
 export async function planRepair(
@@ -16,7 +24,10 @@ export async function planRepair(
   const stage = repairStage(observation, repair);
   const hash = hashOf(rendering, stage);
   const changes = observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hash;
-  const order = await repairOrder(observation, repair.members);
+  const order = await repairOrder(observation, [
+    ...repair.members,
+    ...downWithOtherSettings(owner, observation, repair),
+  ]);
   const voters = votersOf(observation);
   const restart = (member: string): PlanStep => ({
     ...rollingStep(rolling, { kind: "restart", member }),
@@ -27,7 +38,7 @@ export async function planRepair(
   return {
     steps: [...(changes ? [rollingStep(rolling, { kind: "template" })] : []), ...order.map(restart)],
     notes: repairNotes(observation, repair, voters),
-    after: hash ? afterRestarts(observation, { hash, stage, trustRevision }, repair.members) : observation,
+    after: hash ? afterRestarts(observation, { hash, stage, trustRevision }, order) : observation,
   };
 }
 

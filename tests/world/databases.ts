@@ -18,6 +18,7 @@ export class Databases {
   data = 0;
   revision = 1n;
   compacted = 0n;
+  /** Of members without the flag. */
   quota = 2 * 1024 ** 3;
   readonly alarms = new Set<string>();
   private readonly files = new Map<string, File>();
@@ -32,7 +33,7 @@ export class Databases {
     for (const member of this.world.raft.members) {
       const file = this.fileOf(member);
       file.size = Math.max(file.size, this.inUse);
-      if (file.size >= this.quota) this.alarms.add("NOSPACE");
+      if (file.size >= this.quotaOf(member)) this.alarms.add("NOSPACE");
     }
   }
 
@@ -71,9 +72,15 @@ export class Databases {
   }
 
   of(member: RaftMember): MemberStorage {
-    const { revision, inUse: sizeInUse, quota } = this;
+    const { revision, inUse: sizeInUse } = this;
+    const quota = this.quotaOf(member);
     const { size } = this.fileOf(member);
     return { revision, size, sizeInUse, quota, defragmentations: this.countOf(member.process!) };
+  }
+
+  private quotaOf({ process }: RaftMember): number {
+    const flag = process?.flags?.find((each) => each.startsWith("--quota-backend-bytes="));
+    return flag ? Number(flag.split("=")[1]) : this.quota;
   }
 
   private get inUse(): number {

@@ -42,7 +42,8 @@ export function runEtcd(world: World, pod: Pod, member: RaftMember): void {
 }
 
 function versionOf(world: World, { template }: Pod): string {
-  return versionInTag(template.spec.containers?.[0]?.image) ?? world.spec.version;
+  const image = template.spec.containers?.[0]?.image;
+  return versionInTag(image) ?? world.kubelet.releases.get(image) ?? world.spec.version;
 }
 
 /** Why etcd ends at its start. A member with data ignores what it would begin with. */

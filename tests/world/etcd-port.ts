@@ -219,6 +219,7 @@ export class SimulatedEtcd implements EtcdPort {
     return {
       id: member.id,
       version,
+      alarm: [...this.world.databases.alarms][0],
       applied: member.stored,
       revision: this.world.data.revisionOf(member),
       leads: this.world.raft.leader === member && this.world.raft.hasQuorum(),

@@ -18,6 +18,8 @@ export class Kubelet {
   /** By member. */
   readonly memoryNeeds = new Map<string, string>();
   readonly fatalFlags = new Set(["--snapshot-count=13"]);
+  /** The etcd in images whose tags name none. */
+  readonly releases = new Map<string, string>();
   /** What a kubelet that lags still believes. */
   private stale: KubeletView | undefined;
   private staleUntil = 0;

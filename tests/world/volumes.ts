@@ -20,6 +20,8 @@ interface Volume {
   damaged?: boolean;
   /** It is intact, but its member does not start for now. */
   stalled?: boolean;
+  /** Its member crashes while it has this size. */
+  fullAt?: string | undefined;
   /** Annotations of its claim. */
   marks: Record<string, string>;
   /** What its claim asks for, and what it has. */
@@ -39,6 +41,8 @@ export class Volumes {
   private knownNames: string[] | undefined;
   /** For each claim that the update is about to make: whether the controller is faster. Afterwards it never is. */
   contested: boolean[] = [];
+  /** The sizes beyond which these volumes never grow. */
+  readonly limits = new Map<number, string>();
 
   constructor(private readonly world: World) {}
 
@@ -135,13 +139,18 @@ export class Volumes {
     if (volume?.data !== undefined) volume[how] = true;
   }
 
+  fill(ordinal: number): void {
+    this.volumes.get(ordinal)!.fullAt = this.sizeOf(ordinal);
+  }
+
   revive(): void {
     for (const volume of this.volumes.values()) volume.stalled = false;
   }
 
   /** Why no member starts on a volume. */
   troubleOf(ordinal: number): string | undefined {
-    const { damaged, stalled } = this.volumes.get(ordinal) ?? {};
+    const { damaged, stalled, fullAt } = this.volumes.get(ordinal) ?? {};
+    if (fullAt && fullAt === this.sizeOf(ordinal)) return "CrashLoopBackOff: no space left on device";
     if (damaged) return "CrashLoopBackOff: failed to open database: invalid database";
     return stalled ? "CrashLoopBackOff: OOMKilled" : undefined;
   }
@@ -207,6 +216,7 @@ export class Volumes {
       throw new Failure("invalid", `PersistentVolumeClaim ${name}: field can not be less than status.capacity`);
     const { size } = volume;
     size.asked = storage;
+    if (quantityValue(storage)! > quantityValue(this.limits.get(this.ordinalOf(name)) ?? storage)!) return;
     this.world.timeline.after(this.world.durations.between(100, 60_000), () => {
       size.has = size.asked;
     });

@@ -252,7 +252,7 @@ export class Machine {
         containers: [
           {
             image: "",
-            args: unit.match(/--snapshot-count=\d+/g) ?? undefined,
+            args: unit.match(/--(snapshot-count|quota-backend-bytes)=\d+/g) ?? undefined,
             env: variables.map((name) => ({ name, valueFrom: { configMapKeyRef: { name: bootstrap, key: name } } })),
           },
         ],

@@ -37,6 +37,7 @@ export interface HostGoal {
   shared?: boolean;
   /** Another number: another service file. */
   snapshotCount?: number;
+  quota?: string;
   /** Token of a defragmentation. */
   defragment?: string;
   /** The positions of the listed machines. Default: all. */
@@ -212,6 +213,7 @@ export class HostsScenario {
           restore: restore && { snapshot: restore, discard },
         },
       }),
+      ...(goal.quota && { settings: { quota: goal.quota } }),
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),
     };

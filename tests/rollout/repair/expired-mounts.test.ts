@@ -81,17 +81,17 @@ const named = (mounts: ExpiredMount[]) => mounts.map(({ secretName }) => secretN
 const PLACEHOLDERS = ["db-peer-own-cert", "db-server-own-cert"];
 
 describe("expired Secrets that members mount do not include", () => {
-  test("a Secret with a Certificate: cert-manager renews it", async () => {
+  test("a Secret of the config with a Certificate: cert-manager renews it", async () => {
     const scenario = await allExpired();
-    expect(named(await look(scenario, ownCaSpec()))).toEqual(PLACEHOLDERS);
+    expect(named(await look(scenario, tlsSpec()))).toEqual(["db-client-own-cert", ...PLACEHOLDERS]);
     scenario.world.certManager.certificates.delete("db-peer-cert");
-    expect(named(await look(scenario, ownCaSpec()))).toEqual(["db-peer-cert", ...PLACEHOLDERS]);
+    expect(named(await look(scenario, tlsSpec()))).toEqual(["db-client-own-cert", "db-peer-cert", ...PLACEHOLDERS]);
   });
 
   test("a missing Secret, if no valid leaf exists that could be in its place", async () => {
     const scenario = await allExpired();
     scenario.world.certManager.secrets.delete("db-peer-own-cert");
-    expect(named(await look(scenario, ownCaSpec()))).toEqual(["db-server-own-cert"]);
+    expect(named(await look(scenario, ownCaSpec()))).toEqual(["db-peer-cert", "db-server-cert", "db-server-own-cert"]);
   });
 
   test("a missing Secret with a Certificate: cert-manager writes it again", async () => {
@@ -131,11 +131,17 @@ describe("if no leaf exists that members accept, an expired placeholder gets one
     expect(await look(scenario, ownCaSpec())).toEqual([
       { alias: "server", secretName: "db-server-own-cert" },
       { alias: "peer", secretName: "db-peer-own-cert" },
+      // The config has left the issuer that should have renewed these.
+      { alias: "server", secretName: "db-server-cert", from: "db-server-own-cert" },
+      { alias: "peer", secretName: "db-peer-cert", from: "db-peer-own-cert" },
     ]);
-    for (const when of ["before certificates", "after certificates"] as const) {
-      expect(await steps(scenario, ownCaSpec(), when)).toEqual({ found: true, steps: [] });
-      expect(await renew(scenario, ownCaSpec(), when)).toEqual([]);
-    }
+    expect(await steps(scenario, ownCaSpec(), "before certificates")).toEqual({ found: true, steps: [] });
+    expect(await renew(scenario, ownCaSpec(), "before certificates")).toEqual([]);
+    expect(await renew(scenario, ownCaSpec(), "after certificates")).toEqual(
+      ["server", "peer"].map(
+        (alias) => `renew Secret db-${alias}-cert, which members still mount, from db-${alias}-own-cert`,
+      ),
+    );
   });
 
   test("from the Secret of the spec, after the certificates were issued", async () => {

@@ -98,7 +98,7 @@ test("it is refused while a member is away", async () => {
   scenario.world.pods[1]!.ready = false;
   scenario.world.pods[1]!.readyFrom = Number.POSITIVE_INFINITY;
   await expect(scenario.once(asked({ defragment: "1" }))).rejects.toThrow(
-    /defragmented, added or removed while the cluster is not healthy: db-1: is not ready/,
+    /db-1: is not ready.*defragmented, added or removed while the cluster is not healthy/,
   );
 });
 

@@ -20,7 +20,7 @@ test("a member that is down can leave, but none can join while one is down", asy
   world.loseVolume(world.pods[4]!);
   world.timeline.advance(20_000);
   expect(await preview(scenario, 5, 7)).toMatch(
-    /added or removed while the cluster is not healthy: db-4: is not ready/,
+    /db-4: is not ready.*added or removed while the cluster is not healthy/,
   );
   await scenario.once(spec(3));
   scenario.checkReached(spec(3));
@@ -32,7 +32,7 @@ test("no member leaves while one that stays is down", async () => {
   const { world } = scenario;
   world.loseVolume(world.pods[1]!);
   world.timeline.advance(20_000);
-  expect(await preview(scenario, 5, 3)).toMatch(/not healthy: db-1: is not ready/);
+  expect(await preview(scenario, 5, 3)).toMatch(/db-1: is not ready.*not healthy/);
 });
 
 test("volumes of members that have left are refused, and new members start once they are deleted", async () => {

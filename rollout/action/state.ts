@@ -2,8 +2,9 @@ import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import { type Claim, sharedManagers } from "../checks";
 import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
+import { endedAlarms } from "../members";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
-import { detectEdits, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
+import { detectEdits, mayGoBack, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
 import { revisionOf, type Trust } from "../x509";
 
 /**
@@ -68,13 +69,17 @@ interface Foreseen {
 /** Reads the state of the cluster. If somebody edited the member template, it counts as different from the update's. */
 export async function lookAt(cluster: Cluster, request: UpdateRequest, previous?: EtcdSpec): Promise<State> {
   const [observed, live] = await Promise.all([observe(cluster), readBundle(cluster)]);
-  const running = runningRelease(observed.workload, cluster.spec, previous);
+  const running = mayGoBack(observed, cluster.spec)
+    ? cluster.spec
+    : runningRelease(observed.workload, cluster.spec, previous);
   const lacksBundle = live === undefined && hasTlsMembers(observed);
   const pem = lacksBundle ? await readDeletedBundle(cluster, observed.liveTls) : live;
   const bundle = pem === undefined ? undefined : { pem };
   const rendering = renderingOf(request, { observation: observed, bundle });
   const observation = await detectEdits(observed, rendering, isWritten(observed, request.spec, previous));
-  const present = observation.cluster.withSpec(withSize(running, observed));
+  const present = observation.cluster
+    .withSpec(withSize(running, observed))
+    .tolerating(endedAlarms(request.spec, previous));
   const lastTls = previous?.tls && { lastTls: previous.tls };
   return { observation: { ...observation, cluster: present, ...lastTls }, bundle, lacksBundle };
 }

@@ -1,6 +1,6 @@
 import { appliesTo, hasTlsMembers, type Operation, type Update } from "../action";
 import { prepareFirst } from "../operations/create";
-import { DEFRAGMENT, defragment } from "../operations/defragment";
+import { DEFRAGMENT, defragment, disarm } from "../operations/defragment";
 import { grow } from "../operations/grow";
 import { join } from "../operations/join";
 import { leave } from "../operations/leave";
@@ -11,9 +11,10 @@ import { addUsersFirst } from "../operations/qualify";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { RECOVER, RESTORE, restore } from "../operations/restore";
-import { revive } from "../operations/revive";
+import { revive, reviveLearner } from "../operations/revive";
 import { saveFirst } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
+import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
   checkApplications,
@@ -89,7 +90,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
   // New members start on the template that the others have by now. One may find a smaller claim that was left.
-  await operate(update, [resize, move, grow, removeOld, addPeerServices]);
+  await operate(update, [disarm, resize, move, grow, removeOld, addPeerServices]);
 }
 
 /** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
@@ -112,8 +113,9 @@ async function bringMembersUp(update: Update): Promise<void> {
   await operate(update, [joinOld]);
   await restoreBundle(update);
   // No template helps against a full disk, or against certificates that are refused. Those are mended in `prepareRestarts`.
+  if ((await update.look()).observation.pods.some(isFailing)) await operate(update, [grow]);
   if ((await revive.due(update)) && (await isTrustIntact(update))) await operate(update, [grow, revive]);
-  await operate(update, [scaleBack, replace, dropPeerServices]);
+  await operate(update, [scaleBack, reviveLearner, replace, dropPeerServices]);
 }
 
 /** Adds the CAs of the certificates to come to the trust bundle, and restarts the members, which read it only when they start. */
@@ -200,11 +202,13 @@ export const OPERATIONS: Operation[] = [
   joinOld,
   revive,
   scaleBack,
+  reviveLearner,
   replace,
   leave,
   join,
   grow,
   defragment,
+  disarm,
   resize,
   move,
   removeOld,

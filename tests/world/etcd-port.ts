@@ -221,6 +221,7 @@ export class SimulatedEtcd implements EtcdPort {
       version,
       // The log begins with an entry for each member.
       applied: this.world.raft.committed === 0 ? this.world.raft.members.length : member.stored,
+      alarm: [...this.world.databases.alarms][0],
       revision: this.world.data.revisionOf(member),
       leads: this.world.raft.leader === member && this.world.raft.hasQuorum(),
     };

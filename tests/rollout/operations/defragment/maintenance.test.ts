@@ -59,7 +59,7 @@ describe("while the alarm NOSPACE is raised", () => {
     const scenario = await filled(3000);
     const refused = scenario.once(plainSpec(3, restart));
     await expect(refused).rejects.toThrow(
-      /alarm NOSPACE is raised.*Set etcd:maintenance\.defragment to a new value in an update of its own/,
+      /alarm NOSPACE is raised.*Set etcd:maintenance\.defragment to a new value, or raise etcd:settings\.quota/,
     );
   });
 
@@ -98,7 +98,7 @@ test("it is refused while a member is away", async () => {
   scenario.world.pods[1]!.ready = false;
   scenario.world.pods[1]!.readyFrom = Number.POSITIVE_INFINITY;
   await expect(scenario.once(asked({ defragment: "1" }))).rejects.toThrow(
-    /defragmented, added or removed while the cluster is not healthy: db-1: is not ready/,
+    /db-1: is not ready.*defragmented, added or removed while the cluster is not healthy/,
   );
 });
 

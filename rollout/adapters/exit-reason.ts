@@ -54,6 +54,7 @@ const CAUSES: [RegExp, ExitCause][] = [
   [/disallowed (custom content in v2store|v2 WAL)/, "v2-data"],
   [/invalid downgrade/, "older-than-cluster"],
   [/incompatible with current running cluster/, "incompatible-version"],
+  [/no space left on device/, "full-volume"],
 ];
 
 /** Why etcd has ended, from the end of its log. */

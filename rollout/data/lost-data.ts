@@ -42,6 +42,7 @@ export function lostMember(pods: LivePod[], replicas: number): string | undefine
 export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not ready"): string {
   const { failure, exit = "other" } = pod;
   const trouble = failure?.cause ?? pod.trouble ?? otherwise;
+  if (exit === "full-volume" && !cluster.spec.hosts) return `${trouble}; raise etcd:storage.size`;
   const advice = hasLostData(pod) ? replaceAdvice(cluster) : OTHER_RELEASE[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }

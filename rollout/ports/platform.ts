@@ -34,6 +34,7 @@ export type ExitCause =
   | "v2-data"
   | "older-than-cluster"
   | "incompatible-version"
+  | "full-volume"
   | "other";
 
 /** Evidence from a pod or unit that a member is not merely slow, or out of reach. */

@@ -109,7 +109,7 @@ export const HEALTH: Stories = {
     async "all volumes are full, and storage.size is the only change"(operator) {
       await operator.begin();
       fillVolumes(operator, ALL);
-      await operator.fails();
+      expect(await operator.fails()).toContain("raise etcd:storage.size");
       await operator.succeeds({ storage: { size: "50Gi" } });
     },
     async "all volumes are full, and storage.size is raised with a defragmentation"(operator) {

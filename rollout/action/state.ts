@@ -2,9 +2,16 @@ import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import { type Claim, sharedManagers } from "../checks";
 import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
-import { endedAlarms } from "../members";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
-import { detectEdits, mayGoBack, offeredDefaults, type Rendering, runningRelease, sameStage } from "../restarts";
+import {
+  detectEdits,
+  endedAlarms,
+  mayGoBack,
+  offeredDefaults,
+  type Rendering,
+  runningRelease,
+  sameStage,
+} from "../restarts";
 import { revisionOf, type Trust } from "../x509";
 
 /**

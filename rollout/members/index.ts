@@ -5,7 +5,6 @@ export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";
 export { awaitNames, awaitWayBack } from "./links";
-export { endedAlarms, raisesQuota } from "./no-space";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";

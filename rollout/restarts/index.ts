@@ -4,6 +4,7 @@ export { FailureWatch, isDown, isFailing, isStuck, keepsVolume, restartUnready }
 export { detectEdits } from "./edits";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
+export { endedAlarms, raisesQuota } from "./no-space";
 export { registerCutOff } from "./peer-urls";
 export { notesWithoutLeader, type Plan, type PlannedRestart, pauseNote, rollingStep } from "./plan";
 export { offeredDefaults, readPodDefaults } from "./pod-defaults";

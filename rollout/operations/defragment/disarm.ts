@@ -1,8 +1,9 @@
 import { codedProblem, memberName, quotaOf } from "../../../config";
 import { type Operation, type Planning, wantedCluster } from "../../action";
 import { bytes } from "../../cluster";
-import { NO_SPACE, raisesQuota } from "../../members";
+import { NO_SPACE } from "../../members";
 import { tolerate } from "../../ports";
+import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
 import { readStorage } from "./storage";
 

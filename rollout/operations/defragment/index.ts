@@ -1,6 +1,7 @@
 import { type Operation, type Part, type Planning, wantedCluster } from "../../action";
-import { NO_SPACE, raisesQuota } from "../../members";
+import { NO_SPACE } from "../../members";
 import type { RequestRule } from "../../requests";
+import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
 import { type MaintenancePlan, planAbove, planMaintenance } from "./plan";
 import { probeWarnings, readStorage, storageNotes } from "./storage";

@@ -1,5 +1,5 @@
 import { type EtcdSpec, quotaOf } from "../../config";
-import { NO_SPACE } from "./health";
+import { NO_SPACE } from "../members";
 
 export function raisesQuota(spec: EtcdSpec, previous: EtcdSpec | undefined): boolean {
   return previous !== undefined && quotaOf(spec) > quotaOf(previous);

@@ -123,9 +123,7 @@ export class Rollback {
   }
 
   private withAdvice(error: FatalError, pods: LivePod[]): FatalError {
-    const down = pods
-      .filter(({ ready, exit = "other" }) => !ready && ["other", "full-volume"].includes(exit))
-      .map(({ name }) => name);
+    const down = pods.filter(({ ready, exit = "other" }) => !ready && exit === "other").map(({ name }) => name);
     const [name, ...others] = [...down, ...this.withoutPod(pods)];
     if (error.failureCode === "ETCD_MEMBER_NOT_READY" && name && others.length === 0)
       error.message += `\nNo other member restarts until ${name} is back. Remove the cause, or revert the config and run pulumi up, which first gives ${name} its former ${this.cluster.platform.words.template}`;

@@ -49,7 +49,10 @@ export interface Outcome extends UpdateRecord {
 
 /** Previews an update of the running cluster, without changing anything. Throws `Refusal` with all problems. */
 export async function previewRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Preview> {
-  const { rehearsal, attempt } = await rehearse(ports, request, previous);
+  const [begun, skew] = [early(rehearse(ports, request, previous)), clockSkew(ports)];
+  // It tells best why Kubernetes cannot be reached.
+  await skew;
+  const { rehearsal, attempt } = await begun;
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
   const rehearseWidening = async (): Promise<Trust | undefined> => {
     const settled = request.spec.tls && (await beforeCertificates(rehearsal));
@@ -62,10 +65,14 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
     lockouts = early(findLockouts(rehearsal, settled));
     return settled;
   };
-  const preview = await previewOf(rehearsal, async () => {
-    if (attempt) await rehearsal.do(startOver, attempt);
-    return { operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }) };
-  });
+  const preview = await previewOf(
+    rehearsal,
+    async () => {
+      if (attempt) await rehearsal.do(startOver, attempt);
+      return { operation: await rehearsal.do(wholeUpdate, { firstHalf, renewed: request.renewed }) };
+    },
+    skew,
+  );
   const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
   return { ...withLockouts(preview, await lockouts), ...(attempt && { startsOver: { replaced } }) };
 }
@@ -74,9 +81,9 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
 export async function previewOf<T extends Pick<Preview, "operation">>(
   rehearsal: Rehearsal,
   play: () => Promise<T>,
+  measured = clockSkew(rehearsal.cluster.ports),
 ): Promise<Preview & T> {
-  const { ports } = rehearsal.cluster;
-  const skew = await clockSkew(ports);
+  const skew = await measured;
   const result = await play().catch(async (error) => {
     throw await explainFailure(rehearsal.cluster, error);
   });

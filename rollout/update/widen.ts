@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import { trustRevision } from "../../manifests";
 import type { UpdateRequest } from "../action";
 import { demandRights } from "../checks";
-import { Cluster, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
+import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
 import { awaitAddedPodObjects } from "../scheduling";
 import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
@@ -50,9 +50,10 @@ export interface TrustOutcome extends UpdateRecord {
 export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
   const { spec } = request;
   const cluster = new Cluster(ports, spec);
+  const begun = early(rehearse(ports, request, request.previous));
   await demandRights(cluster);
   await demandGivenSecrets(cluster);
-  const { rehearsal, attempt } = await rehearse(ports, request, request.previous);
+  const { rehearsal, attempt } = await begun;
   const { previous } = rehearsal;
   const { observation, bundle } = await rehearsal.live();
   if (hasKubernetes(observation)) await warnWithoutQuorum(observation);

@@ -1,6 +1,7 @@
 import { describeProblem } from "../../../config";
 import { forgetCluster } from "../../../rollout/data/bootstrap";
-import { classProblems, isUnwanted, makeVolume, volumeState } from "../../../rollout/data/volume-class";
+import { classProblems } from "../../../rollout/data/storage-classes";
+import { isUnwanted, makeVolume, volumeState } from "../../../rollout/data/volume-class";
 import { move } from "../../../rollout/operations/move";
 import { plainSpec, Scenario } from "../../world";
 

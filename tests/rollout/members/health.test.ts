@@ -85,7 +85,7 @@ test.each<[string, (scenario: Scenario) => void, string]>([
       // A pod without a container is not probed.
       Object.assign(pod(s, 1), { phase: "waiting", ready: false, trouble: "ImagePullBackOff: no such image" });
     },
-    "db-1: is not ready (ImagePullBackOff: no such image)",
+    "cannot be pulled (ImagePullBackOff: no such image))",
   ],
   [
     "a ready pod that does not serve",

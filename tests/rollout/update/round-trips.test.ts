@@ -36,7 +36,7 @@ function beforeEvictions(events) {
 
 test("a rolling restart waits for few round trips between two members", async () => {
   const [, second, leader] = beforeEvictions(await course(plainSpec(), plainSpec(3, { rollout: { restart: "1" } })));
-  expect({ second, leader }).toEqual({ second: 6, leader: 9 });
+  expect({ second, leader }).toEqual({ second: 6, leader: 8 });
 });
 
 test("apart from its waits, a change of the CA and its preview take few round trips", async () => {

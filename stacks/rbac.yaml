@@ -83,7 +83,7 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [get, patch, create]
   # Only for `etcd:rollout.replace`, which deletes the volume of one member, for another `etcd:storage.class`, and for
-  # `etcd:backup.restore` and `etcd:rollout.recover`.
+  # `etcd:backup.restore` and `etcd:rollout.recover`. The correction of a failed first install may need it, too.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [delete]

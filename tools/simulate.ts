@@ -122,6 +122,12 @@ and every 200 ms.
 Together with the unit tests and the tests of hosts, the run covered ${pct} % of the branches of \`rollout/\` without its
 adapters. It must cover ${LEAST_BRANCHES} %.${pct < LEAST_BRANCHES ? " **FAILED**" : ""}
 
+## Wrong configs
+
+Further schedules draw a config that keeps some or all members from starting: at the creation, in the middle of a change of TLS, or
+after an update was killed. The corrected config must bring the cluster back in one update, with all its data. Every edit that
+[the runbook](../recovery.md) advises is tried in the state that it is advised for.
+
 ## Restores and lost data
 
 Some schedules chain up to seven restores, recoveries, replacements and other updates, with wrong values, reverted commits and

@@ -1,19 +1,40 @@
 /** Pulumi indents messages by four characters, and a line has at most 100. */
 const WIDTH = 96;
 
-/** Breaks a line between words, and outside of backticks if it can. `taken`: what Pulumi prints before the first word. */
+/** The programs that messages tell people to run. */
+export const PROGRAMS =
+  "kubectl|helm|cmctl|pulumi|etcdctl|etcdutl|systemctl|journalctl|ssh|ssh-key\\w+|openssl|keytool|rclone";
+
+/** A message has a command in backticks, or alone in parentheses. */
+const COMMAND = `\`((?:${PROGRAMS}) [^\`]*)\`|\\(((?:${PROGRAMS}) [^()]*)\\)`;
+const WORD = new RegExp(` *(?:${COMMAND}|\`[^\`]*\`|\\S)+`, "g");
+const PUNCTUATED_COMMAND = new RegExp(`^ *\\(?(?:${COMMAND})[).,;:]*$`);
+
+/**
+ * Breaks a line between words, and outside of backticks if it can. A command is never broken: one that is too long gets a line
+ * without anything else, so that it can be pasted. `taken`: what Pulumi prints before the first word.
+ */
 export function wrap(line: string, taken = 0): string {
   // The rest of a table's row stays in its column.
   const indent = " ".repeat(/^ +\w+ {2,}/.exec(line)?.[0].length ?? line.search(/\S|$/) + 4);
-  const words = (line.match(/ *(?:`[^`]*`|\S)+/g) ?? []).flatMap((word) =>
-    indent.length + word.trim().length > WIDTH ? word.match(/ *\S+/g)! : [word],
+  const isTooLong = (word: string): boolean => indent.length + word.trim().length > WIDTH;
+  const words = (line.match(WORD) ?? []).flatMap((word) =>
+    isTooLong(word) && !commandIn(word) ? word.match(/ *\S+/g)! : [word],
   );
   const lines = [words.shift() ?? ""];
+  let isClosed = false;
   for (const word of words) {
-    const fits = (lines.length === 1 ? taken : 0) + lines.at(-1)!.length + word.length <= WIDTH;
-    lines.push(fits ? lines.pop() + word : indent + word.trim());
+    const command = isTooLong(word) ? commandIn(word) : undefined;
+    const fits = !isClosed && (lines.length === 1 ? taken : 0) + lines.at(-1)!.length + word.length <= WIDTH;
+    lines.push(fits && !command ? lines.pop() + word : indent + (command ?? word.trim()));
+    isClosed = command !== undefined;
   }
   return lines.join("\n");
+}
+
+function commandIn(word: string): string | undefined {
+  const [, inBackticks, inParentheses] = PUNCTUATED_COMMAND.exec(word) ?? [];
+  return inBackticks ?? inParentheses;
 }
 
 export function wrapWarning(text: string): string {

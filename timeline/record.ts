@@ -78,7 +78,7 @@ function parse(text: string): unknown {
     return JSON.parse(text);
   } catch {
     const what = text.trim() === "" ? "empty" : "not JSON";
-    throw new UserError(`the input is ${what}. It must be the output of: pulumi stack output --json`);
+    throw new UserError(`the input is ${what}. It must be the output of \`pulumi stack output --json\``);
   }
 }
 

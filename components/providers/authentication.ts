@@ -1,3 +1,4 @@
+import { quote } from "../../manifests";
 import {
   accountStep,
   Cluster,
@@ -84,7 +85,7 @@ function passwordText(user: string): string {
 }
 
 function takesNoPassword(user: string): string {
-  return `etcd:auth.users[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (etcdctl user delete ${user}) and update again`;
+  return `etcd:auth.users[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (\`etcdctl user delete ${quote(user)}\`) and update again`;
 }
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {

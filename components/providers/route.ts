@@ -46,7 +46,7 @@ const GUIDE = "See docs/pulumi.md (Change the provider)";
 
 export function reroutedText({ provider }: Route): string {
   const setting = provider ? 'give the provider clusterIdentifier: "main"' : "set kubernetes:clusterIdentifier to main";
-  return `${DANGER}. If it is the same Kubernetes cluster, revert this change, ${setting} unless it has one, run pulumi up, and then make the change again. If the last address is gone, or this is the revert of a stopped update, run pulumi up --skip-preview twice instead. ${GUIDE}`;
+  return `${DANGER}. If it is the same Kubernetes cluster, revert this change, ${setting} unless it has one, run pulumi up, and then make the change again. If the last address is gone, or this is the revert of a stopped update, run \`pulumi up --skip-preview\` twice instead. ${GUIDE}`;
 }
 
 export const STOPPED = `${DANGER}. The update has stopped before that. If the provider's settings are right, run the update again: Pulumi then keeps the objects. ${GUIDE}`;

@@ -49,7 +49,7 @@ export const NOT_EMPTY: Check<string> = {
 export const OBJECT_NAME: Check<string> = {
   test: isDnsSubdomain,
   rule: "must be a DNS subdomain: lower-case letters, digits, `-` and `.`, at most 253 characters",
-  fix: "Write the name of the object as `kubectl get` prints it",
+  fix: "Write the name that the object has in its metadata",
 };
 
 export function dnsLabel(fix: string): Check<string> {

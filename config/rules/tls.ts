@@ -25,7 +25,7 @@ export function* sourceProblems(tls: TlsInput): Iterable<ConfigProblem> {
   if (named.length === 0) {
     const rule = 'is required (KubeDB: "tls.issuerRef is required for Etcd ReconfigureTLS")';
     const fix =
-      "Name an issuer: `pulumi config set --path 'etcd:tls.issuerRef.name' <issuer>`, or let the stack create one with etcd:tls.issuer. Without cert-manager, set etcd:tls.ca or etcd:tls.secrets. For plaintext, remove etcd:tls";
+      "Name an issuer: `pulumi config set --path 'etcd:tls.issuerRef.name' NAME`, or let the stack create one with etcd:tls.issuer. Without cert-manager, set etcd:tls.ca or etcd:tls.secrets. For plaintext, remove etcd:tls";
     yield problem("tls.issuerRef", undefined, rule, fix);
   }
   if (named.length > 1) {

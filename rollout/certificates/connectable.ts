@@ -74,8 +74,7 @@ async function handshakeProblems(
   const rule = `the update could not connect to the members, because OpenSSL refuses the ${fault.of} certificate${which}: ${fault.why}`;
   const fix = namesake
     ? `Two CAs have the subject ${inOneLine(namesake.subject)}, and no key identifier tells them apart. Use a CA with another subject, at least for one update in between`
-    : "Reissue it or its CA, so that `openssl verify -partial_chain -auth_level 2 -purpose " +
-      `ssl${fault.of}\` accepts the chain with the trusted CAs`;
+    : `Reissue it or its CA, so that \`openssl verify -partial_chain -auth_level 2 -purpose ssl${fault.of}\` accepts the chain with the trusted CAs`;
   return [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, rule, fix }];
 }
 

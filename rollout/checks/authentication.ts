@@ -4,7 +4,7 @@ import {
   CALL_DEADLINE_MS,
   type Cluster,
   isOnKubernetes,
-  MAKE_SECRET,
+  makeSecret,
   readUser,
   refuse,
   showsCertificates,
@@ -50,7 +50,7 @@ function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): Cod
     code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     rule: `is required, because etcd's authentication is on (${why})`,
-    fix: `Name a Secret in namespace ${namespace} with a user of the role root: ${MAKE_SECRET}`,
+    fix: `Name a Secret in namespace ${namespace} with a user of the role root: ${makeSecret(namespace)}`,
   };
 }
 

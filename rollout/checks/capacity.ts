@@ -40,7 +40,7 @@ export async function copyProblems(cluster: Cluster, pods: LivePod[]): Promise<C
   const databases = await Promise.all(
     pods.map(async (pod) => ({ member: pod.name, size: await sizeOf(cluster, pod) })),
   );
-  const shrink = "on every old member (etcdctl compact, etcdctl defrag)";
+  const shrink = "on every old member (`etcdctl compact REVISION`, then `etcdctl defrag`)";
   const problems = overQuota(spec, databases, shrink);
   const full = tooLarge(databases, quantityValue(spec.storage.size)!);
   if (!full) return problems;

@@ -63,7 +63,7 @@ export async function foreignIssuerProblems(
 
 /** Pulumi does not notice that somebody has deleted one of its objects. */
 export function deletedIssuerText({ namespace }: { namespace: string }, name: string): string {
-  return `Issuer ${namespace}/${name} of etcd:tls.issuer does not exist, so no certificate is renewed. Run pulumi up --refresh, which creates it again`;
+  return `Issuer ${namespace}/${name} of etcd:tls.issuer does not exist, so no certificate is renewed. Run \`pulumi up --refresh\`, which creates it again`;
 }
 
 /** Waits for the issuer of `tls.issuer`, whose objects Pulumi has applied by now. */
@@ -76,7 +76,7 @@ export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
     const live = await cluster.ports.kube.issuer(kind, namespace, name, "cert-manager.io");
     if (!live) throw new FatalError("ETCD_CHANGED_EXTERNALLY", deletedIssuerText(issuer, name));
     if (live.ready) return { done: undefined };
-    return `${notReady(`Issuer ${namespace}/${name}`, live)}. See kubectl -n ${namespace} describe certificate ${name}`;
+    return `${notReady(`Issuer ${namespace}/${name}`, live)}. See \`kubectl -n ${namespace} describe certificate ${name}\``;
   };
   await cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", "the CA of etcd:tls.issuer", look, {
     deadlineMs: issueDeadlineMs(cluster.spec),

@@ -53,8 +53,7 @@ async function bucketProblems(
   { secretName: name, provider }: BucketSpec,
 ): Promise<CodedProblem[]> {
   if (name === undefined) return [];
-  const fix =
-    "Correct the name, or create it: kubectl create secret generic NAME --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...";
+  const fix = `Correct the name, or create it: \`kubectl -n ${cluster.spec.namespace} create secret generic ${name} --from-literal=AWS_ACCESS_KEY_ID=ID --from-literal=AWS_SECRET_ACCESS_KEY=KEY\``;
   return objectProblems(cluster, "Secret", { key: `${key}.secretName`, name, fix }, (secret) => {
     if (provider === undefined && fileOf(secret, "RCLONE_S3_PROVIDER"))
       cluster.ports.report.warn?.(`RCLONE_S3_PROVIDER in Secret ${name} has no effect: set etcd:${key}.provider`);
@@ -72,7 +71,7 @@ function remoteProblems(
   key: string,
   { path, secretName: name }: RemoteSpec,
 ): Promise<CodedProblem[]> {
-  const create = `kubectl -n ${cluster.spec.namespace} create secret generic ${name} --from-file=${RCLONE_CONF}`;
+  const create = `\`kubectl -n ${cluster.spec.namespace} create secret generic ${name} --from-file=${RCLONE_CONF}\``;
   const named = { key: `${key}.secretName`, name, fix: `Correct the name, or create it: ${create}` };
   return objectProblems(cluster, "Secret", named, (secret) => {
     const text = fileOf(secret, RCLONE_CONF)?.toString();
@@ -84,11 +83,11 @@ function remoteProblems(
     if (text.includes("\0"))
       return wrong(`its ${RCLONE_CONF} is not in UTF-8`, "Save the file as UTF-8, and make the Secret anew");
     if (/^RCLONE_ENCRYPT_V/m.test(text))
-      return wrong(`its ${RCLONE_CONF} has a password`, "Write it without one: rclone config show > rclone.conf");
+      return wrong(`its ${RCLONE_CONF} has a password`, "Write it without one: `rclone config show > rclone.conf`");
     const remotes = [...text.matchAll(/^\s*\[(.+)\]\s*$/gm)].map(([, remote]) => remote!.trim());
     const [wanted] = path.split(":");
     if (remotes.includes(wanted!)) return [];
-    const fix = remotes.length > 0 ? `Write one that it has: ${remotes.join(", ")}` : "Add one with rclone config";
+    const fix = remotes.length > 0 ? `Write one that it has: ${remotes.join(", ")}` : "Add one with `rclone config`";
     return [
       codedProblem(
         "ETCD_PREREQUISITE_MISSING",
@@ -121,7 +120,7 @@ function caProblems(cluster: KubeCluster, section: string, { configMap, secret }
     if (/-----BEGIN CERTIFICATE-----[ \r]*\n/.test(file.toString("latin1"))) return [];
     return wrong(
       `this key of ${kind} ${name} is not PEM in UTF-8`,
-      "Convert the file: openssl x509 -in FILE -out ca.crt",
+      "Convert the file: `openssl x509 -in FILE -out ca.crt`",
     );
   });
 }

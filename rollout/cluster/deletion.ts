@@ -41,6 +41,6 @@ function stuck({ name, namespace }: EtcdSpec, { kind }: LiveWorkload): CodedProb
     path: "etcd:name",
     value: name,
     rule: `${kind} ${namespace}/${name} was deleted by somebody and is not gone yet; a change that is applied to it now would be deleted with it`,
-    fix: "Wait until it is gone, or find out what blocks its deletion (kubectl get pods; metadata.finalizers), then run the update again; its volumes stay",
+    fix: `Wait until it is gone, or find out what blocks its deletion (\`kubectl -n ${namespace} get pods\`; metadata.finalizers), then run the update again; its volumes stay`,
   };
 }

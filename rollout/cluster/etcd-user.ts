@@ -10,8 +10,9 @@ export const ROOT = "root";
 export const AUTH_PATH = "etcd:auth.secretName";
 
 /** Command that creates such a Secret. */
-export const MAKE_SECRET =
-  "kubectl create secret generic NAME --type=kubernetes.io/basic-auth --from-literal=username=root --from-literal=password=...";
+export function makeSecret(namespace: string, name = "NAME", user = ROOT): string {
+  return `\`kubectl -n ${namespace} create secret generic ${name} --type=kubernetes.io/basic-auth --from-literal=username=${user} --from-literal=password=PASSWORD\``;
+}
 
 /** Reads the user for calls to the members; see `readVersionedUser`. */
 export async function readUser(ports: KubePorts, namespace: string, auth: AuthSpec): Promise<EtcdUser> {
@@ -31,13 +32,14 @@ export async function readVersionedUser(
 ): Promise<EtcdUser & { version: string | undefined }> {
   const secret = await kube.get("v1", "Secret", namespace, secretName);
   const found = { path, value: secretName };
+  const user = path === AUTH_PATH ? ROOT : "USER";
   if (!secret) {
     throw new Refusal([
       {
         code: "ETCD_AUTH_FAILED",
         ...found,
         rule: `Secret ${namespace}/${secretName} does not exist`,
-        fix: `Create it (${MAKE_SECRET}), or remove the key until it exists`,
+        fix: `Create it (${makeSecret(namespace, secretName, user)}), or remove the key until it exists`,
         missing: true,
       },
     ]);
@@ -54,7 +56,12 @@ export async function readVersionedUser(
   const lacking = [username ? [] : "username", password ? [] : "password"].flat().join(" and no ");
   const rule = `Secret ${namespace}/${secretName} must have the keys username and password, but has no ${lacking}`;
   throw new Refusal([
-    { code: "ETCD_AUTH_FAILED", ...found, rule, fix: `Add what is missing, or name another Secret (${MAKE_SECRET})` },
+    {
+      code: "ETCD_AUTH_FAILED",
+      ...found,
+      rule,
+      fix: `Add what is missing, or name another Secret (${makeSecret(namespace, "NAME", user)})`,
+    },
   ]);
 }
 

@@ -56,7 +56,7 @@ export async function classProblems({ ports: { kube }, spec }: KubeCluster): Pro
       path: "etcd:storage.class",
       value: className,
       rule,
-      fix: "Write one that kubectl get storageclass shows",
+      fix: "Write one that `kubectl get storageclass` shows",
     },
   ];
 }

@@ -195,7 +195,7 @@ function lostMajority(spec: EtcdSpec, claims: Claim[]): CodedProblem | undefined
 /** etcd does not start a new member on the data of another one. */
 function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): CodedProblem | undefined {
   if (claims.length === 0) return undefined;
-  const remove = (what: string) => `kubectl -n ${spec.namespace} delete ${what}`;
+  const remove = (what: string) => `\`kubectl -n ${spec.namespace} delete ${what}\``;
   // Kubernetes deletes a claim when no pod uses it any more.
   const users = claims.filter(({ ordinal }) => ordinal < pods).map(({ ordinal }) => memberName(spec, ordinal));
   const commands = [
@@ -207,6 +207,6 @@ function ofFormerMembers(spec: EtcdSpec, claims: Claim[], pods: number): CodedPr
     path: "etcd:replicas",
     value: spec.replicas,
     rule: `${named(spec, claims)} ${claims.length === 1 ? "has" : "have"} the data of members that have left the cluster, and a new member cannot start with it`,
-    fix: `If you do not need this data any more, delete it (${commands.join("; ")})`,
+    fix: `If you do not need this data any more, delete it (${commands.join(", then ")})`,
   };
 }

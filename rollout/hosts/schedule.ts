@@ -65,6 +65,6 @@ function stepsFor({ backup }: EtcdSpec, names: string[]): PlanStep[] {
 function failureOf({ hosts }: EtcdSpec, { name, schedule: { failure } }: HostFacts): string[] {
   if (failure === undefined) return [];
   return [
-    `${name}: its last snapshot has failed (${failure.slice(0, 300)}). See journalctl -u ${backupUnits(hosts!).service} there`,
+    `${name}: its last snapshot has failed (${failure.slice(0, 300)}). See \`journalctl -u ${backupUnits(hosts!).service}\` there`,
   ];
 }

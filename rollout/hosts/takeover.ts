@@ -82,7 +82,7 @@ function tooOldProblems({ version, hosts }: EtcdSpec, { members }: LiveVersions)
   if (!old) return [];
   const way = upgradesToSupported(old.server);
   const rule = `${old.name} runs etcd ${old.server}, and pulumi-etcd needs ${OLDEST_VERSION} or later`;
-  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run systemctl restart ${hosts!.service}. Then set version to ${way.at(-1)}. See docs/hosts.md (An etcd that is too old)`;
+  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts.md (An etcd that is too old)`;
   return [codedProblem("ETCD_HOST_MISMATCH", "version", version, rule, fix)];
 }
 
@@ -95,7 +95,7 @@ function memberProblems(members: Member[], running: Map<string, string | undefin
       code: "ETCD_HOST_MISMATCH" as const,
       path: "etcd:hosts",
       rule: `the cluster also has the member ${name || id} (${peerUrls.join(", ")}), which runs on none of these hosts`,
-      fix: "Add its host, or remove the member with etcdctl member remove",
+      fix: "Add its host, or remove the member with `etcdctl member remove ID`",
     })),
     ...alone.map(([name]) => ({
       code: "ETCD_HOST_MISMATCH" as const,

@@ -81,7 +81,7 @@ async function checkMembers(cluster: Cluster, pods: LivePod[], question: Questio
 const ALARMS: Record<string, string> = {
   NOSPACE: " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm)",
   CORRUPT:
-    " (the data of a member differs: etcdctl endpoint hashkv --cluster shows which. Run etcdctl alarm disarm, then replace that member)",
+    " (the data of a member differs: `etcdctl endpoint hashkv --cluster` shows which. Run `etcdctl alarm disarm`, then replace that member)",
 };
 
 function raised(alarm: string): string {

@@ -40,7 +40,7 @@ export function budgetProblems({ spec }: KubeCluster, all: Budget[], pod: PodObj
     const others = names.filter((name) => name !== spec.name).join(" ");
     return found(
       `the PodDisruptionBudgets ${names.join(" and ")} select ${pod.metadata.name}, and Kubernetes evicts no pod that has more than one`,
-      `The cluster has a budget of its own, so exclude the members from the other selector, or run kubectl -n ${namespace} delete pdb ${others}`,
+      `The cluster has a budget of its own, so exclude the members from the other selector, or run \`kubectl -n ${namespace} delete pdb ${others}\``,
     );
   }
   const { desiredHealthy = 0, expectedPods = 0 } = budgets[0]?.status ?? {};
@@ -54,7 +54,7 @@ export function budgetProblems({ spec }: KubeCluster, all: Budget[], pod: PodObj
   if (expectedPods === 0 || desiredHealthy < expectedPods) return [];
   return found(
     `PodDisruptionBudget ${names[0]} needs all ${expectedPods} pods, so Kubernetes evicts no member`,
-    names[0] === spec.name ? "Somebody has edited it: run pulumi up --refresh" : "Let it allow one disruption",
+    names[0] === spec.name ? "Somebody has edited it: run `pulumi up --refresh`" : "Let it allow one disruption",
   );
 }
 

@@ -162,7 +162,7 @@ function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
       fix: "Correct etcd:pod, or the node's labels",
     };
   const taint = closedBy(node, spec);
-  if (taint === "cordon") return { node: name, why: "is cordoned", fix: `Run kubectl uncordon ${name}` };
+  if (taint === "cordon") return { node: name, why: "is cordoned", fix: `Run \`kubectl uncordon ${name}\`` };
   const fix = "Remove the taint, or add it to etcd:pod.tolerations";
   return taint && { node: name, why: `has the taint ${taint.key}:${taint.effect}`, fix };
 }

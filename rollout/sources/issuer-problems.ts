@@ -113,7 +113,7 @@ function unusable(
   if (issuer.ready) return undefined;
   return {
     rule: notReady(label, issuer),
-    fix: "Look at its conditions (kubectl describe) and fix it first",
+    fix: "Look at the conditions in its status, and fix it first",
     missing: true,
   };
 }

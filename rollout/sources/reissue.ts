@@ -190,7 +190,7 @@ async function rememberToken({ ports, spec }: KubeCluster, name: string, token: 
   } catch (error) {
     // For a deleted object, this patch asks to create a Certificate without a spec.
     const isGone = (await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name)) === undefined;
-    const text = `Certificate ${namespace}/${name} was deleted during the update. Run pulumi up --refresh, which creates it again`;
+    const text = `Certificate ${namespace}/${name} was deleted during the update. Run \`pulumi up --refresh\`, which creates it again`;
     throw isGone ? new FatalError("ETCD_CHANGED_EXTERNALLY", text) : error;
   }
 }

@@ -5,7 +5,7 @@ import {
   type Cluster,
   FatalError,
   isOnKubernetes,
-  MAKE_SECRET,
+  makeSecret,
   Refusal,
   ROOT,
   readUser,
@@ -53,7 +53,7 @@ async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccou
     );
   const { ports, spec } = cluster;
   if (!auth) {
-    const fix = `Name a Secret with any password, which the restore then sets: ${MAKE_SECRET}`;
+    const fix = `Name a Secret with any password, which the restore then sets: ${makeSecret(spec.namespace)}`;
     throw new FatalError("ETCD_AUTH_FAILED", describeProblem({ path: AUTH_PATH, rule, fix }));
   }
   const own = await readUser(ports, namespace, auth);

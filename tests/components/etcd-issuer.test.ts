@@ -148,7 +148,7 @@ describe("the check before the objects of an issuer", () => {
   test("reports a deleted object", async () => {
     const { drift } = await check(owned("ours", false), inputs(), inputs());
     expect(drift).toEqual([
-      expect.stringContaining("Certificate shop/shop-ca-1 does not exist. Run pulumi up --refresh"),
+      expect.stringContaining("Certificate shop/shop-ca-1 does not exist. Run `pulumi up --refresh`"),
     ]);
   });
 

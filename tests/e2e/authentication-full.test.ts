@@ -39,7 +39,7 @@ describeOnCluster("three members with etcd's own authentication", () => {
   step(
     "the preview is refused without a user",
     () =>
-      expectRefused(["etcd:auth.secretName: is required", "etcdserver: user name is empty", "kubectl create secret"]),
+      expectRefused(["etcd:auth.secretName: is required", "etcdserver: user name is empty", "create secret generic"]),
     120_000,
   );
 

@@ -138,7 +138,7 @@ describeOnCluster("everyday work with Pulumi, without protect", () => {
     await kube.delete("policy/v1", "PodDisruptionBudget", "etcd", namespace);
     const printed = await refused("preview", "--expect-no-changes");
     for (const object of [`Service ${namespace}/etcd-pods`, `PodDisruptionBudget ${namespace}/etcd`])
-      expect(printed).toContain(`${object} does not exist. Run pulumi up --refresh`);
+      expect(printed).toContain(`${object} does not exist. Run \`pulumi up --refresh\``);
     await project.pulumi("up", "--yes", "--refresh");
     await project.pulumi("preview", "--expect-no-changes");
   });

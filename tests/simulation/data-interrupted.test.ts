@@ -54,7 +54,7 @@ test.each([
     const { era } = stack.world.data;
     stack.harm("lost", first, second);
     const { error } = await stack.up({ replace: `db-${first}` });
-    const [, id] = /run etcdctl member remove (\w+), and then replace/.exec(error);
+    const [, id] = /run `etcdctl member remove (\w+)`, and then replace/.exec(error);
     expect(stack.world.raft.members.find((member) => member.id === id).ordinal).toBe(second);
     stack.world.raft.remove(id);
     await followAdvice(stack);

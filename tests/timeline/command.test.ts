@@ -62,7 +62,7 @@ test.each([
   [
     "no JSON",
     "Error: no stack selected",
-    "the input is not JSON. It must be the output of: pulumi stack output --json",
+    "the input is not JSON. It must be the output of `pulumi stack output --json`",
   ],
   ["nothing", "", "the input is empty. "],
   ["a stack without a cluster", '{"url":"https://example.org"}', "the input has no operation of an etcd cluster"],

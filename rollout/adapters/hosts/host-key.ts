@@ -25,7 +25,7 @@ export function expectedKey(access: SshAccess): ExpectedKey {
   if (hostKey !== undefined) return oneOf([hostKey.trim().split(/\s+/)[1] ?? ""], "the config has another key");
   const file = expandHome(access.knownHosts ?? "~/.ssh/known_hosts");
   const hint =
-    "Add the key to that file (compare the output of ssh-keyscan with that of ssh-keygen -lf on the host), or set hosts[].ssh.hostKey";
+    "Add the key to that file (compare the output of `ssh-keyscan HOST | ssh-keygen -lf -` with that of `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the host), or set hosts[].ssh.hostKey";
   if (!existsSync(file)) throw new Error(`the host's key is not known: ${file} does not exist. ${hint}`);
   const { keys, revoked, certified } = knownKeys(readFileSync(file, "utf8"), access.host, access.port);
   if (keys.length === 0) {

@@ -30,13 +30,13 @@ export const grow: KubeOperation<number[]> = {
     running.journal.note(growthStep(spec, small), "UpdateDatabase");
   },
 
-  *liveOnly({ storage: before }, { storage, workload }) {
+  *liveOnly({ storage: before }, { namespace, storage, workload }) {
     if (before.size === storage.size) return;
     yield problem(
       "storage.size",
       storage.size,
       `cannot be changed from ${before.size} by applying YAML: Kubernetes does not change the size of volumes in a ${workload.kind}`,
-      `Keep ${before.size}, and grow the volumes themselves: kubectl edit pvc`,
+      `Keep ${before.size}, and grow the volumes themselves: \`kubectl -n ${namespace} edit pvc NAME\``,
     );
   },
 };

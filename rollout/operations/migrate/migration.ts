@@ -133,7 +133,13 @@ async function podProblems(cluster: KubeCluster, pods: LivePod[]): Promise<Coded
     return [refusal(spec, rule, "Write the name of the StatefulSet that runs etcd")];
   }
   const rule = `all its pods must be ready: ${down.join(", ") || "there is none"}`;
-  return [refusal(spec, rule, "Fix them first (kubectl describe pod, kubectl logs)")];
+  return [
+    refusal(
+      spec,
+      rule,
+      `Fix them first (\`kubectl -n ${spec.namespace} describe pod NAME\`, \`kubectl -n ${spec.namespace} logs NAME\`)`,
+    ),
+  ];
 }
 
 /** No issuer can be chosen for members that sign their own certificates. */
@@ -283,7 +289,7 @@ export async function followProblems(
 }
 
 function stopped(spec: EtcdSpec): CodedProblem {
-  const scale = `kubectl -n ${spec.namespace} scale ${spec.workload.kind.toLowerCase()} ${spec.name} --replicas=${spec.replicas}`;
+  const scale = `\`kubectl -n ${spec.namespace} scale ${spec.workload.kind.toLowerCase()} ${spec.name} --replicas=${spec.replicas}\``;
   const rule = "its members do not answer, and new members that have joined them have volumes, but no pods";
   return refusal(spec, rule, `Start these (${scale}), then run the update again`);
 }

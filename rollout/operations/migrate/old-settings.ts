@@ -39,7 +39,7 @@ export async function oldSettings(
   ]);
   const lacks = found.filter((lack) => lack !== undefined);
   const keys = lacks.flatMap((lack) => Object.entries(lack.keys).map(([key, value]) => `--plaintext ${key}=${value}`));
-  const command = `to keep the settings of ${members}: pulumi config set-all --path ${keys.join(" ")}`;
+  const command = `to keep the settings of ${members}: \`pulumi config set-all --path ${keys.join(" ")}\``;
   return {
     notes: [
       ...lacks.flatMap(({ note }) => (note ? [`${members} ${note}`] : [])),

@@ -16,7 +16,7 @@ export async function oldMembersCause({ cluster, workload }: KubeObservation): P
   if (isMigrated(workload!, spec)) return undefined;
   const old = await oldWorkload(ports.kube, spec);
   if (old?.replicas && (await cluster.oldPods()).length >= old.replicas) return undefined;
-  return `The members of StatefulSet ${spec.migrate!.statefulSet} still vote, but ${old ? "pods of it are missing" : "it is deleted"}: bring them back on their volumes (helm rollback, or kubectl scale)`;
+  return `The members of StatefulSet ${spec.migrate!.statefulSet} still vote, but ${old ? "pods of it are missing" : "it is deleted"}: bring them back on their volumes (roll the Helm release back, or scale the StatefulSet up)`;
 }
 
 const KEEP = "helm.sh/resource-policy";
@@ -44,8 +44,8 @@ export function chartWarnings({ annotations, object }: LiveWorkload): string[] {
   const selector = SELECTING.flatMap((label) => (labels[label] ? [`${label}=${labels[label]}`] : []));
   // Helm sets the first label itself, on every object of every release.
   const objects = selector.length > 1 ? `${KINDS} -l ${selector.join(",")}` : `statefulset ${name}`;
-  const keep = `StatefulSet ${name} belongs to a Helm release. An upgrade that turns its chart off deletes it, and the cluster can lose its quorum. Before you move clients: kubectl -n ${namespace} annotate --overwrite ${objects} ${KEEP}=keep`;
+  const keep = `StatefulSet ${name} belongs to a Helm release. An upgrade that turns its chart off deletes it, and the cluster can lose its quorum. Before you move clients: \`kubectl -n ${namespace} annotate --overwrite ${objects} ${KEEP}=keep\``;
   const [, major = 0] = /^etcd-(\d+)\./.exec(labels["helm.sh/chart"] ?? "") ?? [];
-  const hook = `if StatefulSet ${name} is of Bitnami's chart, every helm upgrade removes the new members from the cluster. Until the old ones have left, give each upgrade --set preUpgradeJob.enabled=false (of a subchart: etcd.preUpgradeJob.enabled), and suspend GitOps for that release`;
+  const hook = `if StatefulSet ${name} is of Bitnami's chart, every \`helm upgrade\` removes the new members from the cluster. Until the old ones have left, give each upgrade --set preUpgradeJob.enabled=false (of a subchart: etcd.preUpgradeJob.enabled), and suspend GitOps for that release`;
   return [...(annotations[KEEP] === "keep" ? [] : [keep]), ...(Number(major) >= FIRST_WITH_HOOK ? [hook] : [])];
 }

@@ -92,7 +92,7 @@ export class PodSeat implements Seat {
     if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
     const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
     if (!pod?.terminating || !pod.node) return waiting;
-    return `${waiting}, because its pod has not ended. If the node is gone for good: kubectl delete node ${pod.node}`;
+    return `${waiting}, because its pod has not ended. If the node is gone for good: \`kubectl delete node ${pod.node}\``;
   }
 
   async createVolume({ workload, members }: Members, admitted: () => void): Promise<string> {

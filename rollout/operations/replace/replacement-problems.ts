@@ -115,7 +115,7 @@ function othersDown(observation: Observation, named: string): RuleAndFix | undef
   const others = members.filter(({ name }) => name !== named && isDown(name));
   if (others.length === 0) return undefined;
   const names = others.map(({ name }) => name).join(" and ");
-  const commands = others.map(({ id }) => `etcdctl member remove ${id}`).join("; ");
+  const commands = others.map(({ id }) => `\`etcdctl member remove ${id}\``).join(" and ");
   return {
     rule: others.map(({ name }) => `${name}: is not ready`).join("; "),
     fix: isDown(named)

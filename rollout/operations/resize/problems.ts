@@ -14,7 +14,7 @@ export async function sizeProblems(
   if (!size || steps.length === 0) return [];
   if (!members) {
     const rule = `members are added and removed only while the others answer: ${silence ?? "no member answers"}`;
-    const fix = `Fix the members first (kubectl describe pod, kubectl logs). If somebody has scaled the ${spec.workload.kind} by hand, scale it back`;
+    const fix = `Fix the members first (${cluster.platform.words.inspection}). If somebody has scaled the ${spec.workload.kind} by hand, scale it back`;
     return [{ code: "ETCD_NO_ANSWER", path: "etcd:replicas", value: spec.replicas, rule, fix }];
   }
   if (spec.replicas <= size.members) return [];

@@ -68,7 +68,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
   sourceOf: async (_, { claim }) => ({ claim }),
 
   givingUp: ({ spec: { hosts } }, { name }) =>
-    `If its data is lost for good, discard it (on ${name}: systemctl stop ${hosts!.service}; mv ${hosts!.dataDir}/member ${hosts!.dataDir}/member.left.damaged)`,
+    `If its data is lost for good, discard it (on ${name}: \`systemctl stop ${hosts!.service}; mv ${hosts!.dataDir}/member ${hosts!.dataDir}/member.left.damaged\`)`,
 
   startTrial: startHostTrial,
   endTrial: (cluster) => endTrials(cluster, [SCRATCH]),

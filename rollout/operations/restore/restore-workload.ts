@@ -39,7 +39,7 @@ export async function stopMembers(cluster: KubeCluster): Promise<void> {
     const names = (await cluster.allPods()).map(({ name }) => name);
     if (names.length === 0) return { done: undefined };
     // Kubernetes waits for a node that does not answer, and cannot know that it never will.
-    return `pod ${names.join(", ")} is still there. If its node is gone for good: kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force`;
+    return `pod ${names.join(", ")} is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${names.join(" ")} --force\``;
   });
 }
 

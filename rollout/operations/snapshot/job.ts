@@ -95,7 +95,7 @@ export function removeJob(cluster: KubeCluster, name: string): Promise<void> {
     if (await readJob(cluster, name)) await deleteJob(cluster, name);
     const [pod] = await podsOfJob(cluster, name);
     if (!pod) return { done: undefined };
-    return `its pod is still there. If its node is gone for good: kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force`;
+    return `its pod is still there. If its node is gone for good: \`kubectl -n ${cluster.spec.namespace} delete pod ${pod.metadata.name} --force\``;
   });
 }
 

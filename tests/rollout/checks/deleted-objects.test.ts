@@ -6,7 +6,7 @@ test.each(["Service/db", "Service/db-pods", "PodDisruptionBudget/db"])(
   async (object) => {
     const scenario = await Scenario.settled(plainSpec());
     scenario.world.people.deletedSurroundings.add(object);
-    const text = `${object.replace("/", " data/")} does not exist. Run pulumi up --refresh, which creates it again`;
+    const text = `${object.replace("/", " data/")} does not exist. Run \`pulumi up --refresh\`, which creates it again`;
     const shown = await scenario.faults.run((ports) => preview(ports, plainSpec(), scenario.state));
     expect(shown).toMatchObject({ warnings: [text], changed: ["membership"] });
     await expect(scenario.once(plainSpec())).rejects.toThrow(text);

@@ -8,7 +8,7 @@ import { plainSpec } from "../../world";
 const members = [{ id: "a", name: "db-0" }];
 
 test.each([
-  [["b"], /The damaged member has left: run etcdctl alarm disarm$/],
+  [["b"], /The damaged member has left: run `etcdctl alarm disarm`$/],
   [["a"], /for db-0.*No other member has the data: restore a snapshot$/],
 ])("the advice for one member if the alarm blames %j", (blamed, advice) => {
   expect(corruptionText({ members, blamed })).toMatch(advice);

@@ -127,7 +127,7 @@ test("a cluster that has lost its workload and all volumes begins empty only whe
   const stack = await Stack.running();
   stack.harm("lost", 0, 1, 2);
   stack.deleteWorkload();
-  await expect(stack.preview({})).rejects.toThrow(`empty cluster: kubectl -n data delete configmap ${NAME}`);
+  await expect(stack.preview({})).rejects.toThrow(`empty cluster: \`kubectl -n data delete configmap ${NAME}\``);
   stack.world.configMaps.delete(NAME);
   expect((await stack.preview({})).planned).toEqual([]);
 });

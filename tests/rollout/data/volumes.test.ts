@@ -170,9 +170,11 @@ describe("volumes of members that have left", () => {
     const cluster = new Cluster(claims.ports(), plainSpec(5));
     const [problem] = await usedVolumes(cluster, 3, 3);
     expect(problem?.rule).toMatch(/^PersistentVolumeClaim data\/data-db-3, data\/data-db-4 have the data of members/);
-    expect(problem?.fix).toContain("(kubectl -n data delete pvc data-db-3 data-db-4)");
+    expect(problem?.fix).toContain("(`kubectl -n data delete pvc data-db-3 data-db-4`)");
     const [held] = await usedVolumes(cluster, 4, 5);
-    expect(held?.fix).toContain("(kubectl -n data delete pvc data-db-4 --wait=false; kubectl -n data delete pod db-4)");
+    expect(held?.fix).toContain(
+      "(`kubectl -n data delete pvc data-db-4 --wait=false`, then `kubectl -n data delete pod db-4`)",
+    );
     for (const name of ["data-db-3", "data-db-4"]) claims.objects.delete(name);
     expect(await usedVolumes(cluster, 3, 3)).toEqual([]);
   });
@@ -181,7 +183,7 @@ describe("volumes of members that have left", () => {
     const claims = await shrunk();
     for (const ordinal of [0, 1, 2]) claims.objects.delete(`data-db-${ordinal}`);
     const [problem] = await checkVolumes(new Cluster(claims.ports(), plainSpec(5)));
-    expect(problem?.fix).toContain("delete pvc data-db-3 data-db-4)");
+    expect(problem?.fix).toContain("delete pvc data-db-3 data-db-4`)");
   });
 
   test("a missing volume is not marked, which would create it", async () => {

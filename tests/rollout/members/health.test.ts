@@ -154,7 +154,7 @@ test.each([
   ["NOSPACE", /^alarm NOSPACE is raised \(no write is accepted.*etcd:maintenance\.defragment frees space.*\)$/],
   [
     "CORRUPT",
-    /^alarm CORRUPT is raised \(the data of a member differs.*etcdctl alarm disarm, then replace that member\)$/,
+    /^alarm CORRUPT is raised \(the data of a member differs.*`etcdctl alarm disarm`, then replace that member\)$/,
   ],
   // An alarm that a later release of etcd may have.
   ["3", /^alarm 3 is raised$/],

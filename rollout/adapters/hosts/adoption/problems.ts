@@ -229,7 +229,7 @@ function unit(member: Candidate): CodedProblem[] {
   const lost = lostSettings(etcd.unit, etcd.dropIns);
   if (lost.length > 0) {
     const rule = `the service file on ${name} has settings that the new one does not have: ${lost.join("; ")}`;
-    const fix = `Write them into a drop-in, which stays in force: systemctl edit ${service}`;
+    const fix = `Write them into a drop-in, which stays in force: \`systemctl edit ${service}\``;
     problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
   }
   const breaking = breakingSettings(etcd.dropIns);

@@ -27,7 +27,7 @@ const shown = ({ faults, state }: Scenario, config: object) =>
 /** The config after the printed command. */
 function following(notes: string[], config: object): object {
   const changed = structuredClone(config);
-  for (const [, path, value] of notes.join(" ").matchAll(/--plaintext ([\w.]+)=(\S+)/g)) {
+  for (const [, path, value] of notes.join(" ").matchAll(/--plaintext ([\w.]+)=([^\s`]+)/g)) {
     const keys = path.split(".");
     const section = keys.slice(0, -1).reduce((at, key) => Object.assign(at, { [key]: at[key] ?? {} })[key], changed);
     section[keys.at(-1)] = value;
@@ -87,7 +87,8 @@ describe("a StatefulSet of Helm", () => {
   test("every preview has the command that keeps it, until that is done", async () => {
     const scenario = running();
     scenario.world.old!.labels = labels("10.7.3");
-    const command = /annotate .* -l \S+managed-by=Helm,\S+instance=gateway,\S+name=etcd helm.sh\/resource-policy=keep$/;
+    const command =
+      /annotate .* -l \S+managed-by=Helm,\S+instance=gateway,\S+name=etcd helm.sh\/resource-policy=keep`$/;
     expect((await scenario.once(plainSpec(3, { migrate }))).preview.warnings).toEqual([expect.stringMatching(command)]);
     expect((await shown(scenario, {})).warnings).toEqual([expect.stringMatching(command)]);
     scenario.world.old!.annotations = { "helm.sh/resource-policy": "keep" };
@@ -147,7 +148,7 @@ describe("without a quorum, a preview says that first", () => {
     scenario.world.onOldStopped = () => {};
     scenario.world.old!.scale(0);
     const [first] = await warnings(scenario, plainSpec(3, { migrate: { ...migrate, removeOld: true } }));
-    expect(first).toMatch(/^the cluster has no quorum.*StatefulSet old still vote.*helm rollback/);
+    expect(first).toMatch(/^the cluster has no quorum.*StatefulSet old still vote.*roll the Helm release back/);
   });
 
   test.each([plainSpec(), tlsSpec()])("once, if two of three members are down: %#", async (spec) => {

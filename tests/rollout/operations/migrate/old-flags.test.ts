@@ -54,7 +54,7 @@ describe("the settings of old members", () => {
   });
 
   test("a size that is no whole unit stays exact", async () => {
-    expect((await said(["--max-request-bytes=2000001"])).notes.join()).toMatch(/settings.maxRequestSize=2000001$/);
+    expect((await said(["--max-request-bytes=2000001"])).notes.join()).toMatch(/settings.maxRequestSize=2000001`$/);
   });
 
   test("a key for tokens that is in no Secret is a warning without a command", async () => {

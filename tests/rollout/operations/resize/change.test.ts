@@ -38,7 +38,7 @@ test("no member leaves while one that stays is down", async () => {
 test("volumes of members that have left are refused, and new members start once they are deleted", async () => {
   const scenario = await Scenario.settled(spec(3));
   await scenario.until(spec(1));
-  expect(await preview(scenario, 1, 3)).toContain("(kubectl -n data delete pvc data-db-1 data-db-2)");
+  expect(await preview(scenario, 1, 3)).toContain("(`kubectl -n data delete pvc data-db-1 data-db-2`)");
   // An update without preview changes nothing, either.
   const request = { spec: spec(3), owner: OWNER };
   await expect(scenario.faults.run((ports) => carryOut(ports, request, spec(1)))).rejects.toThrow(

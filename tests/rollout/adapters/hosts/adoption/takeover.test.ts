@@ -163,7 +163,7 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
     "settings of the service file that would be lost",
     {},
     { unit: "[Unit]\nAfter=network.target data.mount\n[Service]\nExecStart=/x\nNice=-5\nLimitNOFILE=40000\n" },
-    "etcd:service: the service file on controller-0 has settings that the new one does not have: [Unit] After=network.target data.mount; [Service] Nice=-5. Write them into a drop-in, which stays in force: systemctl edit etcd",
+    "etcd:service: the service file on controller-0 has settings that the new one does not have: [Unit] After=network.target data.mount; [Service] Nice=-5. Write them into a drop-in, which stays in force: `systemctl edit etcd`",
   ],
   [
     "a drop-in that would break the new service file",

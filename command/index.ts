@@ -43,10 +43,14 @@ export function readOptions<T extends NonNullable<ParseArgsConfig["options"]>>(
   }
 }
 
+/** By byte order mark. Windows PowerShell writes UTF-16, and Pulumi reads it. */
+const ENCODINGS: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
+
 /** Reads a file that the user has named. */
 export function readText(path: string): string {
   try {
-    return readFileSync(path, "utf8");
+    const bytes = readFileSync(path);
+    return new TextDecoder(ENCODINGS[bytes.toString("hex", 0, 2)]).decode(bytes);
   } catch (error) {
     throw new UserError(`${path}: cannot be read: ${(error as Error).message}`);
   }

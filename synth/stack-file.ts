@@ -1,4 +1,4 @@
-import { parse } from "yaml";
+import { LineCounter, parse, YAMLError } from "yaml";
 import { readText, UserError } from "../command";
 import { ConfigError, type EtcdSpec, parseSpec, secretKeyProblems } from "../config";
 
@@ -31,10 +31,18 @@ function configOf(path: string): Record<string, unknown> {
 }
 
 function parsed(path: string): unknown {
+  // YAML allows CR alone as the end of a line, and Pulumi reads it, but this parser does not.
+  const text = readText(path).replace(/\r\n?/g, "\n");
+  const lineCounter = new LineCounter();
   try {
-    return parse(readText(path));
+    // The parser would quote the file in its errors and warnings, and a line may hold a credential.
+    return parse(text, { lineCounter, prettyErrors: false, logLevel: "error" });
   } catch (error) {
-    throw error instanceof UserError ? error : new UserError(`${path}: is not valid YAML: ${(error as Error).message}`);
+    const [cause] = (error as Error).message.replace(/ !\S*/g, "").split(/: |(?<=^Invalid escape sequence)/);
+    const place = error instanceof YAMLError ? lineCounter.linePos(error.pos[0]) : undefined;
+    throw new UserError(
+      `${path}: is not valid YAML: ${cause}${place ? ` at line ${place.line}, column ${place.col}` : ""}`,
+    );
   }
 }
 

@@ -1,3 +1,4 @@
+export { withoutUndefined } from "./absent";
 export { mostData, newBackupSize, quotaOf } from "./capacity";
 export {
   accessAfter,
@@ -46,7 +47,15 @@ export {
   samePem,
   unusableKey,
 } from "./pem";
-export { ConfigError, type ConfigProblem, describeProblem, joinPath, problem, type RuleAndFix } from "./problems";
+export {
+  ConfigError,
+  type ConfigProblem,
+  describeProblem,
+  joinPath,
+  problem,
+  type RuleAndFix,
+  withoutContents,
+} from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export { electionTimes, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";

@@ -31,6 +31,18 @@ export function problem(path: string, value: unknown, rule: string, fix: string)
   return { path: `etcd:${path}`, value, rule, fix };
 }
 
+/** For a value that has not passed its schema. Keys within it may be unknown, and their values may be credentials. */
+export function withoutContents(found: ConfigProblem): ConfigProblem {
+  return hasKeys(found.value) ? { ...found, value: undefined } : found;
+}
+
+/** Text counts if it looks like JSON, YAML or `KEY=value`. */
+function hasKeys(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasKeys);
+  if (typeof value === "string") return /["'\w]\s*(:\s|=)\s*\S|[{[].*:/s.test(value);
+  return typeof value === "object" && value !== null && Object.keys(value).length > 0;
+}
+
 /** A problem without its place in the config. */
 export type RuleAndFix = Pick<ConfigProblem, "rule" | "fix">;
 

@@ -7,6 +7,7 @@ import {
   KUBERNETES_TYPE,
   problem,
   suggestion,
+  withoutContents,
 } from "../config";
 import { RELEASE, TYPES } from "./kubernetes-schema";
 
@@ -52,7 +53,7 @@ const IF_NEWER = "If your Kubernetes is newer and accepts it, pass --no-validate
 export function validateKubernetesFields(spec: EtcdSpec): void {
   const keys = (jsonSchema() as Schema).properties!.config!.properties!;
   const problems = Object.entries(spec).flatMap(([key, value]) => inConfig(keys[`etcd:${key}`], value, key));
-  if (problems.length > 0) throw new ConfigError(problems);
+  if (problems.length > 0) throw new ConfigError(problems.map(withoutContents));
 }
 
 /** The schema of the config marks the keys that hold such objects. They have the same paths in the spec. */
@@ -83,7 +84,7 @@ function* problemsOf(given: Schema, value: unknown, path: string): Iterable<Conf
       const rule = `is not a field of ${given.$ref} in Kubernetes ${RELEASE}`;
       yield problem(
         joinPath(path, key),
-        each,
+        undefined,
         rule,
         suggestion(String(key), Object.keys(properties), `Remove it. ${IF_NEWER}`),
       );

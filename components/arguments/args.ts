@@ -41,7 +41,7 @@ export interface EtcdClusterArgs {
   /** Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time. */
   settings?: SettingsArgs | undefined;
   /** Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time. */
-  extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. */
   extraEnv?: ExtraEnvArgs[] | undefined;
   /** TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs. */
@@ -177,9 +177,9 @@ export interface TlsArgs {
 
 export interface TrustBundleArgs {
   /** Additional labels of the trust bundle. Changing them reissues nothing and restarts no member. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional annotations of the trust bundle, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface TrustedCAArgs {
@@ -225,9 +225,9 @@ export interface ClientCertificateArgs {
   /** Declares that the application reads its certificate and the trust bundle again when they change. The preview then does not warn that a new CA cuts it off. */
   reloads?: pulumi.Input<boolean> | undefined;
   /** Additional labels of the Secret. Changing them reissues nothing and restarts no member. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional annotations of the Secret, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface CertificateArgs {
@@ -556,12 +556,12 @@ export interface MonitoringArgs {
 
 export interface RulesArgs {
   /** Additional labels, by which your Prometheus selects its rules. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface PodMonitorArgs {
   /** Additional labels, by which your Prometheus selects its PodMonitors. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** How often the metrics are read. Default: that of your Prometheus. */
   interval?: pulumi.Input<string> | undefined;
 }
@@ -583,10 +583,10 @@ export interface ServiceArgs {
   /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false. */
   stablePeers?: boolean | undefined;
   /** Additional annotations, such as those that set up a load balancer. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional labels. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
-  /** Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
+  /** Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one, or keeps the present one. */
   nodePort?: pulumi.Input<number> | undefined;
   /** Only with `LoadBalancer`: the implementation of the load balancer. Default: that of the Kubernetes cluster. Cannot be changed while the type is `LoadBalancer`. */
   loadBalancerClass?: pulumi.Input<string> | undefined;
@@ -596,7 +596,7 @@ export interface ServiceArgs {
   externalTrafficPolicy?: pulumi.Input<"Cluster" | "Local"> | undefined;
   /** Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`; with two `ipFamilies`, `RequireDualStack`. */
   ipFamilyPolicy?: pulumi.Input<"SingleStack" | "PreferDualStack" | "RequireDualStack"> | undefined;
-  /** IP families of the Services, also of the headless one. The first cannot be changed once the Services exist. Default: that of the Kubernetes cluster. */
+  /** IP families of the Services, also of the headless one. The first cannot be changed once the Services exist, and stays if the key is removed. Default: that of the Kubernetes cluster. */
   ipFamilies?: pulumi.Input<pulumi.Input<"IPv4" | "IPv6">[]> | undefined;
 }
 
@@ -604,11 +604,11 @@ export interface JobsArgs {
   /** As in a container's `resources`. The trial of a restore runs an etcd on the whole data. */
   resources?: JobsResourcesArgs | undefined;
   /** Additional labels of the pods. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional annotations of the pods. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Labels of the nodes on which snapshots are taken. A restore runs where members do. Default: `pod.nodeSelector`. */
-  nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods that take snapshots. Default: none. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
   /** Taints of nodes that the pods tolerate, in addition to `pod.tolerations`. */
@@ -619,18 +619,18 @@ export interface JobsArgs {
 
 export interface JobsResourcesArgs {
   /** Guaranteed resources of each container. Default: cpu 50m, memory 64Mi. */
-  requests?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Maximum resources of each container. Default: no limit. */
-  limits?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface PodArgs {
   /** Additional labels of the pods. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional annotations of the pods. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Labels of the nodes on which members may run. */
-  nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
   /** How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. */
@@ -666,9 +666,9 @@ export interface ImagePullSecretArgs {
 
 export interface ResourcesArgs {
   /** Guaranteed resources of each member. Default: cpu 100m, memory 256Mi. */
-  requests?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Maximum resources of each member. Default: no limit. */
-  limits?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface StorageArgs {
@@ -677,9 +677,9 @@ export interface StorageArgs {
   /** StorageClass of the members' volumes. Default: the default class of the Kubernetes cluster. `""` means no class. If it changes, one member after the other gets a new volume and copies the data of the others. */
   class?: pulumi.Input<string> | undefined;
   /** Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts nothing. */
-  labels?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts nothing. */
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface WorkloadArgs {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec } from "../../config";
+import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { isDeferred, mapInput } from "./inputs";
 import { filledIn } from "./placeholder";
@@ -36,8 +36,9 @@ export class ClusterArgs {
     opts: pulumi.ComponentResourceOptions | undefined,
     warn: Reader<ParsedConfig>["warn"],
   ): ClusterArgs {
+    const present = withoutUndefined(args, isDeferred);
     // If the namespace comes from another resource, that resource creates it.
-    const whole = isDeferred(args.namespace) ? { createNamespace: false, ...args } : args;
+    const whole = isDeferred(args.namespace) ? { createNamespace: false, ...present } : present;
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);

@@ -10,7 +10,7 @@ export interface EtcdHostsKeys {
   /** Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time. */
   settings?: HostSettingsArgs | undefined;
   /** Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time. */
-  extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number>>> | undefined;
+  extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. */
   extraEnv?: HostExtraEnvArgs[] | undefined;
   /** Work on the members' databases. Restarts nothing. */
@@ -30,7 +30,7 @@ export interface EtcdHostsKeys {
   /** Folder for the certificates on the hosts. Cannot be changed once the cluster runs. Default: `"/etc/etcd"`. */
   configDir?: pulumi.Input<string> | undefined;
   /** Name of the systemd unit. Cannot be changed once the cluster runs. Default: `"etcd"`. */
-  service?: pulumi.Input<string> | undefined;
+  service?: string | undefined;
   /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards. */
   adopt?: boolean | string | undefined;
   /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: `false`. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isDeciding, type ParsedConfig } from "../../config";
-import { deferredValues } from "./inputs";
+import { isDeciding, type ParsedConfig, withoutUndefined } from "../../config";
+import { deferredValues, isDeferred } from "./inputs";
 import { readingArgsOf } from "./run-error";
 import { refuse, secretProblems } from "./secrets";
 
@@ -39,10 +39,11 @@ export interface ReadArgs<T> {
  * if they come from a new resource.
  */
 export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
-  args: Args,
+  given: Args,
   opts: pulumi.ComponentResourceOptions | undefined,
   { component, parse, decidingOnly, isDeciding: decides, secretRule, warn }: Reader<T>,
 ): ReadArgs<T> {
+  const args = withoutUndefined(given, isDeferred);
   const read = (known: Args) => {
     const parsed = readingArgsOf(component, () => parse(known));
     parsed.warnings.forEach(warn);
@@ -56,10 +57,27 @@ export function readArgs<T extends Pick<ParsedConfig, "warnings">>(
   refuseDeciding(component, deferred, decides);
   const shape = readingArgsOf(component, () => parse(decidingOnly(args)));
   const refuseAll = (problems: string[]) => readingArgsOf(component, () => refuse(problems));
+  const problems = pulumi.all([secretProblems(deferred, secretRule), emptyProblems(deferred)]);
   const real = pulumi
-    .all([pulumi.output(args), pulumi.output(secretProblems(deferred, secretRule)).apply(refuseAll)])
+    .all([pulumi.output(args), problems.apply((all) => refuseAll(all.flat()))])
     .apply(([known]) => read(known as Args)) as pulumi.Output<T>;
   return { shape, real, awaits: true };
+}
+
+/** Keys whose value may be an Output, although their presence decides which resources exist. */
+const DECIDING_IF_SET = /^(migrate|(tls\.issuer\.)?issuerRef|tls\.secrets\.metrics-exporter)$/;
+
+/** Such an Output cannot stand for an absent key: the resources are declared before its value is known. */
+function emptyProblems(deferred: [path: string, value: unknown][]): pulumi.Output<string[]> {
+  const rule = "must have a value, because the key decides which resources exist. Leave the key out instead";
+  const found = deferred
+    .filter(([path]) => DECIDING_IF_SET.test(path))
+    .map(([path, value]) =>
+      pulumi
+        .output(value as object | undefined)
+        .apply((known) => (known === undefined ? [`etcd:${path} = an empty Output: ${rule}`] : [])),
+    );
+  return pulumi.all(found).apply((problems) => problems.flat());
 }
 
 /** Throws `RunError` with every Output that decides which resources exist. */
@@ -78,6 +96,8 @@ export function refuseDeciding(
 export function decidingTls({ tls }: Args): Args {
   if (tls === undefined || tls === null) return {};
   const { ca, secrets, issuer, issuerRef, certificates, clients, rotate, pauseCAChange } = tls as Args;
+  // Beside another source, an Output is valid only if it turns out to be undefined.
+  const mayBeAbsent = isDeferred(issuerRef) && (ca ?? secrets ?? issuer) !== undefined;
   const made = (certificates ?? []) as Args[];
   return {
     tls: {
@@ -90,7 +110,7 @@ export function decidingTls({ tls }: Args): Args {
         ),
       }),
       ...(issuer !== undefined && { issuer: decidingIssuer(issuer) }),
-      ...(issuerRef !== undefined && { issuerRef: { name: "issuer" } }),
+      ...(issuerRef !== undefined && !mayBeAbsent && { issuerRef: { name: "issuer" } }),
       ...(clients !== undefined && {
         clients: Array.isArray(clients) ? clients.map(({ name }: Args) => ({ name })) : clients,
       }),

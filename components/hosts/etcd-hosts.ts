@@ -42,9 +42,11 @@ export interface HostCertificate {
  */
 export interface EtcdHostsArgs extends EtcdHostsKeys {
   /** `peer` and `client` default to the server's certificate. Pulumi keeps them as secrets. */
-  certificates?: { server: HostCertificate; peer?: HostCertificate; client?: HostCertificate };
+  certificates?:
+    | { server: HostCertificate; peer?: HostCertificate | undefined; client?: HostCertificate | undefined }
+    | undefined;
   /** The CA certificates that members accept, PEM. Members trust a new CA before its certificates are served. */
-  ca?: pulumi.Input<string>;
+  ca?: pulumi.Input<string> | undefined;
 }
 
 /**

@@ -37,7 +37,7 @@ export function handedLeaves(
 }
 
 function handedLeaf(component: string, alias: string, files: HandedFiles): pulumi.Input<PemLeaf> {
-  const read = ({ certificate = "", key = "" }: Partial<LeafFiles>): PemLeaf => {
+  const read = ({ certificate = "", key = "" }: Partial<LeafFiles> = {}): PemLeaf => {
     const leaf = demand(component, `certificates.${alias}.`, () => readLeaf({ certificate, key }));
     return { certificate: spacedAs(certificate, leaf.certificate), key: spacedAs(key, leaf.key) };
   };

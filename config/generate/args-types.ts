@@ -60,7 +60,7 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
       return /^[\w.]+(<.*>)?$/.test(element) ? `${element}[]` : `(${element})[]`;
     }
     if (typeof node.additionalProperties !== "object") return scalarType(node);
-    return `Record<string, ${input(scalarType(node.additionalProperties), path)}>`;
+    return `Record<string, ${input(scalarType(node.additionalProperties), path)} | undefined>`;
   }
 
   /** Named after the section; after its parent, too, if another section has the same name but other fields. */

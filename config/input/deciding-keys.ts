@@ -2,7 +2,7 @@
 const DECIDING = [
   /^(name|replicas|createNamespace|protect|adopt)$/,
   /^workload(\.kind)?$/,
-  /^service\.(perMember|stablePeers)$/,
+  /^service(\.(perMember|stablePeers))?$/,
   /^(networkPolicy|monitoring(\.(podMonitor|rules))?)$/,
   /^auth(\.(enabled|users))?$/,
   /^backup(\.s3|\.remote|\.volume(\.claim)?)?$/,

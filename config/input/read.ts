@@ -1,7 +1,8 @@
 import type * as z from "zod";
+import { withoutUndefined } from "../absent";
 import { fromJson } from "../fields";
 import { containsPrivateKey } from "../pem";
-import { ConfigError, type ConfigProblem, keyPath, problem } from "../problems";
+import { ConfigError, type ConfigProblem, keyPath, problem, withoutContents } from "../problems";
 import { suggestion } from "../suggestion";
 import { type SchemaNode, schemaOf } from "./json-schema";
 
@@ -22,24 +23,27 @@ const MISPLACED = new Map(
 type Issue = z.core.$ZodIssue;
 
 /**
- * The config with the schema's defaults filled in. Keys that are null count as absent.
+ * The config with the schema's defaults filled in. Keys that are undefined count as absent, and at the top also those that are null.
  *
  * @throws ConfigError with the problems of all keys
  */
 export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, unknown>): z.output<T> {
-  const present = Object.fromEntries(Object.entries(raw).filter(([, value]) => value !== null && value !== undefined));
+  const present = Object.fromEntries(Object.entries(withoutUndefined(raw)).filter(([, value]) => value !== null));
   // A process reads few configs, so compiling a parser would not pay.
   const parsed = schema.safeParse(present, { jitless: true });
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.flatMap((issue) => problemsOf(issue, present, schema));
-  throw new ConfigError(problems.map(withoutSecret));
+  throw new ConfigError(problems.map(withoutContents).map(withoutSecret));
 }
 
 const WITH_PATH = "Remove it, and set it with `pulumi config set --path`";
 
 function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProblem[] {
   if (issue.code === "invalid_key") {
-    return issue.issues.flatMap((each) => problemsOf({ ...each, path: [...issue.path, ...each.path] }, raw, schema));
+    const found = issue.issues.flatMap((each) =>
+      problemsOf({ ...each, path: [...issue.path, ...each.path] }, raw, schema),
+    );
+    return found.map((each) => ({ ...each, value: undefined }));
   }
   if (issue.code === "unrecognized_keys") {
     const known = keysAt(schemaOf(schema), issue.path);
@@ -47,7 +51,8 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
       const path = [...issue.path, key];
       const isPath = issue.path.length === 0 && key.includes(".") && known.includes(key.split(".")[0]!);
       const fix = MISPLACED.get(keyPath(path)) ?? (isPath ? WITH_PATH : suggestion(key, known));
-      return problem(keyPath(path), valueAt(raw, path), "is not a known config key", fix);
+      // Its value may be a credential, whatever its name is.
+      return problem(keyPath(path), undefined, "is not a known config key", fix);
     });
   }
   const value = valueAt(raw, issue.path);

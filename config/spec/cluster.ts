@@ -21,6 +21,7 @@ import type {
 } from "../types";
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
+import { withoutUnknownValues } from "./fields";
 import { finishSpec } from "./finish";
 import { kubernetesSans, qualifiedSans } from "./sans";
 import { settingsSpec } from "./settings";
@@ -44,7 +45,7 @@ export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const config = readConfig(clusterConfig, raw);
   if (config.tls) refuse(sourceProblems(config.tls));
   const spec = clusterSpec(config);
-  refuse(clusterProblems(config, spec));
+  refuse(withoutUnknownValues(clusterProblems(config, spec), spec));
   return {
     spec,
     protect: config.protect,

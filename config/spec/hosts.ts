@@ -7,6 +7,7 @@ import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, Ssh
 import { backupOnHosts } from "./backup";
 import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";
+import { withoutUnknownValues } from "./fields";
 import { finishSpec, plainJson } from "./finish";
 import { NO_SANS, type RequiredSans } from "./sans";
 import { settingsSpec } from "./settings";
@@ -48,7 +49,7 @@ export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCerti
   const config = readConfig(hostsConfig, raw);
   const own = ownTls(config);
   const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided);
-  refuse(hostsProblems(config, spec, own, provided));
+  refuse(withoutUnknownValues(hostsProblems(config, spec, own, provided), spec));
   return { spec, access: plainJson(accessOf(config)), own, rollCall: config.rollCall, warnings: [...warnings(spec)] };
 }
 

@@ -52,6 +52,7 @@ export { labels, memberSelector } from "./labels";
 export { fullName, objectKey, pulumiId } from "./object-names";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
+export { accountOf, dropsAccount, withResets } from "./resets";
 export { DATABASE, writeFlags } from "./restore";
 export { PROMETHEUS_RULE } from "./rules";
 export { DEFAULT_USER, podSecurity } from "./security";

@@ -103,7 +103,8 @@ function clientSettings(spec: EtcdSpec) {
 }
 
 function ipFamilies({ service: { ipFamilyPolicy, ipFamilies } = {} }: EtcdSpec) {
-  return { ipFamilyPolicy, ipFamilies };
+  // The API server refuses two families without a policy.
+  return { ipFamilyPolicy: ipFamilyPolicy ?? (ipFamilies?.[1] && "RequireDualStack"), ipFamilies };
 }
 
 function clientMetadata(spec: EtcdSpec, name: string) {

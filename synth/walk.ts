@@ -1,6 +1,6 @@
 import { ConfigError, classify, type EtcdSpec } from "../config";
 import { allObjects, settledObjects } from "../construct/objects";
-import type { KubeObject } from "../manifests";
+import { type KubeObject, objectKey, withResets } from "../manifests";
 import { outlineUpdate, type PlanStep } from "../rollout";
 
 /** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
@@ -30,7 +30,7 @@ export interface Walk {
 
 /**
  * Plans the update of a running cluster. The last stage has the same objects as a cluster that is rendered from the new
- * config alone. Throws `ConfigError` for changes that `pulumi preview` refuses, too.
+ * config alone, apart from `withResets`. Throws `ConfigError` for changes that `pulumi preview` refuses, too.
  */
 export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
   const first = allObjects(from, settledObjects(from, cas.from));
@@ -44,7 +44,12 @@ export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Prom
   const last = stages.at(-1)?.objects ?? first;
   if (JSON.stringify(last) !== JSON.stringify(settled))
     stages.push({ name: "settled", before: [], objects: settled, after: [] });
-  const numbered = stages.map(({ name, ...stage }, index) => ({ folder: `${index + 1}-${name}`, ...stage }));
+  const formerOf = (object: KubeObject) => first.find((each) => objectKey(each) === objectKey(object));
+  const numbered = stages.map(({ name, objects, ...stage }, index) => ({
+    folder: `${index + 1}-${name}`,
+    objects: objects.map((object) => withResets(object, formerOf(object))),
+    ...stage,
+  }));
   return { from, to, cas, stages: numbered, notes: outline.notes };
 }
 

@@ -7,6 +7,7 @@ import type { ExistingObject, ExistingObjects } from "../providers";
 import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
+import { withRemovals } from "./removed-fields";
 
 export type { ExistingObjects };
 
@@ -50,9 +51,9 @@ export function kubernetesResource(
   const Kind = classOf(object);
   const declare = async (): ComingObject => {
     const found = (await existing)[objectKey(outline)];
-    const wanted = withFieldManager(object, found);
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
     const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), opts.parent));
+    const wanted = await withRemovals(urn!, withFieldManager(object, found));
     const ignoreChanges = [...ignored, ...(await changedByAdmission(urn!, wanted, ignored))];
     return new Kind(name, wanted as never, { ...opts, ignoreChanges, ...(found && { import: found.id }) });
   };

@@ -50,7 +50,9 @@ export const service = section({
   labels: labels().optional().describe("Additional labels."),
   nodePort: wholeNumber(PORT)
     .optional()
-    .describe("Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one."),
+    .describe(
+      "Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one, or keeps the present one.",
+    ),
   loadBalancerClass: text(NOT_EMPTY)
     .optional()
     .describe(
@@ -74,6 +76,6 @@ export const service = section({
   ipFamilies: list(z.enum(["IPv4", "IPv6"]), FAMILIES)
     .optional()
     .describe(
-      "IP families of the Services, also of the headless one. The first cannot be changed once the Services exist. Default: that of the Kubernetes cluster.",
+      "IP families of the Services, also of the headless one. The first cannot be changed once the Services exist, and stays if the key is removed. Default: that of the Kubernetes cluster.",
     ),
 });

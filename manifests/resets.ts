@@ -1,0 +1,49 @@
+import type { KubeObject } from "./types";
+
+// The API server keeps two fields that an apply leaves out, so their removal must be spelled out. It fills `serviceAccountName`
+// from the deprecated alias `serviceAccount`, which it has set itself, and it takes `ipFamilyPolicy` from the former Service.
+
+type Fields = Record<string, unknown>;
+
+/** Where a `spec` has its pod's. A PetSet is stored as it is applied, so it has no alias. */
+const POD_SPEC: Record<string, string[]> = {
+  StatefulSet: ["template", "spec"],
+  CronJob: ["jobTemplate", "spec", "template", "spec"],
+};
+
+/** The ServiceAccount that the pod template of a StatefulSet or CronJob names. */
+export function accountOf({ kind, spec }: KubeObject): string | undefined {
+  return podSpecOf(kind, spec)?.serviceAccountName as string | undefined;
+}
+
+function podSpecOf(kind: string, spec: unknown): Fields | undefined {
+  return POD_SPEC[kind]?.reduce((fields, key) => fields?.[key] as Fields | undefined, spec as Fields | undefined);
+}
+
+/** Field managers that write the config. */
+const OURS = /^pulumi-(etcd$|(resource-)?kubernetes)/;
+
+/** Whether `former` has an account that the object does not name, and that no other tool has set. */
+export function dropsAccount(object: KubeObject, former: KubeObject): boolean {
+  if (accountOf(object) || !accountOf(former)) return false;
+  const { managedFields = [] } = former.metadata as { managedFields?: { manager?: string }[] };
+  return !managedFields.some(
+    (entry) => !OURS.test(entry.manager ?? "") && JSON.stringify(entry).includes('"f:serviceAccountName"'),
+  );
+}
+
+function replaced(fields: Fields, [key, ...rest]: string[], value: Fields): Fields {
+  return key === undefined ? value : { ...fields, [key]: replaced(fields[key] as Fields, rest, value) };
+}
+
+/** The object, such that applying it over `former` gives what applying it to an empty cluster gives. */
+export function withResets(object: KubeObject, former: KubeObject | undefined): KubeObject {
+  const { kind, spec } = object;
+  if (former && dropsAccount(object, former)) {
+    // Empty fields are not stored.
+    const pod = { ...podSpecOf(kind, spec), serviceAccountName: "", serviceAccount: "" };
+    return { ...object, spec: replaced(spec as Fields, POD_SPEC[kind]!, pod) };
+  }
+  if (!(former?.spec as Fields | undefined)?.ipFamilyPolicy || (spec as Fields).ipFamilyPolicy) return object;
+  return { ...object, spec: { ...(spec as Fields), ipFamilyPolicy: "SingleStack" } };
+}

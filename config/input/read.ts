@@ -5,6 +5,7 @@ import { containsPrivateKey } from "../pem";
 import { ConfigError, type ConfigProblem, keyPath, problem, withoutContents } from "../problems";
 import { suggestion } from "../suggestion";
 import { type SchemaNode, schemaOf } from "./json-schema";
+import { NOT_RESERVED } from "./reserved-flags";
 
 const TO_ISSUER_REF = "etcd:tls.issuer creates an issuer. To use one that exists, write etcd:tls.issuerRef instead";
 
@@ -43,7 +44,8 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     const found = issue.issues.flatMap((each) =>
       problemsOf({ ...each, path: [...issue.path, ...each.path] }, raw, schema),
     );
-    return found.map((each) => ({ ...each, value: undefined }));
+    // A reserved flag is the only refused name that is known.
+    return found.map((each) => (each.rule === NOT_RESERVED.rule ? each : { ...each, value: undefined }));
   }
   if (issue.code === "unrecognized_keys") {
     const known = keysAt(schemaOf(schema), issue.path);

@@ -22,7 +22,7 @@ test.each([
   ['whenUnsatisfiable = "": is required', spread({ whenUnsatisfiable: "" })],
   ["[0].topologyKey: is required", spread({ topologyKey: undefined })],
   ["Did you mean `minDomains`?", spread({ mindomains: 1 })],
-  ["constructor = 1: is not a field of TopologySpreadConstraint", spread({ constructor: 1 })],
+  ["constructor: is not a field of TopologySpreadConstraint", spread({ constructor: 1 })],
   ["env[0].value = 1: must be text", sidecar({ env: [{ name: "A", value: 1 }] })],
   ['memory = "1GB": must be a Kubernetes quantity', sidecar({ resources: { limits: { memory: "1GB" } } })],
   ["port = true: must be a whole number or text", sidecar({ livenessProbe: { tcpSocket: { port: true } } })],

@@ -71,7 +71,7 @@ test.each([
   [{ issuer: { duration: "720h" } }, {}, /^etcd:tls.issuer.duration = "720h": .* 2160h/],
   [{ issuer: { duration: "10y" } }, {}, /^etcd:tls.issuer.duration = "10y": must be a Go duration/],
   [{ issuer: { generation: 0 } }, {}, /^etcd:tls.issuer.generation = 0/],
-  [{ issuer: { name: "shared" } }, {}, /^etcd:tls.issuer.name = "shared": .*etcd:tls.issuerRef/],
+  [{ issuer: { name: "shared" } }, {}, /^etcd:tls.issuer.name: .*etcd:tls.issuerRef/],
   [{ issuer: { commonName: "root" } }, {}, /^etcd:tls.issuer.commonName = "root": must differ/],
   [{ issuer: { privateKey: { size: 2048 } } }, {}, /^etcd:tls.issuer.privateKey.size = 2048/],
   [{ issuer: { issuerRef: { name: "a", kind: "issuer" } } }, {}, /^etcd:tls.issuer.issuerRef.kind/],
@@ -95,7 +95,7 @@ test.each([
   [{ issuerRef, client: { allowedNames: [], auth: "none" } }, {}, /^etcd:tls.client.allowedNames = \[\]: cannot/],
   [named, { version: "3.5.14" }, /requires etcd 3.5.15/],
   [{ issuerRef, rotateCertificates: true }, {}, /pulumi config set --path tls.rotate /],
-  [{ remove: true }, {}, /^etcd:tls.remove = true: .*pulumi config rm tls/],
+  [{ remove: true }, {}, /^etcd:tls.remove: .*pulumi config rm tls/],
 ])("%j with %j is refused", (tls, more, message) => {
   expect(() => specOf(tls, more)).toThrow(message);
 });

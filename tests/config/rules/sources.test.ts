@@ -207,7 +207,7 @@ describe("sources of certificates", () => {
       /is required/,
     ],
     ["an invalid Secret name", secrets({ peer: "A" }), "etcd:tls.secrets.peer", "A", /DNS subdomain/],
-    ["an unknown alias", secrets({ admin: "d" }), "etcd:tls.secrets.admin", "d", /Choose from `server`/],
+    ["an unknown alias", secrets({ admin: "d" }), "etcd:tls.secrets.admin", undefined, /Choose from `server`/],
     [
       "the Secret that pulumi-etcd uses for its own copy",
       secrets({ client: "etcd-peer-copied-cert" }),

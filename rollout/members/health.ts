@@ -87,7 +87,7 @@ const ALARMS: Record<string, string> = {
   NOSPACE:
     " (no write is accepted: a new value of etcd:maintenance.defragment frees space and disarms the alarm, and so does a larger etcd:settings.quota)",
   CORRUPT:
-    " (the data of a member differs: etcdctl endpoint hashkv --cluster shows which. Run etcdctl alarm disarm, then replace that member)",
+    " (the data of a member differs: `etcdctl endpoint hashkv --cluster` shows which. Run `etcdctl alarm disarm`, then replace that member)",
 };
 
 function raised(alarm: string): string {

@@ -15,7 +15,7 @@ export async function sizeProblems(
   if (!members) {
     const rule = `members are added and removed only while the others answer: ${silence ?? "no member answers"}`;
     const keep = spec.replicas === size.members ? "" : `Keep ${size.members} until then. `;
-    const fix = `Fix the members first (kubectl describe pod, kubectl logs). ${keep}If somebody has scaled the ${spec.workload.kind} by hand, scale it back`;
+    const fix = `Fix the members first (${cluster.platform.words.inspection}). ${keep}If somebody has scaled the ${spec.workload.kind} by hand, scale it back`;
     return [{ code: "ETCD_NO_ANSWER", path: "etcd:replicas", value: spec.replicas, rule, fix }];
   }
   if (spec.replicas <= size.members) return [];

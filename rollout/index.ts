@@ -43,6 +43,7 @@ export {
 export type { KubeCluster, RestartRecord } from "./cluster";
 export { Cluster, codeOf, DeadlineError, early, markInstance, Refusal, readBundle, type UpdateRecord } from "./cluster";
 export {
+  backupAccountDrift,
   bootstrapDrift,
   claimDrift,
   closeBootstrap,
@@ -53,6 +54,7 @@ export {
   livenessOf,
   markVolumes,
   mustRemakeBackupClaim,
+  removeBackupAccount,
   withLiveBackupClaim,
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";

@@ -1,6 +1,7 @@
 import { CodedError, codedProblem, type EtcdSpec } from "../../config";
 import { finalStage, type KubeObject } from "../../manifests";
 import {
+  backupAccountDrift,
   backupNote,
   bootstrapDrift,
   Cluster,
@@ -20,6 +21,7 @@ import {
   Refusal,
   readBundle,
   readTerms,
+  removeBackupAccount,
   settlePeerServices,
   surroundingsOf,
   tolerate,
@@ -61,9 +63,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
+    const objects = await Promise.all([bootstrapDrift(cluster), claimDrift(cluster), backupAccountDrift(cluster)]);
     return {
       ...(isKept && { caBundle: await readBundle(cluster) }),
-      drift: [...deleted, ...reasons, ...outages, ...(await bootstrapDrift(cluster)), ...(await claimDrift(cluster))],
+      drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
     };
   },
 
@@ -83,6 +86,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(ports, surroundingsOf(spec))));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
+    await removeBackupAccount(cluster);
     const missing = await deleted;
     if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
     const settled = (await settlePeerServices(cluster, facts.members, olds.spec, holder))

@@ -15,7 +15,7 @@ export interface Observation<P extends Ports = Ports> {
   cluster: Cluster<P>;
   workload?: LiveWorkload;
   /** Present if its template is not what applying it would give, although it has the same hash. */
-  editedBy?: "somebody" | "admission" | undefined;
+  editedBy?: "somebody" | "admission" | "account" | undefined;
   /** The minor release of Kubernetes; absent on hosts. */
   release?: number | undefined;
   /** Absent if there is no workload. */

@@ -1,3 +1,4 @@
+export { backupAccountDrift, removeBackupAccount } from "./backup-account";
 export { deleteUnusedBackupClaim, mustRemakeBackupClaim, ownBackupVolume, withLiveBackupClaim } from "./backup-claim";
 export {
   admitMember,

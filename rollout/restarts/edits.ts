@@ -1,4 +1,4 @@
-import { finalStage, type KubeObject, TEMPLATE_HASH } from "../../manifests";
+import { accountOf, finalStage, type KubeObject, TEMPLATE_HASH } from "../../manifests";
 import { contains, isOnKubernetes, type Observation } from "../cluster";
 import { type KubePorts, type Ports, tolerate } from "../ports";
 import { hashOf, type Rendering, renderStage } from "./render";
@@ -17,7 +17,11 @@ export async function detectEdits<P extends Ports>(
 ): Promise<Observation<P>> {
   const { cluster, workload, pods } = observation;
   if (!workload || !isOnKubernetes(cluster)) return observation;
-  const editedBy = await findEdit(cluster.ports, workload.object, rendering, isWritten);
+  // Earlier releases could not remove an account. Members that serve with one keep it until they restart for another reason.
+  const isInUse = pods.some(({ ready, revision }) => ready && revision === workload.updateRevision);
+  const hasIdleAccount =
+    !isInUse && !rendering.spec.pod?.serviceAccountName && accountOf(workload.object) !== undefined;
+  const editedBy = await findEdit(cluster.ports, workload.object, rendering, isWritten || hasIdleAccount);
   if (!editedBy) return observation;
   return {
     ...observation,
@@ -47,6 +51,7 @@ async function findEdit(
   if (isIntact && !isWritten && contains(live.metadata, wanted.metadata)) return undefined;
   // A webhook may refuse every dry run. That shows no edit, and the real apply reports the problem.
   const applied = await kube.apply(wanted, { dryRun: true }).catch(tolerate("invalid", "forbidden"));
+  if (applied && isIntact && accountOf(live) && !accountOf(applied)) return "account";
   if (applied === undefined || contains(templateOf(live), templateOf(applied))) return undefined;
   return isIntact ? "admission" : "somebody";
 }

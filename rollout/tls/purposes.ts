@@ -66,6 +66,7 @@ function configPurposes({ reason }: RollingRestart, { previous, rendering: { spe
 /** What somebody else has done to the members. */
 function foreignPurposes({ observation, previous, rendering: { spec } }: Circumstances): Purpose[] {
   const { workload, pods, editedBy } = observation;
+  if (editedBy === "account") return [{ kind: "keys", keys: ["pod.serviceAccountName"] }];
   if (editedBy === "admission") return [{ kind: "admission", workload: workload!.kind }];
   if (pods.some(({ annotations }) => annotations[TEMPLATE_HASH] === FOREIGN_TEMPLATE)) return [{ kind: "take-over" }];
   const image = imageOf(workload);

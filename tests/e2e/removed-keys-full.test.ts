@@ -182,9 +182,10 @@ describeOnCluster("the API server's objects after a key is removed", () => {
         Object.assign(object.spec.template.spec, { serviceAccountName });
         await kube.apply(object);
       }
-      const editedBy = async () => {
+      const editedBy = async ({ isServing = false } = {}) => {
         const workload = await adapter.workload(rendering.spec);
-        const observation = { cluster: { ports: { kube: adapter } }, workload, pods: [] };
+        const pods = isServing ? [{ ready: true, revision: workload.updateRevision, annotations: {} }] : [];
+        const observation = { cluster: { ports: { kube: adapter } }, workload, pods };
         return (await detectEdits(observation, rendering)).editedBy;
       };
       return { wanted, editedBy, live: await kube.get("apps/v1", "StatefulSet", name, namespace) };
@@ -205,6 +206,8 @@ describeOnCluster("the API server's objects after a key is removed", () => {
     test("loses an account that was removed from the config", async () => {
       const { wanted, editedBy, live } = await earlier("stuck", "removed", undefined);
       expect(accountOf(live)).toBe("removed");
+      // A new version of the package alone restarts no member.
+      expect(await editedBy({ isServing: true })).toBeUndefined();
       expect(await editedBy()).toBe("account");
       expect(accountOf(await adapter.apply(wanted))).toBeUndefined();
       expect(await editedBy()).toBeUndefined();

@@ -1,5 +1,5 @@
 import { type EtcdSpec, orFault, readCas, remembered } from "../../../config";
-import { FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION } from "../../../manifests";
+import { dropsAccount, FIELD_MANAGER, type KubeObject, WORKLOAD_API_VERSION, withResets } from "../../../manifests";
 import type {
   ApplyOptions,
   KubePort,
@@ -126,12 +126,17 @@ export class KubeAdapter implements KubePort {
     return pods.sort((a, b) => a.ordinal - b.ordinal);
   }
 
-  apply(object: KubeObject, { fieldManager = FIELD_MANAGER, dryRun }: ApplyOptions = {}): Promise<KubeObject> {
-    return this.#write("apply", object, {
-      method: "PATCH",
-      query: { fieldManager, force: "true", ...(dryRun && { dryRun: "All" }) },
-      contentType: "application/apply-patch+yaml",
-    });
+  async apply(object: KubeObject, { fieldManager = FIELD_MANAGER, dryRun }: ApplyOptions = {}): Promise<KubeObject> {
+    const write = (each: KubeObject) =>
+      this.#write("apply", each, {
+        method: "PATCH",
+        query: { fieldManager, force: "true", ...(dryRun && { dryRun: "All" }) },
+        contentType: "application/apply-patch+yaml",
+      });
+    const applied = await write(object);
+    // Other field managers write single fields, or objects that are not ours.
+    const keptAccount = fieldManager === FIELD_MANAGER && dropsAccount(object, applied);
+    return keptAccount ? write(withResets(object, applied)) : applied;
   }
 
   create(object: KubeObject): Promise<KubeObject> {

@@ -52,7 +52,7 @@ async function singlePass(scenario: Scenario, register: boolean): Promise<unknow
     const template = { stage: TLS, trustRevision: trustRevision(ca) };
     const pass = { rolling: { number: 1, of: 1, to: TLS }, intermediate: false, steps: [] };
     const manifest = renderWorkload(tls, template, { owner: OWNER });
-    await new RollingRestarter(observation.cluster, pass, manifest, new Journal(naive, tls)).run();
+    await new RollingRestarter(observation.cluster, pass, manifest, new Journal(naive, tls), { watch() {} }).run();
   });
 }
 

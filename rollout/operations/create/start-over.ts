@@ -5,7 +5,7 @@ import type { KubeCluster } from "../../cluster";
 import { readClaim } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
-import { renderStage } from "../../restarts";
+import { awaitTemplate, renderStage } from "../../restarts";
 import { type Attempt, staticVolumeWarnings } from "./attempt";
 import { namesOf, type Volume } from "./evidence";
 
@@ -64,6 +64,7 @@ export async function setStoppedWorkload(running: Running, { cluster, workload, 
     await shareFields(cluster.ports, cluster.spec);
     await cluster.platform.members.setTemplate({ ...manifest, spec: { ...(manifest.spec as object), replicas: 0 } });
   });
+  await awaitTemplate(cluster);
   // Pulumi cannot change a field that has a second owner.
   await scale(cluster, workload, undefined);
 }

@@ -97,7 +97,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const workloadUid = (await cluster.workload())?.uid;
     // An interrupted update may have deleted it, and not created the next one.
-    const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? olds.replacedWorkload : undefined);
+    const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
+    const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
     const inputs = {
       spec,
       operation,

@@ -27,6 +27,8 @@ export interface Session {
   firstRecord?: UpdateRecord | undefined;
   /** What the check of Rollout has found, for both halves. */
   whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
+  /** The uid of the workload in Pulumi's state. */
+  recordedWorkload?: string | undefined;
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */

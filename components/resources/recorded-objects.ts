@@ -19,7 +19,7 @@ export async function recordedObjects(): Promise<RecordedObjects | undefined> {
     .map(([, { outputs }]) => outputs as unknown as ObjectOutputs);
   return {
     names: objects.map(fullName),
-    uids: objects.flatMap(({ metadata }) => metadata.uid ?? []),
+    uids: objects.map(({ metadata }) => metadata.uid ?? ""),
     isSpread: kubernetesClusters(state).size > 1,
   };
 }

@@ -41,6 +41,7 @@ export type ExistingObjects = Record<string, ExistingObject>;
 export interface RecordedObjects {
   /** By `fullName`. */
   names: string[];
+  /** In the same order. */
   uids: string[];
   /** Whether the stack has components in several Kubernetes clusters, so that a name does not identify an object. */
   isSpread: boolean;

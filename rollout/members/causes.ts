@@ -1,6 +1,6 @@
 import type { Cluster } from "../cluster";
 import { withAdvice } from "../data";
-import type { LivePod, StartFailure } from "../ports";
+import type { LivePod, LiveWorkload, ManagedFields, StartFailure } from "../ports";
 
 /** A line for each reason why these pods are not ready, with all members that share it. Proven failures come first. */
 export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
@@ -31,4 +31,16 @@ export function remedyFor({ spec }: Cluster, { kind, isSidecar }: StartFailure):
   if (spec.hosts)
     return "If the config is the cause, correct etcd:binary, etcd:settings, etcd:extraArgs or etcd:extraEnv";
   return isSidecar ? "Correct etcd:pod.sidecars" : REMEDIES[kind];
+}
+
+/** The same for the failure that tells most, and a word on tools that have edited the containers. */
+export function remedyAmong(cluster: Cluster, failures: StartFailure[], { kind, object }: LiveWorkload): string {
+  const remedy = remedyFor(cluster, failures.find((each) => each.kind !== "crash") ?? failures[0]!);
+  const { managedFields = [] } = object.metadata as { managedFields?: ManagedFields[] };
+  const editors = managedFields
+    .filter(({ manager }) => !manager.startsWith("pulumi") || manager.includes("kubectl"))
+    .filter(({ fieldsV1 }) => fieldsV1["f:spec"]?.["f:template"]?.["f:spec"]?.["f:containers"])
+    .map(({ manager }) => manager);
+  if (editors.length === 0) return remedy;
+  return `${remedy}. The containers in the ${kind} were also edited by ${editors.join(", ")}. What was added there stays until you remove it by hand, or set the same field in the config`;
 }

@@ -1,5 +1,5 @@
 export { awaitCaches, CACHED_MS, createdAfter, heirAmong, waitOut } from "./ages";
-export { causeLines, remedyFor } from "./causes";
+export { causeLines, remedyAmong, remedyFor } from "./causes";
 export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./health";
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";

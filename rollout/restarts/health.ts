@@ -1,7 +1,7 @@
 import { type CodedProblem, type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
 import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
-import { NO_SPACE, readHealth, remedyFor, type Verdict } from "../members";
+import { NO_SPACE, readHealth, remedyAmong, type Verdict } from "../members";
 import { isFailing } from "./down";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
@@ -59,7 +59,8 @@ function fixFor(cluster: Cluster, { reasons, alarms = [], seen }: Verdict): stri
   if (alarms.includes(CORRUPT)) return "Do that first, then run this update again";
   if (!cluster.spec.tls && seen?.pods.some(({ missing }) => missing?.some(({ kind }) => kind === "Secret")))
     return "Members still need their certificates while TLS is being removed. Update with etcd:tls as before, which writes the missing Secret again, and then remove etcd:tls";
-  const { failure } = seen?.pods.find(isFailing) ?? {};
-  if (failure) return `${remedyFor(cluster, failure)}. An update gives new settings to the members that are down first`;
+  const failures = seen?.pods.filter(isFailing).map(({ failure }) => failure!) ?? [];
+  if (failures.length > 0)
+    return `${remedyAmong(cluster, failures, seen!.workload)}. An update gives new settings to the members that are down first`;
   return `Fix these members first (${cluster.platform.words.inspection}), then run the update again`;
 }

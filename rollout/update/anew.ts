@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { UpdateRequest } from "../action";
 import { Cluster, type KubeCluster } from "../cluster";
-import { type Attempt, findAttempt, setStoppedWorkload, startOver } from "../operations/create";
+import { type Attempt, deleteReplaced, findAttempt, setStoppedWorkload, startOver } from "../operations/create";
 import type { KubePort, KubePorts } from "../ports";
 import { Execution } from "./execution";
 import { Rehearsal } from "./rehearsal";
@@ -56,6 +56,8 @@ export async function afterAttempt<T>(
   const anew = new Execution(asNew(cluster.ports, cluster.spec, attempt), request, undefined, journal);
   if (clears) await anew.do(startOver, attempt);
   const result = await run(anew);
-  if (clears) await setStoppedWorkload(anew, attempt);
+  if (!clears) return result;
+  await setStoppedWorkload(anew, attempt);
+  await deleteReplaced(cluster, attempt);
   return result;
 }

@@ -1,5 +1,7 @@
 import "../world/quick";
 import fc from "fast-check";
+import { Cluster } from "../../rollout/cluster";
+import { refuseUnhealthy } from "../../rollout/restarts";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../world";
 import { crashFaulty, MISTAKES, needMemory } from "../world/mistakes";
 import { searchParameters } from "../world/search";
@@ -70,6 +72,18 @@ describe("members that are down", () => {
       ),
     });
     await repairs(scenario, plainSpec(3, LARGE));
+  });
+
+  test("a limit that somebody has added by hand is named", async () => {
+    const scenario = await outOfMemory();
+    const { workload } = scenario.world;
+    const fieldsV1 = { "f:spec": { "f:template": { "f:spec": { "f:containers": {} } } } };
+    const managedFields = [{ manager: "kubectl-set", operation: "Update", fieldsV1 }];
+    workload.object = { ...workload.object, metadata: { ...workload.object.metadata, managedFields } };
+    const verdict = await scenario.faults.run((ports) =>
+      refuseUnhealthy(new Cluster(ports, plainSpec(3, SMALL))).catch((error) => error),
+    );
+    expect(verdict.message).toMatch(/Raise etcd:resources.limits.memory.*edited by kubectl-set/);
   });
 
   test("members that run without a quorum are not down", async () => {

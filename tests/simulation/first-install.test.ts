@@ -102,6 +102,7 @@ describe("volumes without proof", () => {
       const before = claimUids(scenario);
       const { name, message } = await scenario.once(config(change)).catch((error) => error);
       expect([name, claimUids(scenario), world.replicas]).toEqual(["Refusal", before, 3]);
+      expect(message).toMatch(new RegExp(`^etcd:${Object.keys(change)[0]}`));
       expect(message).toMatch(
         /kubectl -n \S+ scale statefulset db --replicas=0 && kubectl -n \S+ delete pvc data-db-0 data-db-1 data-db-2\b/,
       );

@@ -114,7 +114,14 @@ export async function refresh(ports: Ports, state: State): Promise<void> {
 /** The resources of an EtcdCluster, in the order of their dependencies. */
 async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, state: State): Promise<void> {
   const { name, namespace, workload, tls } = spec;
-  const { stack, ownerId } = await run.declare("identity", { stack: STACK, place: { name, namespace, workload } });
+  const recorded = state.storage && {
+    recorded: { names: [`${workload.kind} ${namespace}/${name}`], uids: ["workload"] },
+  };
+  const { stack, ownerId } = await run.declare("identity", {
+    stack: STACK,
+    place: { name, namespace, workload },
+    ...recorded,
+  });
   const owner = ownerText(stack, ownerId);
   const ca = tls?.ca && (run.dryRun ? (state.ownCa.known(tls) ?? UNKNOWN) : state.ownCa.makeCa(tls));
   const caKey = run.dryRun && tls?.ca ? (state.ownCa.knownKey(tls) ?? UNKNOWN) : undefined;
@@ -133,7 +140,8 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   if (!run.dryRun && !state.skipsWorkload) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
     if (rollout.replacedWorkload && JSON.stringify(state.storage) !== JSON.stringify(spec.storage)) {
-      await ports.kube.delete("apps/v1", workload.kind, namespace, name);
+      // Pulumi creates the replacement without waiting for the deletion.
+      if (await ports.kube.workload(spec)) throw new Error(`object is being deleted: "${name}" already exists`);
       state.storage = undefined;
     }
     state.storage ??= spec.storage;

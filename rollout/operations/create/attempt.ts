@@ -72,6 +72,7 @@ export async function findAttempt(
   );
   refuse(
     unprovenProblems(
+      previous ? changedKey(previous, spec) : undefined,
       cluster,
       workload,
       inTheWay.filter((volume) => !isEmpty(volume) && !isGoing(volume)),
@@ -147,7 +148,16 @@ function isGoing({ claim }: Volume): boolean {
   return claim.metadata.deletionTimestamp !== undefined;
 }
 
+/** Keys that are part of what a volume is or holds. */
+const OF_VOLUMES = /^(storage\.size|storage\.class|clusterDomain|replicas|version|name$|namespace|workload)/;
+
+function changedKey(previous: EtcdSpec, spec: EtcdSpec): string | undefined {
+  if (!previous.tls !== !spec.tls) return "tls";
+  return diffSpecs(previous, spec).flatMap(({ path }) => OF_VOLUMES.exec(path)?.[0] ?? [])[0];
+}
+
 function unprovenProblems(
+  key: string | undefined,
   { spec: { namespace, name } }: KubeCluster,
   workload: LiveWorkload | undefined,
   volumes: Volume[],
@@ -162,9 +172,8 @@ function unprovenProblems(
   return [
     {
       code: "ETCD_OLD_VOLUMES_FOUND",
-      path: "etcd:name",
-      value: name,
-      rule: `the cluster has never been seen running, and this config needs new volumes, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`,
+      path: `etcd:${key ?? "storage"}`,
+      rule: `this change needs new volumes. The cluster has never been seen running, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`,
       fix: `If you need nothing on them, run \`${commands.join(" && ")}\`, and then the update again. Otherwise first start the members with their former addresses, number, volumes and release of etcd`,
     },
   ];

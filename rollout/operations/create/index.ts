@@ -24,7 +24,7 @@ import { startOver } from "./start-over";
 export { type Attempt, findAttempt, isUnformed } from "./attempt";
 export { explainHang } from "./hang";
 export { renewLeftVolumes } from "./left-volumes";
-export { setStoppedWorkload, startMembers } from "./start-over";
+export { deleteReplaced, setStoppedWorkload, startMembers } from "./start-over";
 export { startOver };
 
 /**

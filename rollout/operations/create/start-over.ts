@@ -1,7 +1,8 @@
+import { isMoved } from "../../../config";
 import { finalStage } from "../../../manifests";
 import { type KubeAction, type Running, renderingOf } from "../../action";
 import { shareFields } from "../../checks";
-import type { KubeCluster } from "../../cluster";
+import type { Cluster, KubeCluster } from "../../cluster";
 import { readClaim } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
@@ -49,6 +50,17 @@ export async function deleteClaims(cluster: KubeCluster, volumes: Pick<Volume, "
   const { ports, spec } = cluster;
   for (const { claim } of volumes.filter((each) => !each.claim.metadata.deletionTimestamp))
     await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, claim.metadata.name);
+}
+
+/** Pulumi does not wait for the deletion, and could not create a workload of the same name right afterwards. */
+export async function deleteReplaced({ spec }: Cluster, { cluster, workload, isReplaced }: Attempt): Promise<void> {
+  if (!workload || !isReplaced || isMoved(cluster.spec, spec)) return;
+  const { apiVersion, kind } = workload.object;
+  await cluster.wait("ETCD_DELETION_BLOCKED", `the former ${kind} to be gone`, async () => {
+    if (!(await cluster.workload())) return { done: undefined };
+    await cluster.ports.kube.delete(apiVersion, kind, spec.namespace, spec.name);
+    return "it is still there";
+  });
 }
 
 /**

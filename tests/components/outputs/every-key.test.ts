@@ -18,8 +18,8 @@ beforeAll(() => {
   // Pulumi takes a stack trace for each resource and promise.
   Error.stackTraceLimit = 0;
   const newResource = ({ type, name, inputs }) => {
-    // `awaits` says that an argument is an Output.
-    const { __awaits, __provider, ...others } = inputs;
+    // The first two follow from whether an argument is an Output.
+    const { __awaits, __createsNoObjects, __provider, ...others } = inputs;
     registered[`${type} ${name}`] = others;
     const made = {
       privateKeyPem: "key",

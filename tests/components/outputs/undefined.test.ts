@@ -84,8 +84,8 @@ describe("undefined is the same as an absent key", () => {
 async function declared(Component, isPreview: boolean, argsWith: (unknown: unknown) => object) {
   const registered = {};
   const newResource = ({ type, name, inputs }) => {
-    // `awaits` says that an argument is an Output.
-    const { __awaits, __provider, ...others } = inputs;
+    // The first two follow from whether an argument is an Output.
+    const { __awaits, __createsNoObjects, __provider, ...others } = inputs;
     registered[`${type} ${name}`] = others;
     const made = { privateKeyPem: "key", privateKeyPemPkcs8: "key", publicKeyPem: "key", certRequestPem: "request" };
     const own = { __ownerId: "id", __trustRevision: "1", __fingerprint: "1" };

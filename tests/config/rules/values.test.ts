@@ -37,7 +37,6 @@ describe("values of etcd's flags", () => {
     ["auth-token", "jwt,priv-key=/k", "sign-method"],
     ["log-outputs", "default,stdout", "instead of `default`"],
     ["enable-log-rotation", true, "exactly one file"],
-    ["max-wal", 5, "Did you mean `max-wals`?"],
   ])("%s: %j is refused on Kubernetes and on hosts: %s", (flag, value, text) => {
     const extraArgs = { [flag]: value };
     const lines = problemsOf({ extraArgs }).map(describeProblem);
@@ -46,6 +45,12 @@ describe("values of etcd's flags", () => {
     expect(() => parseHosts({ hosts, extraArgs })).toThrow(text);
     const [, proposed] = /^Write `([^`]+)`/.exec(text) ?? [];
     if (proposed) expect(problemsOf({ extraArgs: { [flag]: proposed } })).toEqual([]);
+  });
+
+  test("an unknown flag is refused with the nearest name, and without its value", () => {
+    expect(problemsOf({ extraArgs: { "max-wal": 5 } }).map(describeProblem)).toEqual([
+      expect.stringMatching(/^etcd:extraArgs.max-wal: .*Did you mean `max-wals`\?$/),
+    ]);
   });
 
   test("every spelling of a number counts as etcd reads it", () => {

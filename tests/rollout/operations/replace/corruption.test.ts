@@ -67,7 +67,7 @@ test.each([
 ])("the blame of %s is not believed", async (_, config, id) => {
   const scenario = await Scenario.settled(plainSpec(3, config));
   const update = upWith(scenario, replacing(plainSpec(3, config), "db-1"), alarm(id ?? memberIds(scenario)[1]!));
-  await expect(update).rejects.toThrow(/is not carried out.*hashkv.*alarm disarm, then replace/s);
+  await expect(update).rejects.toThrow(/is not carried out.*hashkv.*alarm disarm`, then replace/s);
 });
 
 test.each([1, 2])("db-%i is replaced after somebody has removed it, as the advice says", async (ordinal) => {

@@ -104,7 +104,7 @@ describe("volumes without proof", () => {
       expect([name, claimUids(scenario), world.replicas]).toEqual(["Refusal", before, 3]);
       expect(message).toMatch(new RegExp(`^etcd:${Object.keys(change)[0]}`));
       expect(message).toMatch(
-        /kubectl -n \S+ scale statefulset db --replicas=0 && kubectl -n \S+ delete pvc data-db-0 data-db-1 data-db-2\b/,
+        /kubectl -n \S+ scale statefulset db --replicas=0`, `kubectl -n \S+ delete pvc data-db-0 data-db-1 data-db-2\b/,
       );
       world.changeWorkload({ ...world.workload.object, spec: { ...world.workload.object.spec, replicas: 0 } });
       for (const claim of CLAIMS.split(", ")) world.volumes.deleteClaim(claim);

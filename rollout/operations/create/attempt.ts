@@ -164,17 +164,15 @@ function unprovenProblems(
 ): CodedProblem[] {
   if (volumes.length === 0) return [];
   const claims = namesOf(volumes);
-  const commands = [
-    // Otherwise the controller would make the same claims again.
-    ...(workload ? [`kubectl -n ${namespace} scale ${workload.kind.toLowerCase()} ${name} --replicas=0`] : []),
-    `kubectl -n ${namespace} delete pvc ${claims.join(" ")}`,
-  ];
+  // Otherwise the controller would make the same claims again.
+  const stop = workload && `\`kubectl -n ${namespace} scale ${workload.kind.toLowerCase()} ${name} --replicas=0\`, `;
+  const commands = `${stop ?? ""}\`kubectl -n ${namespace} delete pvc ${claims.join(" ")}\``;
   return [
     {
       code: "ETCD_OLD_VOLUMES_FOUND",
       path: `etcd:${key ?? "storage"}`,
       rule: `this change needs new volumes. The cluster has never been seen running, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`,
-      fix: `If you need nothing on them, run \`${commands.join(" && ")}\`, and then the update again. Otherwise first start the members with their former addresses, number, volumes and release of etcd`,
+      fix: `If you need nothing on them, run ${commands}, and then the update again. Otherwise first start the members with their former addresses, number, volumes and release of etcd`,
     },
   ];
 }

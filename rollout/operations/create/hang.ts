@@ -2,7 +2,7 @@ import { describeProblem, memberHost, PEER_PORT } from "../../../config";
 import { DeadlineError, type KubeCluster } from "../../cluster";
 import { isUnbound, missingClass } from "../../data";
 import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
-import { CannotStart, isStuck } from "../../restarts";
+import { CannotStart, isFailing } from "../../restarts";
 import { namesOf, readVolumes, type Volume } from "./evidence";
 import { readLeft } from "./left-volumes";
 
@@ -24,10 +24,10 @@ async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | 
   const unbound = volumes.filter(
     ({ claim, ordinal }) => isUnbound(claim) && waits(pods.find((pod) => pod.ordinal === ordinal)),
   );
-  const stuck = pods.filter(isStuck);
+  const failing = pods.filter(isFailing);
   const cause =
     (unbound.length > 0 && (await withoutVolumes(cluster, unbound))) ||
-    (stuck.length > 0 && new CannotStart(cluster, stuck).message) ||
+    (failing.length > 0 && new CannotStart(cluster, failing).message) ||
     (pods.every(({ running, ready }) => running && !ready) && (await withoutPeers(cluster, pods)));
   return cause
     ? `${cause}\nThen run pulumi up again. If the cause passes by itself, a longer etcd:rollout.stepTimeout waits for that`
@@ -62,14 +62,13 @@ async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<stri
   const peers = await Promise.all(pods.map((pod) => cluster.peers(pod).catch(tolerate("no-answer"))));
   if (spec.replicas === 1 || peers.some((each) => each?.length)) return undefined;
   const left = namesOf(await readLeft(cluster, []));
-  const kubectl = `kubectl -n ${spec.namespace}`;
   const members = pods.map(({ name }) => name);
   return [
     `${members.join(", ")} run, but do not reach each other under DNS names such as ${memberHost(spec, 0)}`,
-    `Set etcd:clusterDomain to the domain of Kubernetes, which usually is cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`${kubectl} logs ${members[0]} -c etcd\` shows what etcd sees`,
+    `Set etcd:clusterDomain to the domain of Kubernetes, which usually is cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
     ...(left.length > 0
       ? [
-          `The volumes are those of an earlier cluster, which may have had other names. If you need nothing on them, run \`${kubectl} delete pvc ${left.join(" ")} --wait=false && ${kubectl} delete pod ${members.join(" ")}\``,
+          `The volumes are those of an earlier cluster, which may have had other names. If you need nothing on them, run \`kubectl -n ${spec.namespace} delete pvc ${left.join(" ")} --wait=false && kubectl -n ${spec.namespace} delete pod ${members.join(" ")}\``,
         ]
       : []),
   ].join("\n");

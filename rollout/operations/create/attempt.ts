@@ -1,23 +1,22 @@
 import {
-  type CodedProblem,
   dataSource,
   diffSpecs,
   type EtcdSpec,
   isMoved,
-  minorOf,
   surroundingProblems,
   versionInTag,
   withoutCode,
 } from "../../../config";
-import { finalStage, openBootstrap, TEMPLATE_HASH } from "../../../manifests";
+import { finalStage, TEMPLATE_HASH } from "../../../manifests";
 import { lookAt, renderingOf, type UpdateRequest } from "../../action";
 import { checkOwnership, volumeRightsProblems } from "../../checks";
-import { isBeingDeleted, type KubeCluster, refuse, templateStorage } from "../../cluster";
-import { asksOtherSize, hasStaticVolume, isMisplaced, isVerified } from "../../data";
+import { isBeingDeleted, type KubeCluster, refuse } from "../../cluster";
+import { isMisplaced, isVerified } from "../../data";
 import { type LiveWorkload, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
 import { hashOf, imageOf } from "../../restarts";
-import { isEmpty, namesOf, readVolumes, type Volume } from "./evidence";
+import { discardedVolumes, otherDataKey, otherStorageKey } from "./discarded";
+import { readVolumes, type Volume } from "./evidence";
 
 /** What is left of a cluster that has never formed, if the config asks for something else now. See docs/adr/0030. */
 export interface Attempt {
@@ -53,37 +52,13 @@ export async function findAttempt(
   const { workload, founders, volumes } = found;
   if (founders === undefined) return previous ? undefined : afterDestroy(cluster, volumes);
   if (workload && checkOwnership(cluster.spec, request, workload, previous).length > 0) return undefined;
-  const hasOtherClaims = workload !== undefined && !isSameStorage(templateStorage(workload), spec.storage);
-  const hasOtherMembers = moved || founders !== openBootstrap(spec, finalStage(spec).peer).ETCD_INITIAL_CLUSTER;
-  if (!hasOtherClaims && !hasOtherMembers && !(await isOutdated(cluster, request, previous, workload)))
-    return undefined;
-  refuse(previous ? surroundingProblems(previous, spec).map(withoutCode) : []);
-
+  const ofClaims = workload && otherStorageKey(workload, spec);
   const tried = versionInTag(imageOf(workload)) ?? previous?.version ?? spec.version;
-  const hasOtherData = hasOtherMembers || minorOf(tried) !== minorOf(spec.version);
-  const isUnfit = ({ claim }: Volume): boolean =>
-    (hasOtherClaims && templateStorage(workload)?.className !== spec.storage.className) ||
-    isMisplaced(claim, spec.storage) ||
-    asksOtherSize(claim, spec.storage.size);
-  const inTheWay = volumes.filter(
-    (volume) =>
-      (hasOtherClaims && isUnfit(volume)) ||
-      (hasOtherData && (volume.content !== "untouched" || volume.ordinal >= spec.replicas)),
-  );
-  refuse(
-    unprovenProblems(
-      previous ? changedKey(previous, spec) : undefined,
-      cluster,
-      workload,
-      inTheWay.filter((volume) => !isEmpty(volume) && !isGoing(volume)),
-    ),
-  );
-  const rights = await volumeRightsProblems(cluster, ["delete"]);
-  refuse(inTheWay.length > 0 ? rights : []);
-  // A volume may be in a zone that the corrected config excludes.
-  const isSpare = (volume: Volume): boolean => rights.length === 0 && isEmpty(volume) && volume.content !== "unformed";
-  const discarded = volumes.filter((volume) => inTheWay.includes(volume) || isSpare(volume) || isGoing(volume));
-  return { cluster, workload, discarded, isReplaced: moved || hasOtherClaims };
+  const ofData = otherDataKey({ ...cluster.spec, version: tried }, founders, spec);
+  if (!ofClaims && !ofData && !(await isOutdated(cluster, request, previous, workload))) return undefined;
+  refuse(previous ? surroundingProblems(previous, spec).map(withoutCode) : []);
+  const discarded = await discardedVolumes(cluster, workload, volumes, { spec, ofClaims, ofData });
+  return { cluster, workload, discarded, isReplaced: moved || ofClaims !== undefined };
 }
 
 /** Whether nothing shows that the members have ever had a leader. */
@@ -120,11 +95,6 @@ async function afterDestroy(cluster: KubeCluster, volumes: Volume[]): Promise<At
   return rights.length > 0 ? undefined : { cluster, discarded, isReplaced: false };
 }
 
-function isSameStorage(tried: EtcdSpec["storage"] | undefined, wanted: EtcdSpec["storage"]): boolean {
-  const claim = { spec: { resources: { requests: { ...(tried && { storage: tried.size }) } } } };
-  return tried?.className === wanted.className && !asksOtherSize(claim, wanted.size);
-}
-
 /** Keys that only say how the update runs. */
 const NOT_OF_MEMBERS = /^(rollout\.\w*(Timeout|skipChecks)|protect)/;
 
@@ -141,47 +111,4 @@ async function isOutdated(
   if (workload.replicas !== spec.replicas) return true;
   const hash = hashOf(renderingOf(request, await lookAt(cluster, request, previous)), finalStage(spec));
   return workload.templateAnnotations[TEMPLATE_HASH] !== hash;
-}
-
-/** Whether the claim is being deleted: by an interrupted update, or by a person. */
-function isGoing({ claim }: Volume): boolean {
-  return claim.metadata.deletionTimestamp !== undefined;
-}
-
-/** Keys that are part of what a volume is or holds. */
-const OF_VOLUMES = /^(storage\.size|storage\.class|clusterDomain|replicas|version|name$|namespace|workload)/;
-
-function changedKey(previous: EtcdSpec, spec: EtcdSpec): string | undefined {
-  if (!previous.tls !== !spec.tls) return "tls";
-  return diffSpecs(previous, spec).flatMap(({ path }) => OF_VOLUMES.exec(path)?.[0] ?? [])[0];
-}
-
-function unprovenProblems(
-  key: string | undefined,
-  { spec: { namespace, name } }: KubeCluster,
-  workload: LiveWorkload | undefined,
-  volumes: Volume[],
-): CodedProblem[] {
-  if (volumes.length === 0) return [];
-  const claims = namesOf(volumes);
-  // Otherwise the controller would make the same claims again.
-  const stop = workload && `\`kubectl -n ${namespace} scale ${workload.kind.toLowerCase()} ${name} --replicas=0\`, `;
-  const commands = `${stop ?? ""}\`kubectl -n ${namespace} delete pvc ${claims.join(" ")}\``;
-  return [
-    {
-      code: "ETCD_OLD_VOLUMES_FOUND",
-      path: `etcd:${key ?? "storage"}`,
-      rule: `this change needs new volumes. The cluster has never been seen running, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`,
-      fix: `If you need nothing on them, run ${commands}, and then the update again. Otherwise first start the members with their former addresses, number, volumes and release of etcd`,
-    },
-  ];
-}
-
-/** The warning that a deleted claim leaves a volume behind which no new claim can bind. */
-export function staticVolumeWarnings(volumes: Volume[]): string[] {
-  const names = volumes.flatMap(({ claim }) => (hasStaticVolume(claim) && claim.spec?.volumeName) || []);
-  if (names.length === 0) return [];
-  return [
-    `the members give up the PersistentVolumes ${names.join(", ")}, which were made in advance. Unless there are others, empty them and make them available again`,
-  ];
 }

@@ -5,7 +5,7 @@ import { CACHED_MS } from "../../members";
 import { displayText } from "../../plan";
 import type { LivePod } from "../../ports";
 import { isStuck, restartUnready } from "../../restarts";
-import { staticVolumeWarnings } from "./attempt";
+import { staticVolumeWarnings } from "./discarded";
 import { createdAt, isEmpty, namesOf, readVolumes, type Volume } from "./evidence";
 import { deleteClaims, discardSteps } from "./start-over";
 

@@ -7,7 +7,8 @@ import { readClaim } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
 import { awaitTemplate, renderStage } from "../../restarts";
-import { type Attempt, staticVolumeWarnings } from "./attempt";
+import type { Attempt } from "./attempt";
+import { staticVolumeWarnings } from "./discarded";
 import { namesOf, type Volume } from "./evidence";
 
 /** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */

@@ -129,7 +129,7 @@ export class HostsScenario {
       ({ id, process }) => process && message.includes(`etcdctl member promote ${id})`),
     );
     if (learner?.isLearner && learner.stored >= raft.committed) raft.promote(learner.id);
-    const lost = raft.members.find(({ id, lost }) => lost && message.includes(`etcdctl member remove ${id},`));
+    const lost = raft.members.find(({ id, lost }) => lost && message.includes(`\`etcdctl member remove ${id}\``));
     if (lost && raft.hasQuorum()) raft.remove(lost.id);
     if (message.startsWith("etcd:rollout.replace") && message.includes("Leave it out until")) this.replace = undefined;
     else if (/rollout\.replace/.test(message) && (learner || !message.includes("is not carried out")))

@@ -72,6 +72,9 @@ test("a second budget does not keep the update from bringing a member back", asy
   scenario.faults.onCall = () =>
     invariants.evictions.length > 1 && world.configMaps.delete("gone") && world.room.close("budget", HOUR_MS);
   await expect(scenario.once(broken)).rejects.toThrow("the former pod template again, and all members serve");
-  await expect(scenario.once(plain)).rejects.toThrow(/the eviction of db-\d: the PodDisruptionBudgets/);
+  await expect(scenario.once(plain)).rejects.toThrow("the PodDisruptionBudgets db and platform select");
   expect(world.pods.filter(({ ready }) => ready)).toHaveLength(3);
+  world.room.open();
+  await scenario.once(plain);
+  scenario.checkReached(plain);
 });

@@ -96,7 +96,10 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
-    const { formerService, remakesBackupClaim } = await corrections;
+    const { formerService, ...found } = await corrections;
+    // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
+    const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
+    const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
     session.remakesBackupClaim = remakesBackupClaim === true;
     return {
       ...kept,

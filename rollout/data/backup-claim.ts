@@ -53,6 +53,9 @@ export async function withLiveBackupClaim(
   const [before, volume] = [ownBackupVolume(previous), ownBackupVolume(cluster.spec)];
   if (!before || !volume || before.class === volume.class) return previous;
   const claim = await readBackupClaim(cluster);
-  if (!isRemade && claim && !isUnbound(claim)) return previous;
+  // An interrupted update may have made it again.
+  const isNew =
+    !claim || (isUnbound(claim) && claim.spec?.storageClassName !== before.class && before.class !== undefined);
+  if (!isRemade && !isNew) return previous;
   return { ...previous!, backup: { ...previous!.backup!, volume: cluster.spec.backup!.volume! } };
 }

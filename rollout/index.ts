@@ -54,6 +54,7 @@ export {
   livenessOf,
   markVolumes,
   mustRemakeBackupClaim,
+  ownBackupVolume,
   removeBackupAccount,
   withLiveBackupClaim,
 } from "./data";

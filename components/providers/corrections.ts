@@ -1,6 +1,6 @@
 import { type EtcdSpec, headlessServiceName } from "../../config";
 import { fullName } from "../../manifests";
-import { Cluster, isUnformed, type KubePorts, mustRemakeBackupClaim, tolerate } from "../../rollout";
+import { Cluster, isUnformed, type KubePorts, mustRemakeBackupClaim, ownBackupVolume, tolerate } from "../../rollout";
 
 /** What the first resource finds of the corrections that Pulumi makes before the members' turn. */
 export interface Corrections {
@@ -8,23 +8,30 @@ export interface Corrections {
   formerService?: string | undefined;
   /** Whether the claim for snapshots has never had a volume, and gets another StorageClass. */
   remakesBackupClaim?: true | undefined;
+  /** That class in the config. The claim is read only if it changes. */
+  backupClass?: string | undefined;
 }
 
-type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
+interface Before extends Corrections {
+  place?: Pick<EtcdSpec, "name" | "namespace" | "workload">;
+}
 
+/** `spec`: undefined if a preview does not know it. */
 export async function findCorrections(
   ports: KubePorts,
-  before: Place | undefined,
+  { place, backupClass: former }: Before,
   spec: EtcdSpec | undefined,
 ): Promise<Corrections> {
-  if (!before || !spec) return {};
-  if (before.name !== spec.name || before.namespace !== spec.namespace) {
-    const former = { ...spec, ...before };
-    const metadata = { name: headlessServiceName(former), namespace: former.namespace };
-    return (await isUnformed(new Cluster(ports, former)))
-      ? { formerService: fullName({ kind: "Service", metadata }) }
-      : {};
+  if (!spec) return { backupClass: former };
+  const volume = ownBackupVolume(spec);
+  const backupClass = volume && (volume.class ?? "(default)");
+  if (place && (place.name !== spec.name || place.namespace !== spec.namespace)) {
+    const left = { ...spec, ...place };
+    const metadata = { name: headlessServiceName(left), namespace: left.namespace };
+    const isLeft = await isUnformed(new Cluster(ports, left));
+    return { backupClass, ...(isLeft && { formerService: fullName({ kind: "Service", metadata }) }) };
   }
+  if (!place || backupClass === former) return { backupClass };
   const remakes = await mustRemakeBackupClaim(new Cluster(ports, spec)).catch(tolerate("forbidden"));
-  return remakes ? { remakesBackupClaim: true } : {};
+  return { backupClass, ...(remakes && { remakesBackupClaim: true }) };
 }

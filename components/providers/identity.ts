@@ -80,7 +80,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
-    const corrections = early(findCorrections(ports, olds.place, ifKnown(news.coming)));
+    const corrections = early(findCorrections(ports, olds, ifKnown(news.coming)));
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -96,7 +96,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
-    const { formerService, ...found } = await corrections;
+    const { formerService, backupClass, ...found } = await corrections;
     // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
@@ -105,6 +105,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...kept,
       ...route,
       formerService,
+      backupClass,
       remakesBackupClaim,
       ...reviewWorkload(ports, place, await live, olds, news),
       adopts,

@@ -14,10 +14,9 @@ import {
   renderNamespace,
   WORKLOAD_API_VERSION,
 } from "../../manifests";
-import { refuse } from "../cluster";
+import { managersOf, refuse } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
 import { surroundingsOf } from "./deleted-objects";
-import { managersOf } from "./field-sets";
 
 /**
  * Finds objects of ours that Kubernetes has, but Pulumi's state lacks. Pulumi must import them, because it refuses to create an

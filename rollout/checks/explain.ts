@@ -1,4 +1,4 @@
-import { type Cluster, DeadlineError, isOnKubernetes, type KubeCluster } from "../cluster";
+import { type Cluster, DeadlineError, eventsOf, isOnKubernetes, type KubeCluster } from "../cluster";
 import { ANY_FAILURE, tolerate } from "../ports";
 import { clockSkew } from "./clock-skew";
 
@@ -16,12 +16,6 @@ export async function explainFailure(cluster: Cluster, error: unknown): Promise<
 async function failedCreate(cluster: KubeCluster): Promise<string | undefined> {
   const [workload, pods] = await Promise.all([cluster.workload(), cluster.allPods()]);
   if (!workload || pods.length >= workload.replicas) return undefined;
-  const events = await cluster.ports.kube.list("v1", "Event", cluster.spec.namespace);
-  const failed = events
-    .filter(
-      ({ reason, involvedObject }) =>
-        reason === "FailedCreate" && (involvedObject as { uid?: string }).uid === workload.uid,
-    )
-    .sort((a, b) => String(a.lastTimestamp).localeCompare(String(b.lastTimestamp)));
-  return failed.at(-1)?.message as string | undefined;
+  const failed = (await eventsOf(cluster, workload.uid)).find(({ reason }) => reason === "FailedCreate");
+  return failed?.message as string | undefined;
 }

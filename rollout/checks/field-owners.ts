@@ -1,7 +1,8 @@
 import { bootstrapName, bundleCopyName, type EtcdSpec, trustBundleName } from "../../config";
 import { CERT_MANAGER, FIELD_MANAGER, FOR_PULUMI, type KubeObject, TEMPLATE_HASH, TLS_SETTINGS } from "../../manifests";
+import { managersOf } from "../cluster";
 import { expected, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
-import { at, handOver, managersOf } from "./field-sets";
+import { at, handOver } from "./field-sets";
 
 const MARK = "f:app.kubernetes.io/managed-by";
 const TEMPLATE = ["f:spec", "f:template"];

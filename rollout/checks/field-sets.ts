@@ -3,10 +3,6 @@ import type { FieldSet, ManagedFields } from "../ports";
 
 /** Reads and changes the entries of `metadata.managedFields`. */
 
-export function managersOf({ metadata }: KubeObject): ManagedFields[] {
-  return (metadata as { managedFields?: ManagedFields[] }).managedFields ?? [];
-}
-
 export function at(fields: FieldSet | undefined, ...path: string[]): FieldSet | undefined {
   return path.reduce((inner, key) => inner?.[key], fields);
 }

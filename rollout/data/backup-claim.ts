@@ -1,7 +1,7 @@
 import { backupClaimName, type EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { type KubeCluster, waitFor } from "../cluster";
-import type { KubePorts, ManagedFields, Named } from "../ports";
+import { type KubeCluster, managersOf, waitFor } from "../cluster";
+import type { KubePorts, Named } from "../ports";
 import { type Claim, isUnbound } from "./claim";
 
 const KIND = "PersistentVolumeClaim";
@@ -21,8 +21,7 @@ export async function mustRemakeBackupClaim(cluster: KubeCluster): Promise<boole
   const claim = volume && (await readBackupClaim(cluster));
   if (!claim || !isUnbound(claim)) return false;
   // Pulumi does not own a class that Kubernetes has filled in.
-  const { managedFields = [] } = claim.metadata as { managedFields?: ManagedFields[] };
-  const isAsked = managedFields.some(
+  const isAsked = managersOf(claim).some(
     ({ manager, fieldsV1 }) => manager.startsWith("pulumi") && fieldsV1["f:spec"]?.["f:storageClassName"],
   );
   return volume.class !== (isAsked ? claim.spec?.storageClassName : undefined);

@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName, quantityValue } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
-import type { KubeCluster } from "../cluster";
+import { type KubeCluster, MOST_MEMBERS } from "../cluster";
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
@@ -38,6 +38,17 @@ export function claimName(spec: EtcdSpec, ordinal: number): string {
 
 export function readClaim(cluster: KubeCluster, ordinal: number): Promise<(KubeObject & Claim) | undefined> {
   return cluster.get("v1", "PersistentVolumeClaim", claimName(cluster.spec, ordinal));
+}
+
+export interface MemberClaim {
+  ordinal: number;
+  claim: KubeObject & Claim;
+}
+
+/** The claims of all possible members, as far as they exist. */
+export async function readClaims(cluster: KubeCluster): Promise<MemberClaim[]> {
+  const found = await Promise.all(Array.from({ length: MOST_MEMBERS }, (_, ordinal) => readClaim(cluster, ordinal)));
+  return found.flatMap((claim, ordinal) => (claim ? [{ ordinal, claim }] : []));
 }
 
 /** The ordinals of the members that an update to this spec keeps. */

@@ -10,7 +10,18 @@ export {
   keepClosed,
   lostClusterProblems,
 } from "./bootstrap";
-export { asksOtherSize, type Claim, claimName, claimNames, isLess, isUnbound, keptOrdinals, readClaim } from "./claim";
+export {
+  asksOtherSize,
+  type Claim,
+  claimName,
+  claimNames,
+  isLess,
+  isUnbound,
+  keptOrdinals,
+  type MemberClaim,
+  readClaim,
+  readClaims,
+} from "./claim";
 export { claimDrift } from "./claim-metadata";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
 export { deployedBackupSize, livenessOf } from "./kept-defaults";

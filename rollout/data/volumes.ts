@@ -1,7 +1,7 @@
 import { type CodedProblem, type EtcdSpec, memberName } from "../../config";
 import { finalStage, type KubeObject, peerScheme } from "../../manifests";
-import { type KubeCluster, MOST_MEMBERS } from "../cluster";
-import { claimName, readClaim } from "./claim";
+import type { KubeCluster } from "../cluster";
+import { readClaim, readClaims } from "./claim";
 import { writeClaimMetadata } from "./claim-metadata";
 
 /** Annotations of a member's PersistentVolumeClaim. This one: the scheme of the peer URLs in the member's data. */
@@ -46,7 +46,7 @@ export async function markLeft(cluster: KubeCluster, ordinal: number): Promise<v
 export async function usedVolumes(cluster: KubeCluster, from: number, pods: number): Promise<CodedProblem[]> {
   const { spec } = cluster;
   const isUsed = ({ scheme, left }: Claim) => left || scheme !== undefined;
-  const claims = (await readClaims(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
+  const claims = (await readMarks(cluster)).filter(({ ordinal }) => ordinal >= from && ordinal < spec.replicas);
   const problem = ofFormerMembers(spec, claims.filter(isUsed), pods);
   return problem ? [problem] : [];
 }
@@ -56,7 +56,7 @@ export async function usedVolumes(cluster: KubeCluster, from: number, pods: numb
  * uids. If the marks differ or are missing, it is the uid of the present workload, which was verified.
  */
 async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
-  const claims = await readClaims(cluster);
+  const claims = await readMarks(cluster);
   const known = new Set(claims.flatMap((claim) => (claim.ordinal < cluster.spec.replicas && claim.cluster) || []));
   if (known.size === 1) return [...known][0];
   return (await cluster.workload())?.uid;
@@ -64,7 +64,7 @@ async function markedUid(cluster: KubeCluster): Promise<string | undefined> {
 
 /** Whether a cluster has run on these volumes. Its members must not form a new cluster if they lose their volumes. */
 export async function holdsCluster(cluster: KubeCluster): Promise<boolean> {
-  const claims = await readClaims(cluster);
+  const claims = await readMarks(cluster);
   return claims.some(({ scheme, ordinal }) => scheme !== undefined && ordinal < cluster.spec.replicas);
 }
 
@@ -90,7 +90,7 @@ interface Claim {
  */
 export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { spec } = cluster;
-  const all = await readClaims(cluster);
+  const all = await readMarks(cluster);
   const claims = all.filter(({ left }) => !left);
   const former = all.filter(({ left, ordinal }) => left && ordinal < spec.replicas);
   const problem =
@@ -102,12 +102,8 @@ export async function checkVolumes(cluster: KubeCluster): Promise<CodedProblem[]
   return problem ? [problem] : [];
 }
 
-async function readClaims({ ports: { kube }, spec }: KubeCluster): Promise<Claim[]> {
-  const ordinals = Array.from({ length: MOST_MEMBERS }, (_, ordinal) => ordinal);
-  const found = await Promise.all(
-    ordinals.map((ordinal) => kube.get("v1", "PersistentVolumeClaim", spec.namespace, claimName(spec, ordinal))),
-  );
-  return found.flatMap((claim, ordinal) => (claim ? [claimOf(claim, ordinal)] : []));
+async function readMarks(cluster: KubeCluster): Promise<Claim[]> {
+  return (await readClaims(cluster)).map(({ claim, ordinal }) => claimOf(claim, ordinal));
 }
 
 function claimOf({ metadata: { name, annotations } }: KubeObject, ordinal: number): Claim {

@@ -1,6 +1,6 @@
-import type { Cluster } from "../cluster";
+import { type Cluster, managersOf } from "../cluster";
 import { withAdvice } from "../data";
-import type { LivePod, LiveWorkload, ManagedFields, StartFailure } from "../ports";
+import type { LivePod, LiveWorkload, StartFailure } from "../ports";
 
 /** A line for each reason why these pods are not ready, with all members that share it. Proven failures come first. */
 export function causeLines(cluster: Cluster, pods: LivePod[]): string[] {
@@ -36,8 +36,7 @@ export function remedyFor({ spec }: Cluster, { kind, isSidecar }: StartFailure):
 /** The same for the failure that tells most, and a word on tools that have edited the containers. */
 export function remedyAmong(cluster: Cluster, failures: StartFailure[], { kind, object }: LiveWorkload): string {
   const remedy = remedyFor(cluster, failures.find((each) => each.kind !== "crash") ?? failures[0]!);
-  const { managedFields = [] } = object.metadata as { managedFields?: ManagedFields[] };
-  const editors = managedFields
+  const editors = managersOf(object)
     .filter(({ manager }) => !manager.startsWith("pulumi") || manager.includes("kubectl"))
     .filter(({ fieldsV1 }) => fieldsV1["f:spec"]?.["f:template"]?.["f:spec"]?.["f:containers"])
     .map(({ manager }) => manager);

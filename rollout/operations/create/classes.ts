@@ -18,7 +18,8 @@ export async function classWarnings(cluster: KubeCluster): Promise<string[]> {
     missingClass(cluster, "storage.class", cluster.spec.storage.className),
     backups ? missingClass(cluster, "backup.volume.class", backups.class) : [],
   ]);
-  return ofMembers.length > 0 && (await hasVolume(cluster)) ? [] : [...ofMembers, ...ofBackups].map(describeProblem);
+  const isProvided = ofMembers.length > 0 && (await hasVolume(cluster));
+  return [...(isProvided ? [] : ofMembers), ...ofBackups].map(describeProblem);
 }
 
 /** Volumes that are made in advance need no StorageClass. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
-import { type KubeCluster, MOST_MEMBERS } from "../../cluster";
-import { type Claim, hasStaticVolume, isUnbound, readClaim } from "../../data";
+import type { KubeCluster } from "../../cluster";
+import { type Claim, hasStaticVolume, isUnbound, type MemberClaim, readClaims } from "../../data";
 import { type LivePod, tolerate } from "../../ports";
 
 /** What is known of the content of a member's volume. */
@@ -14,9 +14,7 @@ export type Content =
   | "written"
   | "unknown";
 
-export interface Volume {
-  ordinal: number;
-  claim: KubeObject & Claim;
+export interface Volume extends MemberClaim {
   content: Content;
 }
 
@@ -25,12 +23,11 @@ const FIRST_POD_MS = 5000;
 
 /** The claims of all possible members. `founders`: with how many members the pods were to form a cluster. */
 export async function readVolumes(cluster: KubeCluster, pods: LivePod[], founders: number): Promise<Volume[]> {
-  const read = async (ordinal: number): Promise<Volume[]> => {
-    const claim = await readClaim(cluster, ordinal);
+  const read = async ({ ordinal, claim }: MemberClaim): Promise<Volume> => {
     const pod = pods.find((each) => each.ordinal === ordinal && !each.terminating);
-    return claim ? [{ ordinal, claim, content: await contentOf(cluster, claim, pod, founders) }] : [];
+    return { ordinal, claim, content: await contentOf(cluster, claim, pod, founders) };
   };
-  return (await Promise.all([...Array(MOST_MEMBERS).keys()].map(read))).flat();
+  return Promise.all((await readClaims(cluster)).map(read));
 }
 
 async function contentOf(
@@ -39,8 +36,7 @@ async function contentOf(
   pod: LivePod | undefined,
   founders: number,
 ): Promise<Content> {
-  // A claim that is filled from a snapshot or another volume is somebody's way to bring data.
-  if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) return "unknown";
+  if (isFilled(claim)) return "unknown";
   if (isUnbound(claim)) return "no-volume";
   if (!pod || pod.exit) return "unknown";
   if (!pod.running) return Math.abs(pod.createdAt! - createdAt(claim)) <= FIRST_POD_MS ? "untouched" : "unknown";
@@ -49,6 +45,11 @@ async function contentOf(
   if (!vitals?.applied) return "unknown";
   // The log begins with an entry for each member, and the first leader adds one. Restored data has a higher revision.
   return vitals.applied > founders || (vitals.revision ?? 0) > 1 || vitals.leads ? "written" : "unformed";
+}
+
+/** A claim that is filled from a snapshot or another volume is somebody's way to bring data. */
+export function isFilled({ spec }: Claim): boolean {
+  return Boolean(spec?.dataSource ?? spec?.dataSourceRef);
 }
 
 /** In milliseconds since 1970. */

@@ -1,9 +1,9 @@
 import { describeProblem, memberHost, PEER_PORT } from "../../../config";
-import { DeadlineError, type KubeCluster } from "../../cluster";
-import { isUnbound, missingClass } from "../../data";
+import { DeadlineError, eventsOf, type KubeCluster } from "../../cluster";
+import { isUnbound, type MemberClaim, missingClass, readClaims } from "../../data";
 import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
 import { CannotStart, isFailing } from "../../restarts";
-import { namesOf, readVolumes, type Volume } from "./evidence";
+import { namesOf } from "./evidence";
 import { readLeft } from "./left-volumes";
 
 /** Gives the timeout of a cluster's first start its cause, and the keys that can end it. */
@@ -18,7 +18,7 @@ export async function explainHang(cluster: KubeCluster, error: unknown): Promise
 async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | undefined> {
   const pods = await cluster.pods();
   if (pods.length === 0) return `${timeout}\n${withoutPods(cluster)}`;
-  const volumes = (await readVolumes(cluster, [], 0)).filter(({ ordinal }) => ordinal < cluster.spec.replicas);
+  const volumes = (await readClaims(cluster)).filter(({ ordinal }) => ordinal < cluster.spec.replicas);
   // Many classes make a volume only when its pod has a node.
   const waits = (pod: LivePod | undefined): boolean => pod !== undefined && pod.failure?.kind !== "node";
   const unbound = volumes.filter(
@@ -40,19 +40,13 @@ function withoutPods({ spec: { workload } }: KubeCluster): string {
     : "Correct etcd:pod or etcd:resources, or whatever refuses the pods";
 }
 
-async function withoutVolumes(cluster: KubeCluster, volumes: Volume[]): Promise<string> {
-  const { spec, ports } = cluster;
+async function withoutVolumes(cluster: KubeCluster, volumes: MemberClaim[]): Promise<string> {
+  const { spec } = cluster;
   const opening = `PersistentVolumeClaim ${namesOf(volumes).join(", ")} ${volumes.length > 1 ? "get" : "gets"} no volume`;
   const [missing] = await missingClass(cluster, "storage.class", spec.storage.className);
   if (missing) return `${opening}: ${describeProblem(missing)}`;
-  const events = (await ports.kube.list("v1", "Event", spec.namespace).catch(tolerate("forbidden"))) ?? [];
-  const [last] = events
-    .filter(({ involvedObject }) => (involvedObject as { uid?: string }).uid === volumes[0]!.claim.metadata.uid)
-    .sort(
-      (a, b) =>
-        Number(b.type === "Warning") - Number(a.type === "Warning") ||
-        String(b.lastTimestamp).localeCompare(String(a.lastTimestamp)),
-    );
+  const events = (await eventsOf(cluster, volumes[0]!.claim.metadata.uid).catch(tolerate("forbidden"))) ?? [];
+  const last = events.find(({ type }) => type === "Warning") ?? events[0];
   const why = last ? ` (${last.reason}: ${String(last.message).replace(/\s+/g, " ")})` : "";
   return `${opening}${why}\nCorrect etcd:storage.class or etcd:storage.size, or start the provisioner of the StorageClass`;
 }
@@ -60,7 +54,8 @@ async function withoutVolumes(cluster: KubeCluster, volumes: Volume[]): Promise<
 async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<string | undefined> {
   const { spec } = cluster;
   const peers = await Promise.all(pods.map((pod) => cluster.peers(pod).catch(tolerate("no-answer"))));
-  if (spec.replicas === 1 || peers.some((each) => each?.length)) return undefined;
+  const answers = peers.filter((each) => each !== undefined);
+  if (spec.replicas === 1 || answers.length === 0 || answers.some((each) => each.length > 0)) return undefined;
   const left = namesOf(await readLeft(cluster, []));
   const members = pods.map(({ name }) => name);
   return [

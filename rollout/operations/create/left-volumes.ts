@@ -1,12 +1,12 @@
 import { volumeRightsProblems } from "../../checks";
 import { Cluster, type KubeCluster, overdue, withLease } from "../../cluster";
-import { isVerified } from "../../data";
+import { isUnbound, isVerified, readClaims } from "../../data";
 import { CACHED_MS } from "../../members";
 import { displayText } from "../../plan";
 import type { LivePod } from "../../ports";
 import { isStuck, restartUnready } from "../../restarts";
 import { staticVolumeWarnings } from "./discarded";
-import { createdAt, isEmpty, namesOf, readVolumes, type Volume } from "./evidence";
+import { createdAt, isEmpty, isFilled, namesOf, readVolumes, type Volume } from "./evidence";
 import { deleteClaims, discardSteps } from "./start-over";
 
 /*
@@ -16,7 +16,7 @@ import { deleteClaims, discardSteps } from "./start-over";
 
 /** What the preview of a new cluster says of such volumes. */
 export async function leftVolumeNotes(cluster: KubeCluster): Promise<string[]> {
-  const left = (await readVolumes(cluster, [], 0)).filter((volume) => !isEmpty(volume));
+  const left = (await readClaims(cluster)).filter(({ claim }) => isFilled(claim) || !isUnbound(claim));
   if (left.length === 0 || left.some(({ claim }) => isVerified(claim))) return [];
   return [
     `the members start on PersistentVolumeClaim ${namesOf(left).join(", ")}. If they do not find each other, and show that these never held a write, the update makes them again`,

@@ -59,8 +59,8 @@ export {
   withLiveBackupClaim,
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
-export { isUnformed } from "./operations/create";
-export { giveUpMigration, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
+export { clearLeftPlace, findSeeded, isUnformed, isVacant } from "./operations/create";
+export { giveUpMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export { settlePeerServices } from "./operations/peers";
 export {
   type Cost,
@@ -101,6 +101,7 @@ export {
   verifyFirstStart,
   verifyMembership,
   widenTrust,
+  withoutMember,
 } from "./update";
 export {
   accountStep,

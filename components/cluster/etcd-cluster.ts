@@ -304,7 +304,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
         dependsOn: [rollout],
         hideDiffs: FOLLOWING,
         ignoreChanges: KEPT,
-        late: ifReplaced(rollout),
+        late: ifReplaced(rollout, cluster.shape.workload.kind),
         ...opts,
         ...protection(cluster.protect),
       },

@@ -15,10 +15,27 @@ export async function ifMoved(identity: Identity): Options {
   return former !== undefined && (await recordedObjects())?.names.includes(former) ? { protect: false } : {};
 }
 
-export async function ifReplaced(rollout: Rollout): Options {
+const WORKLOAD_TYPES = {
+  StatefulSet: "kubernetes:apps/v1:StatefulSet",
+  PetSet: "kubernetes:apps.k8s.appscode.com/v1:PetSet",
+};
+
+export async function ifReplaced(rollout: Rollout, kind: string): Options {
   const uid = await rollout.replacedWorkload;
-  if (uid === undefined || (await recordedObjects())?.uids.includes(uid) === false) return {};
+  if (uid === undefined) return {};
+  const recorded = await recordedObjects();
+  if (recorded?.uids.includes(uid) === false) return {};
   // Pulumi knows the immutable fields of a StatefulSet, but not those of a PetSet.
-  const replaceOnChanges = ["spec.volumeClaimTemplates"];
-  return { protect: false, ignoreChanges: [], replaceOnChanges, deleteBeforeReplace: true };
+  const replaceOnChanges = ["kind", "spec.volumeClaimTemplates"];
+  // Under another type, the former workload would be a resource of its own, which no option of this one unprotects.
+  const aliases = Object.entries(WORKLOAD_TYPES)
+    .filter(([former]) => former !== kind && recorded?.names[recorded.uids.indexOf(uid)]?.startsWith(`${former} `))
+    .map(([, type]) => ({ type }));
+  return {
+    protect: false,
+    ignoreChanges: [],
+    replaceOnChanges,
+    deleteBeforeReplace: true,
+    ...(aliases.length > 0 && { aliases }),
+  };
 }

@@ -1,6 +1,16 @@
-import { type EtcdSpec, headlessServiceName } from "../../config";
+import { type EtcdSpec, headlessServiceName, isMoved } from "../../config";
 import { fullName } from "../../manifests";
-import { Cluster, isUnformed, type KubePorts, mustRemakeBackupClaim, ownBackupVolume, tolerate } from "../../rollout";
+import {
+  Cluster,
+  findSeeded,
+  isUnformed,
+  isVacant,
+  type KubePorts,
+  mustRemakeBackupClaim,
+  ownBackupVolume,
+  type RecordedObjects,
+  tolerate,
+} from "../../rollout";
 
 /** What the first resource finds of the corrections that Pulumi makes before the members' turn. */
 export interface Corrections {
@@ -10,6 +20,8 @@ export interface Corrections {
   remakesBackupClaim?: true | undefined;
   /** That class in the config. The claim is read only if it changes. */
   backupClass?: string | undefined;
+  /** Present if a restore or migration that has failed is removed from the former place. `learner`: the ID of its member. */
+  seeded?: { learner?: string | undefined } | undefined;
 }
 
 interface Before extends Corrections {
@@ -21,17 +33,27 @@ export async function findCorrections(
   ports: KubePorts,
   { place, backupClass: former }: Before,
   spec: EtcdSpec | undefined,
+  { owner, recorded }: { owner: string; recorded: RecordedObjects | undefined },
 ): Promise<Corrections> {
   if (!spec) return { backupClass: former };
   const volume = ownBackupVolume(spec);
   const backupClass = volume && (volume.class ?? "(default)");
-  if (place && (place.name !== spec.name || place.namespace !== spec.namespace)) {
-    const left = { ...spec, ...place };
-    const metadata = { name: headlessServiceName(left), namespace: left.namespace };
-    const isLeft = await isUnformed(new Cluster(ports, left));
-    return { backupClass, ...(isLeft && { formerService: fullName({ kind: "Service", metadata }) }) };
+  if (!place) return { backupClass };
+  const left = new Cluster(ports, { ...spec, ...place });
+  // Rollout knows the former place only if an update has got past it.
+  const isUnknown = recorded?.names.includes(fullName({ kind: place.workload.kind, metadata: place })) === false;
+  const attempt = isUnknown && isMoved(left.spec, spec) ? await findSeeded(left, { owner }, spec) : undefined;
+  const found = { backupClass, seeded: attempt && { learner: attempt.seed?.learner?.id } };
+  if (place.name !== spec.name || place.namespace !== spec.namespace) {
+    const metadata = { name: headlessServiceName(left.spec), namespace: place.namespace };
+    const isLeft = attempt || (await isUnformed(left)) || (isUnknown && (await isVacant(left)));
+    return { ...found, ...(isLeft && { formerService: fullName({ kind: "Service", metadata }) }) };
   }
-  if (!place || backupClass === former) return { backupClass };
+  if (backupClass === former) return found;
   const remakes = await mustRemakeBackupClaim(new Cluster(ports, spec)).catch(tolerate("forbidden"));
-  return { backupClass, ...(remakes && { remakesBackupClaim: true }) };
+  return { ...found, ...(remakes && { remakesBackupClaim: true }) };
+}
+
+export function seededLine({ name, namespace, workload }: NonNullable<Before["place"]>): string {
+  return `remove ${workload.kind} ${namespace}/${name}, whose members have never served, with its claims and any learner`;
 }

@@ -3,6 +3,7 @@ import { CodedError, type EtcdSpec, type Liveness } from "../../config";
 import { fullName, ownerText } from "../../manifests";
 import {
   claimCluster,
+  clearLeftPlace,
   deleteUnusedBackupClaim,
   demandOwner,
   demandOwnNamespace,
@@ -19,9 +20,10 @@ import {
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
+import { holder } from "./access";
 import { type CommonInputs, ifKnown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
-import { type Corrections, findCorrections } from "./corrections";
+import { type Corrections, findCorrections, seededLine } from "./corrections";
 import { failureText } from "./failure-text";
 import type { ProviderPorts } from "./ports";
 
@@ -80,7 +82,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
-    const corrections = early(findCorrections(ports, olds, ifKnown(news.coming)));
+    const corrections = early(findCorrections(ports, olds, ifKnown(news.coming), { owner, recorded: news.recorded }));
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -96,14 +98,18 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
-    const { formerService, backupClass, ...found } = await corrections;
+    const { formerService, backupClass, seeded, ...found } = await corrections;
     // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
     session.remakesBackupClaim = remakesBackupClaim === true;
+    session.seededSpec = seeded && ifKnown(news.coming);
+    session.formerLearner = dryRun ? seeded?.learner : undefined;
+    if (seeded && dryRun) ports.report.plan([seededLine(olds.place!)]);
     return {
       ...kept,
       ...route,
+      seeded,
       formerService,
       backupClass,
       remakesBackupClaim,
@@ -116,9 +122,12 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     };
   },
 
-  needsApply: ({ reclaims, shares, remakesBackupClaim }) => Boolean(reclaims || shares || remakesBackupClaim),
+  needsApply: ({ reclaims, shares, remakesBackupClaim, seeded }) =>
+    Boolean(reclaims || shares || remakesBackupClaim || seeded),
 
-  async apply(ports, _olds, { place, reclaims, shares, remakesBackupClaim }) {
+  async apply(ports, olds, { place, stack, ownerId, reclaims, shares, remakesBackupClaim }, { seededSpec: spec }) {
+    if (spec)
+      await clearLeftPlace(ports!, { ...spec, ...olds.place }, spec, { owner: ownerText(stack, ownerId!), holder });
     if (remakesBackupClaim) await deleteUnusedBackupClaim(ports!, place!);
     if (reclaims) await reclaimFields(ports!, place!);
     // Pulumi may write the workload in an update without a rollout, as for a new name of the stack.
@@ -146,6 +155,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     !same(olds.existing, news.existing) ||
     ((olds.formerService ?? news.formerService) !== undefined && !same(olds.place, news.place)) ||
     news.remakesBackupClaim === true ||
+    news.seeded !== undefined ||
     news.reclaims === true ||
     news.adopts === true,
 };

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { giveUpMigration } from "../../rollout";
+import { Cluster, giveUpMigration, hasVoted } from "../../rollout";
 import { same } from "../state/same";
 import { holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
@@ -19,8 +19,7 @@ export const migration: Methods<MigrationInputs, ProviderPorts> = {
 
   async check(ports, { spec: last }, news) {
     // Rollout refuses such a change only afterwards. The members that have joined must still be found then.
-    const strays = last && !same(placeOf(last), placeOf(news.spec)) && (await ports.kube.workload(last))?.replicas;
-    const spec = strays ? last : news.spec;
+    const spec = last && (await wouldStray(ports, last, news.spec)) ? last : news.spec;
     return { spec, marked: (await readMarks(ports, spec))?.migration };
   },
 
@@ -35,6 +34,14 @@ export const migration: Methods<MigrationInputs, ProviderPorts> = {
   },
 };
 
-function placeOf({ name, namespace, workload, clusterDomain, migrate, tls }: EtcdSpec): unknown[] {
-  return [name, namespace, workload.kind, clusterDomain, migrate?.statefulSet, tls !== undefined];
+/** Rollout removes a learner with a wrong domain. */
+async function wouldStray(ports: ProviderPorts, last: EtcdSpec, spec: EtcdSpec): Promise<boolean> {
+  const isElsewhere = !same(placeOf(last), placeOf(spec));
+  if (!isElsewhere && last.clusterDomain === spec.clusterDomain) return false;
+  if (!(await ports.kube.workload(last))?.replicas) return false;
+  return isElsewhere || hasVoted(new Cluster(ports, last));
+}
+
+function placeOf({ name, namespace, workload, migrate, tls }: EtcdSpec): unknown[] {
+  return [name, namespace, workload.kind, migrate?.statefulSet, tls !== undefined];
 }

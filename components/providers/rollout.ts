@@ -17,6 +17,7 @@ import {
   unforeseenCost,
   withLiveBackupClaim,
   withLiveMigration,
+  withoutMember,
 } from "../../rollout";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { same } from "../state/same";
@@ -80,7 +81,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
     const { operation, plan, holdsServer, tokens, startsOver, ...found } = await previewRollout(
-      ports,
+      withoutMember(ports, session.formerLearner),
       request,
       previous,
     );

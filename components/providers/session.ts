@@ -31,6 +31,10 @@ export interface Session {
   recordedWorkload?: string | undefined;
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
+  /** The config, if a restore or migration that has failed must first be removed from another place. */
+  seededSpec?: EtcdSpec | undefined;
+  /** Only in a preview: the ID of the learner that goes with it. */
+  formerLearner?: string | undefined;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /**

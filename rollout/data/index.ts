@@ -50,3 +50,4 @@ export {
   volumeState,
 } from "./volume-class";
 export { checkVolumes, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
+export { hasWritten } from "./written";

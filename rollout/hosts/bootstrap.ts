@@ -17,9 +17,13 @@ export function isJoining({ bootstrap, hasData }: HostFacts): boolean {
   return !hasData && data?.ETCD_INITIAL_CLUSTER_STATE === "existing" && closedMembers(data) === undefined;
 }
 
+/** Whether the files of a host show that its cluster has formed. */
+export function hasRun(host: HostFacts): boolean {
+  return isClosed(host) || isJoining(host) || host.kept !== undefined;
+}
+
 /** Whether members may be without data because they have never started. `isKnown`: the stack's state has the cluster. */
 export function isForming(facts: HostFacts[], isKnown: boolean): boolean {
-  const hasRun = (host: HostFacts): boolean => isClosed(host) || isJoining(host) || host.kept !== undefined;
   return !isKnown && !facts.some(hasRun) && facts.some(({ hasData, isForeign }) => !hasData && !isForeign);
 }
 

@@ -34,11 +34,17 @@ function isSuccessor({ start, discards, facts }: Standing): boolean {
 }
 
 export function installPlan(standing: Standing): PlanStep[] {
-  const { start, discards } = standing;
+  const { start, discards, startsOver } = standing;
   const mayRestart = (start !== "bootstrap" || isSuccessor(standing)) && { mayRestart: true as const };
   const installs = toInstall(standing).map(
-    ({ name, hasData }): PlanStep => ({ kind: "install", member: name, hasData, ...mayRestart }),
+    ({ name, hasData }): PlanStep => ({
+      kind: "install",
+      member: name,
+      hasData: hasData && !startsOver,
+      ...mayRestart,
+    }),
   );
+  if (startsOver) return [{ kind: "start-over", stops: true }, ...installs];
   return start === "bootstrap" && discards ? [{ kind: "discard" }, ...installs] : installs;
 }
 
@@ -75,6 +81,8 @@ async function installAll(
   const { start, facts } = standing;
   const names = (some: HostFacts[]): string[] => some.map(({ name }) => name);
   const final = finalStage(spec);
+  // The data is only set aside, because a moment passes between the proof and the stop.
+  if (standing.startsOver) await hosts.wipe(names(facts), true);
   await hosts.retire(names(facts.filter(({ isInstalled, kept }) => isInstalled || kept)));
   // etcd derives its IDs from the token, which has the namespace. With the same IDs, a member on a former disk could tell
   // a new one that it was removed. The update restarts the members with the usual token, which they ignore by then.

@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { type CodedProblem, codedProblem, dataSource, type EtcdSpec } from "../../config";
-import { bootstrapIn, closedMembers } from "../../manifests";
 import type { Claim } from "../checks";
 import { Cluster, refuse } from "../cluster";
 import type { HostFacts, HostsPorts } from "../ports";
@@ -15,6 +14,7 @@ import {
   withConfigs,
 } from "../requests";
 import { isClosed, isForming } from "./bootstrap";
+import { mustStartOver, startOverAdvice } from "./first-install";
 import { GUIDE, namesOf, splitProblems } from "./health";
 import { keptProblems } from "./kept";
 import { ownerProblems } from "./owner";
@@ -40,6 +40,8 @@ export interface Standing {
   /** Whether the stack's state has this cluster, and the config does not give it up. */
   isKnown: boolean;
   discards: boolean;
+  /** Whether the update replaces a first install whose members have never formed a cluster. */
+  startsOver?: boolean;
 }
 
 /**
@@ -66,9 +68,11 @@ export async function readStanding(
   const discards = hasState && claim.discardData === discardValue(claim);
   const isKnown = hasState && !discards;
   const found = { facts, used, isKnown, discards };
-  if (!hasState) refuse(placeProblems(spec, facts));
   const request = requestOf(spec, "restore");
   const isAsked = request !== undefined && !entryFor(ledger, request);
+  const restores = isAsked || ledger.restoring !== undefined;
+  if (!hasState && (await mustStartOver(cluster, facts, restores)))
+    return { ...found, start: "bootstrap", startsOver: true };
   const hasData = facts.some((host) => host.hasData);
   if (!hasData && (isAsked || isPastReturn(ledger.restoring))) return { ...found, discards: false, start: "restore" };
   if (isKnown && !isAsked) refuse(lossProblems(claim, facts));
@@ -81,7 +85,7 @@ export async function readStanding(
     refuse(keptProblems(spec, facts));
     return { ...found, start: "revive" };
   }
-  if (isForming(facts, isKnown)) refuse(unscriptedProblems(facts));
+  if (isForming(facts, isKnown)) refuse(unscriptedProblems(spec, facts));
   return { ...found, start: "continue" };
 }
 
@@ -121,36 +125,10 @@ function discardProblems({ discardData }: HostsClaim, facts: HostFacts[]): Coded
 }
 
 /** An update writes to all hosts before it starts a member, so scripts have started these. */
-function unscriptedProblems(facts: HostFacts[]): CodedProblem[] {
+function unscriptedProblems(spec: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
   const bare = facts.filter(({ hasTemplate }) => !hasTemplate);
   if (bare.length === 0) return [];
   const rule = `other hosts have data of a cluster that no update has seen, but nothing is installed on ${namesOf(bare)}`;
-  return [
-    codedProblem("ETCD_HOST_MISMATCH", "hosts", undefined, rule, "Run the install scripts there, and then the update"),
-  ];
-}
-
-/** Without a state, only the hosts know the keys that cannot change. */
-function placeProblems({ name, hosts }: EtcdSpec, facts: HostFacts[]): CodedProblem[] {
-  const { members, dataDir, configDir, service } = hosts!;
-  const found = new Map<string, CodedProblem>();
-  for (const [i, { place, bootstrap }] of facts.entries()) {
-    const keys: [key: string, wanted: string, live: string | undefined][] = [
-      ["name", name, place.name],
-      ["dataDir", dataDir, place.dataDir],
-      ["configDir", configDir, place.configDir],
-      ["service", service, place.service],
-      ["hosts", members.map((each) => each.name).join(", "), closedMembers(bootstrapIn(bootstrap))?.join(", ")],
-      [`hosts[${i}].name`, members[i]!.name, place.member],
-      [`hosts[${i}].address`, members[i]!.address, place.address],
-    ];
-    // Members that have never started may get other names and addresses, but not a second set of files.
-    const fixed = facts.some(({ hasData }) => hasData) ? keys : keys.slice(1, 4);
-    for (const [key, wanted, live = wanted] of fixed) {
-      const rule = "cannot be changed once the cluster is installed";
-      if (live !== wanted)
-        found.set(key, codedProblem("ETCD_HOST_MISMATCH", key, wanted, rule, `Set it to what the hosts have: ${live}`));
-    }
-  }
-  return [...found.values()];
+  const fix = `Run the install scripts there, and then the update. ${startOverAdvice(spec, facts)}`;
+  return [codedProblem("ETCD_HOST_MISMATCH", "hosts", undefined, rule, fix)];
 }

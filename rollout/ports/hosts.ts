@@ -33,6 +33,8 @@ export interface HostFacts {
   hasTemplate: boolean;
   /** Whether it has etcd's log. A member that cannot join leaves an empty database, but no log. */
   hasData: boolean;
+  /** The same for the folder of its service, if the config has another one. */
+  hasDataElsewhere?: boolean;
   /** In hexadecimal; absent if there is no log, or it cannot be read. */
   clusterId?: string | undefined;
   /** Of the member that has written the log, in the same form. */

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { UpdateRequest } from "../action";
 import { Cluster, type KubeCluster } from "../cluster";
 import { type Attempt, deleteReplaced, findAttempt, setStoppedWorkload, startOver } from "../operations/create";
-import type { KubePort, KubePorts } from "../ports";
+import type { KubePorts } from "../ports";
 import { Execution } from "./execution";
 import { Rehearsal } from "./rehearsal";
 
@@ -10,22 +10,35 @@ import { Rehearsal } from "./rehearsal";
  * The cluster as an update sees it after a failed attempt to create it. Pulumi's state has the workload, so that must stay.
  * It is hidden instead, with the claims that go, and the update takes the ordinary steps of a new cluster.
  */
-function asNew(ports: KubePorts, spec: EtcdSpec, { discarded }: Attempt): KubeCluster {
-  const hidden: Partial<KubePort> = {
+function asNew(ports: KubePorts, spec: EtcdSpec, { discarded, seed }: Attempt): KubeCluster {
+  const claims = [...discarded.map(({ claim }) => claim), ...(seed?.trials ?? [])];
+  const kube = overriding(ports.kube, {
     async get(...place) {
       const found = await ports.kube.get(...place);
-      return discarded.some(({ claim }) => claim.metadata.uid === found?.metadata.uid) ? undefined : found;
+      return claims.some(({ metadata }) => metadata.uid === found?.metadata.uid) ? undefined : found;
     },
     workload: async (place) => (place.name === spec.name ? undefined : ports.kube.workload(place)),
     pods: async (place) => (place.name === spec.name ? [] : ports.kube.pods(place)),
-  };
-  const kube = new Proxy(ports.kube, {
+  });
+  return new Cluster({ ...withoutMember(ports, seed?.learner?.id), kube }, spec);
+}
+
+/** Hides the learner of a failed migration, which the update removes before it adds the next one. */
+export function withoutMember(ports: KubePorts, id: string | undefined): KubePorts {
+  if (id === undefined) return ports;
+  const etcd = overriding(ports.etcd, {
+    memberList: async (...call) => (await ports.etcd.memberList(...call)).filter((member) => member.id !== id),
+  });
+  return { ...ports, etcd };
+}
+
+function overriding<Port extends object>(port: Port, methods: Partial<Port>): Port {
+  return new Proxy(port, {
     get(original, name) {
-      const own = Reflect.get(hidden, name) ?? Reflect.get(original, name);
+      const own: unknown = Reflect.get(methods, name) ?? Reflect.get(original, name);
       return typeof own === "function" ? own.bind(original) : own;
     },
   });
-  return new Cluster({ ...ports, kube }, spec);
 }
 
 /** Begins the preview of either half. */
@@ -53,6 +66,11 @@ export async function afterAttempt<T>(
   const cluster = execution.cluster as KubeCluster;
   const attempt = await cluster.despiteOutage(() => findAttempt(cluster, request, previous));
   if (!attempt) return run(execution);
+  if (clears && attempt.seed) {
+    // Its workload is really gone afterwards, and the update creates the next one.
+    await execution.do(startOver, attempt);
+    return run(execution);
+  }
   const anew = new Execution(asNew(cluster.ports, cluster.spec, attempt), request, undefined, journal);
   if (clears) await anew.do(startOver, attempt);
   const result = await run(anew);

@@ -1,3 +1,4 @@
+export { withoutMember } from "./anew";
 export { certManagerObjects, settledWorkload } from "./assumed";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";

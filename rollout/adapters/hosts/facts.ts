@@ -23,6 +23,7 @@ export async function readFacts(host: Host): Promise<HostFacts> {
     isInstalled: installed !== undefined,
     hasTemplate: next !== undefined,
     hasData: logHead !== undefined,
+    hasDataElsewhere: await host.hasLogElsewhere(place.dataDir),
     clusterId,
     memberId,
     copies,

@@ -197,6 +197,12 @@ export class Host {
     };
   }
 
+  /** Whether etcd's log is in another folder than that of the config. */
+  async hasLogElsewhere(dataDir = this.hosts.dataDir): Promise<boolean> {
+    if (dataDir === this.hosts.dataDir) return false;
+    return Boolean(sectionsOf(await this.ssh.run(inspectScript({ ...this.hosts, dataDir }))).head);
+  }
+
   /** Whether a program, by the time of its modification, is not the copied etcd that the next service file starts. */
   #isOther(modified = "", next: string): boolean {
     const { binary } = this.hosts;

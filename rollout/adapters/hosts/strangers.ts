@@ -7,7 +7,7 @@ import type { HostState } from "./host";
  */
 export function strangersOn(
   name: string,
-  { foreign, data, installed, next, kept, strangers }: HostState,
+  { foreign, data, installed, next, kept, strangers, place }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
 ): CodedProblem[] {
@@ -22,7 +22,8 @@ export function strangersOn(
     });
   }
   // An interrupted installation has written the next service file, and the data may be the member's own.
-  if (data.length > 0 && !installed && !next && kept === "" && !(foreign !== undefined && adopts)) {
+  const isOwn = (installed || next) && (place.dataDir ?? dataDir) === dataDir;
+  if (data.length > 0 && !isOwn && kept === "" && !(foreign !== undefined && adopts)) {
     problems.push({
       code: "ETCD_HOST_MISMATCH",
       path: "etcd:dataDir",

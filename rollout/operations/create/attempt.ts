@@ -11,12 +11,13 @@ import { finalStage, TEMPLATE_HASH } from "../../../manifests";
 import { lookAt, renderingOf, type UpdateRequest } from "../../action";
 import { checkOwnership, volumeRightsProblems } from "../../checks";
 import { isBeingDeleted, type KubeCluster, refuse } from "../../cluster";
-import { isMisplaced, isVerified } from "../../data";
+import { isMisplaced, isVerified, readClaims } from "../../data";
 import { type LiveWorkload, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
 import { hashOf, imageOf } from "../../restarts";
 import { discardedVolumes, otherDataKey, otherStorageKey } from "./discarded";
 import { readVolumes, type Volume } from "./evidence";
+import { findSeeded, type Seed } from "./seeded";
 
 /** What is left of a cluster that has never formed, if the config asks for something else now. See docs/adr/0030. */
 export interface Attempt {
@@ -27,6 +28,8 @@ export interface Attempt {
   discarded: Volume[];
   /** Whether the workload differs in what Kubernetes cannot change, so that Pulumi must replace it. */
   isReplaced: boolean;
+  /** Present if its data was to come from elsewhere. */
+  seed?: Seed;
 }
 
 interface Unformed {
@@ -43,7 +46,8 @@ export async function findAttempt(
   previous: EtcdSpec | undefined,
 ): Promise<Attempt | undefined> {
   const { spec } = wanted;
-  // Their data comes from elsewhere, and they have their own way back.
+  const seeded = previous ? undefined : await findSeeded(wanted, request, spec);
+  if (seeded) return seeded;
   if ([spec, previous].some((each) => each && (each.migrate || dataSource(each) !== undefined))) return undefined;
   const moved = previous !== undefined && isMoved(previous, spec);
   const cluster = moved ? wanted.withSpec(previous) : wanted;
@@ -64,6 +68,13 @@ export async function findAttempt(
 /** Whether nothing shows that the members have ever had a leader. */
 export async function isUnformed(cluster: KubeCluster): Promise<boolean> {
   return (await readUnformed(cluster))?.founders !== undefined;
+}
+
+/** Whether there is neither a workload, nor a volume on which a member was seen. */
+export async function isVacant(cluster: KubeCluster): Promise<boolean> {
+  const read = async (): Promise<boolean> =>
+    !(await cluster.workload()) && !(await readClaims(cluster)).some(({ claim }) => isVerified(claim));
+  return (await read().catch(tolerate("forbidden", "not-found"))) ?? false;
 }
 
 async function readUnformed(cluster: KubeCluster): Promise<Unformed | undefined> {

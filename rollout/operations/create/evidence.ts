@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
-import { type Claim, hasStaticVolume, isUnbound, type MemberClaim, readClaims } from "../../data";
+import { type Claim, hasStaticVolume, hasWritten, isUnbound, type MemberClaim, readClaims } from "../../data";
 import { type LivePod, tolerate } from "../../ports";
 
 /** What is known of the content of a member's volume. */
@@ -11,6 +11,8 @@ export type Content =
   | "untouched"
   /** etcd runs on it, and has applied nothing but the list of the first members. */
   | "unformed"
+  /** It has at most the data of a snapshot, or what a learner was sent. */
+  | "copy"
   | "written"
   | "unknown";
 
@@ -40,11 +42,9 @@ async function contentOf(
   if (isUnbound(claim)) return "no-volume";
   if (!pod || pod.exit) return "unknown";
   if (!pod.running) return Math.abs(pod.createdAt! - createdAt(claim)) <= FIRST_POD_MS ? "untouched" : "unknown";
-  const vitals = await cluster.vitals(pod).catch(tolerate("no-answer"));
-  // It has not read its log yet.
-  if (!vitals?.applied) return "unknown";
-  // The log begins with an entry for each member, and the first leader adds one. Restored data has a higher revision.
-  return vitals.applied > founders || (vitals.revision ?? 0) > 1 || vitals.leads ? "written" : "unformed";
+  const isWritten = hasWritten(await cluster.vitals(pod).catch(tolerate("no-answer")), founders);
+  if (isWritten === undefined) return "unknown";
+  return isWritten ? "written" : "unformed";
 }
 
 /** A claim that is filled from a snapshot or another volume is somebody's way to bring data. */

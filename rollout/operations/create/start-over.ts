@@ -1,15 +1,17 @@
-import { isMoved } from "../../../config";
+import { isMoved, recoveryClaimNames } from "../../../config";
 import { finalStage } from "../../../manifests";
 import { type KubeAction, type Running, renderingOf } from "../../action";
 import { shareFields } from "../../checks";
-import type { Cluster, KubeCluster } from "../../cluster";
+import { CALL_DEADLINE_MS, type Cluster, type Journal, type KubeCluster } from "../../cluster";
 import { readClaim } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
 import { awaitTemplate, renderStage } from "../../restarts";
+import { deleteRestoreClaims } from "../restore";
 import type { Attempt } from "./attempt";
 import { staticVolumeWarnings } from "./discarded";
 import { namesOf, type Volume } from "./evidence";
+import type { Seed } from "./seeded";
 
 /** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {
@@ -20,29 +22,55 @@ export const startOver: KubeAction<Attempt> = {
     warnings: staticVolumeWarnings(attempt.discarded),
   }),
 
-  async run({ journal }, attempt) {
-    const { cluster, workload, discarded } = attempt;
-    // The claims come first, because the proof that they are empty ends with the pods.
-    await deleteClaims(cluster, discarded);
-    if (workload) await scale(cluster, workload, 0);
-    await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
-      const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
-      if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
-      // The controller makes a claim again at once for a pod that has no node yet.
-      const claims = await Promise.all(discarded.map(({ ordinal }) => readClaim(cluster, ordinal)));
-      const left = claims.flatMap((claim) => (claim ? { claim } : []));
-      await deleteClaims(cluster, left);
-      return left.length > 0 ? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there` : { done: undefined };
-    });
-    for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
-  },
+  run: ({ journal }, attempt) => clear(attempt, journal),
 };
 
-function stepsOf({ workload, discarded }: Attempt): PlanStep[] {
-  return [{ kind: "start-over", stops: workload !== undefined }, ...discardSteps(discarded)];
+export async function clear(attempt: Attempt, journal: Journal): Promise<void> {
+  const { cluster, seed } = attempt;
+  // The pod of a Job keeps its claims.
+  if (seed?.trials) await deleteRestoreClaims(cluster, recoveryClaimNames(cluster.spec));
+  await stop(attempt);
+  if (seed?.learner) await removeLearner(cluster, seed.learner);
+  // It goes last, because the next update finds the attempt by it.
+  if (seed) await deleteWorkload(attempt);
+  for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
 }
 
-export function discardSteps(volumes: Volume[]): PlanStep[] {
+async function stop({ cluster, workload, discarded }: Attempt): Promise<void> {
+  // The claims come first, because the proof that they are empty ends with the pods.
+  await deleteClaims(cluster, discarded);
+  if (workload) await scale(cluster, workload, 0);
+  await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
+    const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
+    if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
+    // The controller makes a claim again at once for a pod that has no node yet.
+    const claims = await Promise.all(discarded.map(({ ordinal }) => readClaim(cluster, ordinal)));
+    const left = claims.flatMap((claim) => (claim ? { claim } : []));
+    await deleteClaims(cluster, left);
+    return left.length > 0 ? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there` : { done: undefined };
+  });
+}
+
+function removeLearner(cluster: KubeCluster, { id, name }: NonNullable<Seed["learner"]>): Promise<void> {
+  return cluster.wait("ETCD_MIGRATION_BLOCKED", `the learner ${name} to be removed`, async () => {
+    const listed = (await cluster.members([])).find((member) => member.id === id);
+    if (!listed) return { done: undefined };
+    if (!listed.isLearner) return "somebody has promoted it";
+    await cluster.askAny([], (address) => cluster.ports.etcd.removeMember(address, id, CALL_DEADLINE_MS));
+    return "it is still listed";
+  });
+}
+
+function stepsOf({ workload, discarded, seed }: Attempt): PlanStep[] {
+  const { trials = [], learner } = seed ?? {};
+  return [
+    { kind: "start-over", stops: seed ? workload!.replicas > 0 : workload !== undefined },
+    ...discardSteps([...discarded, ...trials.map((claim) => ({ claim }))]),
+    ...(learner ? [{ during: "give-up-migration", kind: "remove", member: learner.name } as const] : []),
+  ];
+}
+
+export function discardSteps(volumes: Pick<Volume, "claim">[]): PlanStep[] {
   return volumes.length > 0 ? [{ kind: "discard-claims", claims: namesOf(volumes) }] : [];
 }
 
@@ -54,9 +82,13 @@ export async function deleteClaims(cluster: KubeCluster, volumes: Pick<Volume, "
 }
 
 /** Pulumi does not wait for the deletion, and could not create a workload of the same name right afterwards. */
-export async function deleteReplaced({ spec }: Cluster, { cluster, workload, isReplaced }: Attempt): Promise<void> {
-  if (!workload || !isReplaced || isMoved(cluster.spec, spec)) return;
-  const { apiVersion, kind } = workload.object;
+export async function deleteReplaced({ spec }: Cluster, attempt: Attempt): Promise<void> {
+  if (attempt.workload && attempt.isReplaced && !isMoved(attempt.cluster.spec, spec)) await deleteWorkload(attempt);
+}
+
+async function deleteWorkload({ cluster, workload }: Attempt): Promise<void> {
+  const { spec } = cluster;
+  const { apiVersion, kind } = workload!.object;
   await cluster.wait("ETCD_DELETION_BLOCKED", `the former ${kind} to be gone`, async () => {
     if (!(await cluster.workload())) return { done: undefined };
     await cluster.ports.kube.delete(apiVersion, kind, spec.namespace, spec.name);

@@ -20,7 +20,7 @@ import { createStopped } from "./workload";
 export { giveUpMigration, isMigrating, leaveMigration } from "./give-up";
 export { planMigration } from "./migration";
 export { oldSetRemarks } from "./remarks";
-export { withLiveMigration } from "./resumption";
+export { hasVoted, ordinalInAnyDomain, withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
 /** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../../config";
 import { Cluster, type KubeCluster, ordinalOf } from "../../cluster";
 import { claimNames, PEER_SCHEME } from "../../data";
 import type { PlanStep } from "../../plan";
-import { tolerate } from "../../ports";
+import { type Member, tolerate } from "../../ports";
 
 /** Recognizes a migration whose workload was deleted while its members were in the cluster. */
 
@@ -14,6 +14,12 @@ export async function hasVoted(cluster: KubeCluster): Promise<boolean> {
     claimNames(cluster.spec).map((name) => cluster.get("v1", "PersistentVolumeClaim", name)),
   );
   return claims.some((claim) => claim?.metadata.annotations?.[PEER_SCHEME] !== undefined);
+}
+
+/** As `ordinalOf`, also for a learner that was registered before `clusterDomain` was corrected. */
+export function ordinalInAnyDomain(spec: EtcdSpec, member: Member): number | undefined {
+  const [, clusterDomain = spec.clusterDomain] = /\.svc\.([^:]+):\d+$/.exec(member.peerUrls[0] ?? "") ?? [];
+  return ordinalOf(spec, member) ?? ordinalOf({ ...spec, clusterDomain }, member);
 }
 
 /** Whether the members must start together: the old ones may have no quorum without them, and then cannot be asked. */

@@ -5,7 +5,6 @@ import {
   type Journal,
   type KubeCluster,
   MOST_MEMBERS,
-  ordinalOf,
   overdue,
   type StepwiseChange,
 } from "../../cluster";
@@ -14,7 +13,7 @@ import { HealthCheck, heirAmong, moveLeader, NO_SPACE, removeMember, type Verdic
 import type { PlanStep } from "../../plan";
 import type { Member, MemberStatus } from "../../ports";
 import { type ConditionType, type LivePod, tolerate } from "../../ports";
-import { hasVoted } from "./resumption";
+import { hasVoted, ordinalInAnyDomain } from "./resumption";
 
 /** Longer than an election, or the restart of a member. */
 const PATIENCE_MS = 30_000;
@@ -73,7 +72,7 @@ export class Withdrawal implements StepwiseChange<Look, WithdrawalStep> {
     const old = (await cluster.oldPods()).map((pod) => ({ ...pod, ready: true }));
     const pods = [...(await cluster.allPods()), ...old];
     const members = (await cluster.members(pods)).map(async (member): Promise<Participant> => {
-      const ordinal = ordinalOf(cluster.spec, member);
+      const ordinal = ordinalInAnyDomain(cluster.spec, member);
       const name = ordinal === undefined ? member.name || member.id : memberName(cluster.spec, ordinal);
       const pod = pods.find((each) => each.name === name && !each.terminating);
       const status = pod && (await cluster.status(pod).catch(tolerate("no-answer")));

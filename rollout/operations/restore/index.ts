@@ -7,6 +7,7 @@ import { planRestore } from "./restore-plan";
 import { readRestoreState } from "./restore-state";
 import { siteOf } from "./site-of";
 
+export { deleteClaims as deleteRestoreClaims } from "./on-kubernetes";
 export { restores } from "./request";
 export { firstRestore, recordFirstRestore } from "./restore-first";
 export { planRestore } from "./restore-plan";

@@ -1,0 +1,112 @@
+import { type CodedProblem, codedProblem, type EtcdSpec, type HostsSpec, inUrl, PEER_PORT } from "../../config";
+import { bootstrapIn, closedMembers, foundingService, layoutOf, quote } from "../../manifests";
+import { type Cluster, refuse } from "../cluster";
+import { hasWritten } from "../data";
+import { type HostFacts, tolerate } from "../ports";
+import { hasRun } from "./bootstrap";
+import { namesOf } from "./health";
+
+/* Pulumi's state learns of a cluster on hosts only when it runs. Until then, only the hosts know the keys that cannot change. */
+
+interface Difference {
+  key: string;
+  wanted: string;
+  live: string;
+}
+
+/** With other values of these, an update would leave a second unit, or a second set of files. */
+const OF_FILES = ["configDir", "service"];
+
+/**
+ * Whether the hosts have a failed first install with other fixed keys, which the update replaces. Throws `Refusal` if they differ
+ * from the config, and nothing proves that their members never held a write. `restores`: the cluster must not begin empty.
+ */
+export async function mustStartOver(cluster: Cluster, facts: HostFacts[], restores: boolean): Promise<boolean> {
+  const { spec } = cluster;
+  const withData = facts.filter(({ hasData, hasDataElsewhere }) => hasData || hasDataElsewhere);
+  const isFirst = !facts.some(hasRun);
+  // Members that have never started may get other names and addresses.
+  const found = differences(spec, facts).filter(
+    ({ key }) => withData.length > 0 || OF_FILES.includes(key) || (key === "dataDir" && !isFirst),
+  );
+  if (found.length === 0) return false;
+  const isReplaceable = isFirst && !restores && !found.some(({ key }) => OF_FILES.includes(key));
+  const unproven = isReplaceable ? await withoutProof(cluster, withData) : [];
+  if (isReplaceable && unproven.length === 0) return true;
+  const why = unproven.length > 0 ? `, and nothing proves that ${namesOf(unproven)} never held a write` : "";
+  const problems = found.map(({ key, wanted, live }, index): CodedProblem => {
+    const rule = `cannot be changed once the cluster is installed${why}`;
+    const other = isFirst && index === 0 ? `. ${startOverAdvice(spec, facts)}` : "";
+    return codedProblem("ETCD_HOST_MISMATCH", key, wanted, rule, `Set it to what the hosts have: ${live}${other}`);
+  });
+  refuse(problems);
+  return false;
+}
+
+function differences({ name, hosts }: EtcdSpec, facts: HostFacts[]): Difference[] {
+  const { members, dataDir, configDir, service } = hosts!;
+  const peers = members.map((each) => `${each.name}=${inUrl(each.address)}:${PEER_PORT}`);
+  const found = new Map<string, Difference>();
+  for (const [i, host] of facts.entries()) {
+    const { place, bootstrap } = host;
+    const keys: [key: string, wanted: string, live: string | undefined][] = [
+      ["name", name, place.name],
+      ["dataDir", dataDir, place.dataDir],
+      ["configDir", configDir, place.configDir],
+      ["service", service, place.service],
+      ["hosts", members.map((each) => each.name).join(", "), closedMembers(bootstrapIn(bootstrap))?.join(", ")],
+      ["hosts", peers.sort().join(", "), foundersOn(host)?.sort().join(", ")],
+      [`hosts[${i}].name`, members[i]!.name, place.member],
+      [`hosts[${i}].address`, members[i]!.address, place.address],
+    ];
+    for (const [key, wanted, live = wanted] of keys) if (live !== wanted) found.set(key, { key, wanted, live });
+  }
+  return [...found.values()];
+}
+
+/** The members with which the host was to form a cluster, without the scheme of their URLs. */
+function foundersOn({ bootstrap }: HostFacts): string[] | undefined {
+  const data = bootstrapIn(bootstrap);
+  if (data?.ETCD_INITIAL_CLUSTER_STATE !== "new") return undefined;
+  return data.ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.replace(/https?:\/\//, ""));
+}
+
+/** Only an etcd that runs on the data can tell. */
+async function withoutProof(cluster: Cluster, hosts: HostFacts[]): Promise<HostFacts[]> {
+  const pods = await cluster.pods();
+  const isProven = async (host: HostFacts): Promise<boolean> => {
+    const pod = pods.find(({ name }) => name === host.name);
+    const founders = foundersOn(host)?.length;
+    const runsElsewhere = (host.place.dataDir ?? cluster.spec.hosts!.dataDir) !== cluster.spec.hosts!.dataDir;
+    if (!pod || pod.ready || !founders || (runsElsewhere && host.hasData)) return false;
+    return hasWritten(await cluster.vitals(pod).catch(tolerate("no-answer")), founders) === false;
+  };
+  const proven = await Promise.all(hosts.map(isProven));
+  return hosts.filter((_, index) => !proven[index]);
+}
+
+/** How a person removes a first install. Its data stays in the data folder, under another name. */
+export function startOverAdvice(spec: EtcdSpec, facts: HostFacts[]): string {
+  const installed = facts.filter(({ isInstalled, hasTemplate }) => isInstalled || hasTemplate);
+  const byCommand = new Map<string, HostFacts[]>();
+  for (const host of installed) {
+    const command = removal(spec.hosts!, host);
+    byCommand.set(command, [...(byCommand.get(command) ?? []), host]);
+  }
+  const commands = [...byCommand].map(([command, hosts]) => `\`${command}\` as root on ${namesOf(hosts)}`);
+  return `If this is a first install that has failed, and you want an empty cluster, run ${commands.join(", ")}, and then the update again`;
+}
+
+function removal(wanted: HostsSpec, { place }: HostFacts): string {
+  const { dataDir = wanted.dataDir, configDir = wanted.configDir, service = wanted.service } = place;
+  const hosts = { ...wanted, dataDir, configDir, service };
+  const { unit, state, tls } = layoutOf(hosts);
+  const [founding, member] = [foundingService(hosts), quote(`${dataDir}/member`)];
+  const files = [unit, `/etc/systemd/system/${founding}`, state, tls].map(quote).join(" ");
+  return [
+    ...[founding, `${service}.service`].map((name) => `systemctl disable --now ${quote(name)} 2>/dev/null`),
+    `rm -rf ${files}`,
+    "systemctl daemon-reload",
+    `[ ! -d ${member} ] || mv -T ${member} "$(mktemp -d ${member}.left.XXXXXX)"`,
+  ].join("; ");
+}

@@ -1,0 +1,134 @@
+import {
+  bootstrapName,
+  type CodedProblem,
+  codedProblem,
+  type EtcdSpec,
+  memberName,
+  recoveryClaimNames,
+  restoreJobName,
+} from "../../../config";
+import { type KubeObject, OWNER } from "../../../manifests";
+import { type Claim, isOurs, volumeRightsProblems } from "../../checks";
+import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
+import { claimName, hasStaticVolume, isUnbound, isVerified, type MemberClaim, readClaims } from "../../data";
+import { type LiveWorkload, tolerate } from "../../ports";
+import { type Restore, readLedger } from "../../requests";
+import { hasVoted, ordinalInAnyDomain } from "../migrate";
+import type { Attempt } from "./attempt";
+import { otherStorageKey } from "./discarded";
+import { createdAt, isFilled, namesOf } from "./evidence";
+
+/*
+ * A first install with `backup.restore` or `migrate` is seeded: its data comes from elsewhere. The update creates its workload
+ * itself, and Pulumi learns of it only once all members run. Until the first member serves, the volumes hold nothing but copies.
+ */
+
+/** What a seeded attempt has besides the members' claims. */
+export interface Seed {
+  /** The claims of a restore's trial; absent in a migration. */
+  trials?: KubeObject[];
+  /** The first member, as the old etcd lists it. */
+  learner?: { id: string; name: string } | undefined;
+}
+
+/**
+ * The seeded attempt in the place of `cluster`, if `wanted` changes a key that is fixed in it. Throws `Refusal` if its volumes may
+ * have more than copies. Only for a cluster whose workload Pulumi does not know.
+ */
+export async function findSeeded(cluster: KubeCluster, claim: Claim, wanted: EtcdSpec): Promise<Attempt | undefined> {
+  const { spec } = cluster;
+  // The checks that follow name the missing permission, or kind of workload.
+  const workload = await cluster.workload().catch(tolerate("forbidden", "not-found"));
+  if (!workload || isBeingDeleted(workload) || !isOurs(workload.annotations[OWNER] ?? "", claim)) return undefined;
+  const key = movedKey(spec, wanted) ?? otherStorageKey(workload, wanted) ?? otherDomainKey(workload, wanted);
+  if (!key) return undefined;
+  const { restoring } = await readLedger(cluster, workload);
+  const isMigration = !restoring && !isMigrated(workload, spec);
+  if (!isMigration && restoring?.members !== 0 && !spec.backup?.restore) return undefined;
+  const [pods, claims] = await Promise.all([cluster.allPods(), readClaims(cluster)]);
+  // All members have run, so this is a cluster like any other.
+  if (!restoring && claims.filter((each) => isVerified(each.claim)).length >= spec.replicas) return undefined;
+  const seed = isMigration
+    ? await migrationSeed(cluster, workload, claims)
+    : await restoreSeed(cluster, restoring, claims, workload.replicas + pods.length);
+  // The checks that follow say why the old members do not answer.
+  if (seed === "silent" && !movedKey(spec, wanted) && workload.replicas === 0) return undefined;
+  if (typeof seed === "string") {
+    refuse([(isMigration ? joinedProblem : servedProblem)(key, spec, claims)]);
+    return undefined;
+  }
+  const discarded = claims
+    .filter(({ ordinal }) => ordinal === 0)
+    .map((each) => ({ ...each, content: "copy" as const }));
+  refuse(discarded.length > 0 ? await volumeRightsProblems(cluster, ["delete"]) : []);
+  return { cluster, workload, discarded, isReplaced: false, seed };
+}
+
+function movedKey(tried: EtcdSpec, wanted: EtcdSpec): string | undefined {
+  if (tried.workload.kind !== wanted.workload.kind) return "workload";
+  return (["name", "namespace"] as const).find((key) => tried[key] !== wanted[key]);
+}
+
+function otherDomainKey({ object }: LiveWorkload, { clusterDomain }: EtcdSpec): string | undefined {
+  const advertised = /--initial-advertise-peer-urls=[^"]*?\.svc\.([^:"]+):/.exec(JSON.stringify(object.spec));
+  return advertised && advertised[1] !== clusterDomain ? "clusterDomain" : undefined;
+}
+
+/** The ledger gets the phase `written` before the first member starts. `pods`: how many exist or are asked for. */
+async function restoreSeed(
+  cluster: KubeCluster,
+  restoring: Restore | undefined,
+  claims: MemberClaim[],
+  pods: number,
+): Promise<Seed | "unproven"> {
+  if (restoring?.members !== 0 || restoring.phase === "written" || pods > 0) return "unproven";
+  const isCopy = ({ claim, ordinal }: MemberClaim): boolean =>
+    !isFilled(claim) && (isUnbound(claim) || (ordinal === 0 && restoring.phase === "emptied"));
+  if (!claims.every(isCopy)) return "unproven";
+  const names = recoveryClaimNames(cluster.spec);
+  const trials = await Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name)));
+  return { trials: trials.filter((each) => each !== undefined) };
+}
+
+/** A learner has only what the voters have sent to it. */
+async function migrationSeed(
+  cluster: KubeCluster,
+  workload: LiveWorkload,
+  claims: MemberClaim[],
+): Promise<Seed | "unproven" | "silent"> {
+  const { spec } = cluster;
+  const first = claims.find(({ ordinal }) => ordinal === 0)?.claim;
+  const isNew = (claim: MemberClaim["claim"]): boolean =>
+    isUnbound(claim) || (createdAt(claim) >= createdAt(workload.object) && !hasStaticVolume(claim));
+  if (first && (isVerified(first) || isFilled(first) || !isNew(first))) return "unproven";
+  if (workload.replicas > 1 || (await hasVoted(cluster))) return "unproven";
+  const members = await cluster.members([]).catch(tolerate("no-answer"));
+  if (!members) return "silent";
+  const own = members.filter((member) => ordinalInAnyDomain(spec, member) !== undefined);
+  if (own.length > 1 || own.some(({ isLearner }) => !isLearner)) return "unproven";
+  // `migrate` may name another StatefulSet by now than the one that has the learner.
+  const bootstrap = await cluster.platform.members.bootstrap!(spec);
+  const isSameEtcd = members.some(({ peerUrls }) => bootstrap?.ETCD_INITIAL_CLUSTER?.includes(peerUrls[0]!));
+  if (workload.replicas > 0 && !isSameEtcd) return "unproven";
+  return { learner: own[0] && { id: own[0].id, name: memberName(spec, 0) } };
+}
+
+function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): CodedProblem {
+  const { namespace, name, workload } = spec;
+  const commands = [
+    `${workload.kind.toLowerCase()} ${name}`,
+    `job ${restoreJobName(spec)} --ignore-not-found`,
+    `pvc ${[...namesOf(claims), ...recoveryClaimNames(spec)].join(" ")} --ignore-not-found`,
+    `configmap ${bootstrapName(spec)}`,
+  ].map((objects) => `\`kubectl -n ${namespace} delete ${objects}\``);
+  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it`;
+  const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it anew. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
+  return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
+}
+
+function joinedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): CodedProblem {
+  const names = claims.length > 0 ? namesOf(claims) : [claimName(spec, 0)];
+  const rule = `this change needs new members, and nothing proves that StatefulSet ${spec.migrate!.statefulSet} can do without the present ones`;
+  const fix = `If its members do not answer, bring them back. Otherwise give the migration up with \`pulumi destroy\`, which takes the new members out safely (docs/migrate.md), run \`kubectl -n ${spec.namespace} delete pvc ${names.join(" ")} --ignore-not-found\`, and then the update again`;
+  return codedProblem("ETCD_MIGRATION_BLOCKED", key, undefined, rule, fix);
+}

@@ -31,7 +31,7 @@ export interface Clearance {
   existing?: ExistingObjects | undefined;
 }
 
-type Inputs = Partial<CommonInputs> & Clearance;
+type Inputs = Partial<CommonInputs> & Clearance & { place?: WorkloadPlace };
 
 /**
  * Pulumi replaces the objects only in the update that replaces their provider, and so again in the one that reverts this. A
@@ -63,7 +63,7 @@ export function reviewWorkload(
   news: Inputs,
 ): Clearance {
   const name = `${place.workload.kind} ${place.namespace}/${place.name}`;
-  if (!workload && olds.ownerId !== undefined && ports.server)
+  if (!workload && olds.ownerId !== undefined && same(olds.place ?? place, place) && ports.server)
     ports.report.warn(`${name} does not exist at ${ports.server}. If it should, is this the right context?`);
   // The checks of the rollout refuse a workload without an owner.
   if (workload?.annotations[OWNER] === undefined) return {};

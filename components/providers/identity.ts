@@ -91,7 +91,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (step instanceof ForeignOwner) return { stop: failureText(step), otherOwner: step.owner };
     if (step !== undefined && dryRun) ports.report.plan([step]);
     const workloadName = fullName({ kind: place.workload.kind, metadata: place });
-    if (news.recorded?.names.includes(workloadName) === false) demandOwner(place, { owner }, await live);
+    session.isUnrecorded = news.recorded?.names.includes(workloadName) === false;
+    if (session.isUnrecorded) demandOwner(place, { owner }, await live);
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     const adopts = step !== undefined;
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);

@@ -34,12 +34,12 @@ export const migration: Methods<MigrationInputs, ProviderPorts> = {
   },
 };
 
-/** Rollout removes a learner with a wrong domain. */
+/** The domain matters only for the names in the certificates of the old members. */
 async function wouldStray(ports: ProviderPorts, last: EtcdSpec, spec: EtcdSpec): Promise<boolean> {
   const isElsewhere = !same(placeOf(last), placeOf(spec));
   if (!isElsewhere && last.clusterDomain === spec.clusterDomain) return false;
   if (!(await ports.kube.workload(last))?.replicas) return false;
-  return isElsewhere || hasVoted(new Cluster(ports, last));
+  return isElsewhere || (last.tls !== undefined && hasVoted(new Cluster(ports, last)));
 }
 
 function placeOf({ name, namespace, workload, migrate, tls }: EtcdSpec): unknown[] {

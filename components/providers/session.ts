@@ -29,6 +29,8 @@ export interface Session {
   whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
   /** The uid of the workload in Pulumi's state. */
   recordedWorkload?: string | undefined;
+  /** Whether that state is known to lack it. */
+  isUnrecorded?: boolean;
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
   /** The config, if a restore or migration that has failed must first be removed from another place. */

@@ -115,5 +115,6 @@ async function requestOf(
 ): Promise<TrustRequest> {
   const previous = await withLiveBackupClaim(new Cluster(ports, spec), olds.spec, session.remakesBackupClaim);
   const createsCaKey = isUnknown(caKey);
-  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, createsNoObjects, previous };
+  const { isUnrecorded } = session;
+  return { spec, ...claimOf(olds, { owner }), ca: ifKnown(ca), createsCaKey, createsNoObjects, previous, isUnrecorded };
 }

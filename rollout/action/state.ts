@@ -35,6 +35,8 @@ export interface UpdateRequest extends Claim {
   formerLeaf?: SecretMaterial | "unknown" | undefined;
   /** Only in a preview: the last config that the first half knows. After a lost state, the second may know none yet. */
   previousOfFirstHalf?: EtcdSpec | undefined;
+  /** Only in the first half, which knows the config of a failed first update: whether Pulumi's state lacks the workload. */
+  isUnrecorded?: boolean | undefined;
   /** Only in an update: what its preview has called it. An unchanged config does not tell. */
   planned?: OperationKind | undefined;
   /**

@@ -1,3 +1,4 @@
+import { recoveryClaimNames } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { LiveWorkload } from "../../rollout/ports";
 import type { RaftMember } from "./raft";
@@ -30,6 +31,23 @@ export class Founding {
     const member = this.world.member({ ordinal });
     if (member && list.includes(WRONG_DOMAIN)) member.stranded = true;
     return member;
+  }
+
+  /** Lets the mistakes of a first install also hold up a restore or a migration. */
+  withSeed(): void {
+    const { jobs, raft, volumes, spec } = this.world;
+    this.matters = true;
+    const [start, addLearner] = [jobs.start.bind(jobs), raft.addLearner.bind(raft)];
+    jobs.start = (job) => {
+      const isHeld = volumes.classOf(volumes.ordinalOf(recoveryClaimNames(spec)[0])) === ABSENT_CLASS;
+      start(job);
+      // The world carries out only the very object that it has started.
+      if (isHeld) Reflect.get(jobs, "all").set(job.metadata.name, { ...job });
+    };
+    raft.addLearner = (url) => {
+      addLearner(url.replace(WRONG_DOMAIN, spec.clusterDomain));
+      if (url.includes(WRONG_DOMAIN)) Object.assign(raft.members.at(-1)!, { peerUrls: [url], stranded: true });
+    };
   }
 
   /** Its volume is gone, and nothing was ever written. */

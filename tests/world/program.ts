@@ -31,6 +31,8 @@ export class State {
   storage: EtcdSpec["storage"] | undefined;
   /** Whether Pulumi leaves the workload alone, as it does if its inputs are unchanged. */
   skipsWorkload = false;
+  /** Whether the program can tell that it lacks the workload. */
+  isReadable = false;
   /** The Certificates, by name, as Pulumi applied them last. */
   readonly certificates = new Map<string, KubeObject>();
 
@@ -114,9 +116,9 @@ export async function refresh(ports: Ports, state: State): Promise<void> {
 /** The resources of an EtcdCluster, in the order of their dependencies. */
 async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, state: State): Promise<void> {
   const { name, namespace, workload, tls } = spec;
-  const recorded = state.storage && {
-    recorded: { names: [`${workload.kind} ${namespace}/${name}`], uids: ["workload"] },
-  };
+  const recorded = state.storage
+    ? { recorded: { names: [`${workload.kind} ${namespace}/${name}`], uids: ["workload"] } }
+    : state.isReadable && { recorded: { names: [], uids: [] } };
   const { stack, ownerId } = await run.declare("identity", {
     stack: STACK,
     place: { name, namespace, workload },

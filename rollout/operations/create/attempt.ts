@@ -46,7 +46,7 @@ export async function findAttempt(
   previous: EtcdSpec | undefined,
 ): Promise<Attempt | undefined> {
   const { spec } = wanted;
-  const seeded = previous ? undefined : await findSeeded(wanted, request, spec);
+  const seeded = previous && !request.isUnrecorded ? undefined : await findSeeded(wanted, request, spec);
   if (seeded) return seeded;
   if ([spec, previous].some((each) => each && (each.migrate || dataSource(each) !== undefined))) return undefined;
   const moved = previous !== undefined && isMoved(previous, spec);

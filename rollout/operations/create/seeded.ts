@@ -13,7 +13,7 @@ import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../clus
 import { claimName, hasStaticVolume, isUnbound, isVerified, type MemberClaim, readClaims } from "../../data";
 import { type LiveWorkload, tolerate } from "../../ports";
 import { type Restore, readLedger } from "../../requests";
-import { hasVoted, ordinalInAnyDomain } from "../migrate";
+import { ordinalInAnyDomain } from "../migrate";
 import type { Attempt } from "./attempt";
 import { otherStorageKey } from "./discarded";
 import { createdAt, isFilled, namesOf } from "./evidence";
@@ -100,12 +100,14 @@ async function migrationSeed(
   const first = claims.find(({ ordinal }) => ordinal === 0)?.claim;
   const isNew = (claim: MemberClaim["claim"]): boolean =>
     isUnbound(claim) || (createdAt(claim) >= createdAt(workload.object) && !hasStaticVolume(claim));
-  if (first && (isVerified(first) || isFilled(first) || !isNew(first))) return "unproven";
-  if (workload.replicas > 1 || (await hasVoted(cluster))) return "unproven";
+  if (first && (isFilled(first) || !isNew(first))) return "unproven";
+  if (workload.replicas > 1 || claims.some(({ claim }) => claim !== first && isVerified(claim))) return "unproven";
   const members = await cluster.members([]).catch(tolerate("no-answer"));
   if (!members) return "silent";
   const own = members.filter((member) => ordinalInAnyDomain(spec, member) !== undefined);
   if (own.length > 1 || own.some(({ isLearner }) => !isLearner)) return "unproven";
+  // The mark precedes the promotion, so a member that is not listed any more may have voted.
+  if (first && isVerified(first) && own.length === 0) return "unproven";
   // `migrate` may name another StatefulSet by now than the one that has the learner.
   const bootstrap = await cluster.platform.members.bootstrap!(spec);
   const isSameEtcd = members.some(({ peerUrls }) => bootstrap?.ETCD_INITIAL_CLUSTER?.includes(peerUrls[0]!));

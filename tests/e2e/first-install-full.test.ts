@@ -1,4 +1,5 @@
 import { CLUSTER, describeOnCluster, onScenario } from "./harness";
+import { onPetSets } from "./harness/cluster/workload";
 import { PulumiError } from "./harness/program/pulumi";
 
 const UPDATE_MS = 600_000;
@@ -91,6 +92,27 @@ describeOnCluster("a first install with a wrong domain that is destroyed", () =>
       const after = await claimsOf(current());
       for (const name of ["data-etcd-0", "data-etcd-1", "data-etcd-2"])
         expect(after[name].volumeName).not.toBe(before[name].volumeName);
+    },
+    UPDATE_MS,
+  );
+});
+
+// Only the suite with PetSets has both kinds.
+(onPetSets ? describeOnCluster : describe.skip)("a protected first install with the wrong kind of workload", () => {
+  const { step, current } = onScenario({ name: "kind", replicas: 3, issuerKind: "Issuer", petSet: false });
+
+  step(
+    "gets the other kind in one update",
+    async () => {
+      const { stack, kube, namespace } = current();
+      await stack.unset("etcd:protect");
+      await stack.set({ ...SHORT, "etcd:storage.class": "gp2" });
+      await failureOf(stack.up({ skipPreview: true }));
+      await stack.unset("etcd:storage.class");
+      await stack.set({ ...PATIENT, "etcd:workload": "PetSet" });
+      await stack.up();
+      expect(await kube.list("apps/v1", "StatefulSet", namespace)).toEqual([]);
+      expect(await kube.list("v1", "Pod", namespace)).toHaveLength(3);
     },
     UPDATE_MS,
   );

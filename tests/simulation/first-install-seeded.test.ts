@@ -1,8 +1,10 @@
 import "../world/quick";
-import { plainSpec, Scenario, tlsSpec } from "../world";
-import { EngineKilled } from "../world/faults";
+import { findCorrections } from "../../components/providers/corrections";
+import { clearLeftPlace } from "../../rollout";
+import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
 import { MigratingStack } from "../world/migrating-stack";
 import { FIRST_MISTAKES } from "../world/mistakes";
+import { up } from "../world/program";
 
 const rollout = { stepTimeout: "1m" };
 const SNAPSHOT = "db-20260101T030000Z.db";
@@ -23,16 +25,33 @@ async function forms(scenario, spec, members) {
   await scenario.checkQuiet(spec, 1);
   expect([scenario.invariants.broken, serving(scenario)]).toEqual([[], members]);
   expect(result.recorded).toEqual(result.planned);
-  return result.planned;
+  return result.planned.filter((step) => !step.startsWith("ask Issuer"));
 }
 
 function seeded(scenario) {
   scenario.world.founding.withSeed();
   scenario.state.isReadable = true;
+  scenario.world.surroundings.set("Service/db", { kind: "Service", metadata: { name: "db" } });
   return scenario;
 }
 
 describe("a first restore", () => {
+  /** The update ends as soon as it has created the Job. */
+  async function interruptTrial({ faults, state, world }, spec) {
+    world.data.update = { spec, startedAt: world.now() };
+    await new Promise((resolve, reject) => {
+      const interrupted = (ports) => {
+        const apply = async (object, options) => {
+          const applied = await ports.kube.apply(object, options);
+          return object.kind === "Job" && !options?.dryRun ? new Promise(resolve) : applied;
+        };
+        return up({ ...ports, kube: { ...ports.kube, apply } }, spec, state);
+      };
+      faults.run(interrupted).catch(reject);
+    });
+    world.timeline.advance(30_000);
+  }
+
   test.each([
     ["class", plainSpec],
     ["size", tlsSpec],
@@ -40,11 +59,7 @@ describe("a first restore", () => {
     const scenario = seeded(new Scenario(restoring({}, specOf)));
     const { world } = scenario;
     world.surroundings.set("StorageClass/absent", { kind: "StorageClass", metadata: { name: "absent" } });
-    for (let change = 0; !world.jobs.get("db-restore") && change < 40; change++) {
-      scenario.disturb([{ kind: "kill-after", change, call: 0, choice: 0 }]);
-      await expect(scenario.once(restoring(FIRST_MISTAKES[name], specOf))).rejects.toThrow(EngineKilled);
-      world.timeline.advance(30_000);
-    }
+    await interruptTrial(scenario, restoring(FIRST_MISTAKES[name], specOf));
     expect((await forms(scenario, restoring({}, specOf), 3)).slice(0, 2)).toEqual([
       "create the cluster again, because it has never formed",
       "delete PersistentVolumeClaim db-recovery, which never held a write",
@@ -92,12 +107,31 @@ describe("a first migration", () => {
     const stack = await failed(migrating(FIRST_MISTAKES[name], specOf), migrating({}, specOf));
     const before = oldIds(stack);
     const planned = await forms(stack, migrating({}, specOf), 6);
-    expect(planned.filter((step) => !step.startsWith("ask")).slice(0, 3)).toEqual([
+    expect(planned.slice(0, 3)).toEqual([
       "stop the members, and create the cluster again, because it has never formed",
       "delete PersistentVolumeClaim data-db-0, which never held a write",
       expect.stringMatching(/remove db-0/),
     ]);
     expect(oldIds(stack)).toEqual(before);
+  });
+
+  test("with a wrong name leaves neither a learner nor a workload under that name", async () => {
+    const wrong = migrating(FIRST_MISTAKES.class);
+    const stack = await failed(wrong);
+    const { world } = stack;
+    const [before, right] = [oldIds(stack), { ...wrong, name: "right" }];
+    const place = { name: "db", namespace: wrong.namespace, workload: wrong.workload };
+    const state = { owner: OWNER, recorded: { names: [], uids: [] } };
+    expect(await stack.faults.run((ports) => findCorrections(ports, { place }, right, state))).toMatchObject({
+      formerService: "Service data/db-pods",
+      seeded: { learner: world.member({ ordinal: 0 }).id },
+    });
+    await stack.faults.run((ports) => clearLeftPlace(ports, wrong, right, { owner: OWNER, holder: "update" }));
+    expect([world.raft.members.map(({ id }) => id), world.workload, claimUid(stack)]).toEqual([
+      before,
+      undefined,
+      undefined,
+    ]);
   });
 
   test.each([1, 2, 3, 4])(

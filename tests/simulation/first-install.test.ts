@@ -1,7 +1,9 @@
 import "../world/quick";
 import fc from "fast-check";
+import { Cluster, Failure } from "../../rollout";
 import { killEverywhere, plainSpec, Scenario } from "../world";
 import { FIRST_MISTAKES, MISTAKES } from "../world/mistakes";
+import { preview as previewOnly } from "../world/program";
 import { searchParameters } from "../world/search";
 
 const ALL = { ...MISTAKES, ...FIRST_MISTAKES };
@@ -67,6 +69,25 @@ test("the first preview says that Kubernetes has no default StorageClass", async
   scenario.world.founding.classes = () => [{ metadata: { name: "gp2" } }];
   const { preview } = await scenario.once(config());
   expect(preview.warnings.join(" ").replace(/\s+/g, " ")).toMatch(/storage.class: is not set.* exist: gp2$/);
+});
+
+test("the first preview names the StorageClass for snapshots also if the members have volumes without one", async () => {
+  const spec = config({ storage: { class: "static" }, backup: { schedule: "@daily", volume: { class: "gp2" } } });
+  const scenario = new Scenario(spec);
+  const claim = {
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "data-db-0" },
+    spec: { storageClassName: "static" },
+  };
+  scenario.world.surroundings.set("PersistentVolumeClaim/data-db-0", claim);
+  const { warnings } = await scenario.faults.run((ports) => previewOnly(ports, spec, scenario.state));
+  expect(warnings.join(" ").match(/etcd:\S+class/g)).toEqual(["etcd:backup.volume.class"]);
+});
+
+test("members that do not answer at all are no reason to blame DNS", async () => {
+  const peers = jest.spyOn(Cluster.prototype, "peers").mockRejectedValue(new Failure("no-answer", "no answer"));
+  const { error } = await failed(config(ALL.domain)).finally(() => peers.mockRestore());
+  expect(error.message).toMatch(/^waited /);
 });
 
 test("an unchanged config leaves the members alone, also with a longer timeout", async () => {

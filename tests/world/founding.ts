@@ -46,7 +46,8 @@ export class Founding {
     };
     raft.addLearner = (url) => {
       addLearner(url.replace(WRONG_DOMAIN, spec.clusterDomain));
-      if (url.includes(WRONG_DOMAIN)) Object.assign(raft.members.at(-1)!, { peerUrls: [url], stranded: true });
+      const learner = raft.members.find(({ isLearner }) => isLearner)!;
+      if (url.includes(WRONG_DOMAIN)) Object.assign(learner, { peerUrls: [url], stranded: true });
     };
   }
 

@@ -111,7 +111,7 @@ async function migrationSeed(
   // `migrate` may name another StatefulSet by now than the one that has the learner.
   const bootstrap = await cluster.platform.members.bootstrap!(spec);
   const isSameEtcd = members.some(({ peerUrls }) => bootstrap?.ETCD_INITIAL_CLUSTER?.includes(peerUrls[0]!));
-  if (workload.replicas > 0 && !isSameEtcd) return "unproven";
+  if (own.length === 0 && workload.replicas > 0 && !isSameEtcd) return "unproven";
   return { learner: own[0] && { id: own[0].id, name: memberName(spec, 0) } };
 }
 

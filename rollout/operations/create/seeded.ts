@@ -11,7 +11,7 @@ import { type KubeObject, OWNER } from "../../../manifests";
 import { type Claim, isOurs, volumeRightsProblems } from "../../checks";
 import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
 import { claimName, hasStaticVolume, isUnbound, isVerified, type MemberClaim, readClaims } from "../../data";
-import { type LiveWorkload, tolerate } from "../../ports";
+import { type LiveWorkload, type Member, tolerate } from "../../ports";
 import { type Restore, readLedger } from "../../requests";
 import { ordinalInAnyDomain } from "../migrate";
 import type { Attempt } from "./attempt";
@@ -22,6 +22,8 @@ import { createdAt, isFilled, namesOf } from "./evidence";
  * A first install with `backup.restore` or `migrate` is seeded: its data comes from elsewhere. The update creates its workload
  * itself, and Pulumi learns of it only once all members run. Until the first member serves, the volumes hold nothing but copies.
  */
+
+const ANSWER_MS = 30_000;
 
 /** What a seeded attempt has besides the members' claims. */
 export interface Seed {
@@ -102,7 +104,7 @@ async function migrationSeed(
     isUnbound(claim) || (createdAt(claim) >= createdAt(workload.object) && !hasStaticVolume(claim));
   if (first && (isFilled(first) || !isNew(first))) return "unproven";
   if (workload.replicas > 1 || claims.some(({ claim }) => claim !== first && isVerified(claim))) return "unproven";
-  const members = await cluster.members([]).catch(tolerate("no-answer"));
+  const members = await listMembers(cluster, workload);
   if (!members) return "silent";
   const own = members.filter((member) => ordinalInAnyDomain(spec, member) !== undefined);
   if (own.length > 1 || own.some(({ isLearner }) => !isLearner)) return "unproven";
@@ -113,6 +115,13 @@ async function migrationSeed(
   const isSameEtcd = members.some(({ peerUrls }) => bootstrap?.ETCD_INITIAL_CLUSTER?.includes(peerUrls[0]!));
   if (own.length === 0 && workload.replicas > 0 && !isSameEtcd) return "unproven";
   return { learner: own[0] && { id: own[0].id, name: memberName(spec, 0) } };
+}
+
+/** One late answer must not end in the advice to give a migration up. Without a pod, no such advice follows. */
+async function listMembers(cluster: KubeCluster, { replicas }: LiveWorkload): Promise<Member[] | undefined> {
+  if (replicas === 0) return cluster.members([]).catch(tolerate("no-answer"));
+  const ask = async () => ({ done: await cluster.members([]) });
+  return cluster.wait("ETCD_MIGRATION_BLOCKED", "the old members to answer", ask, { deadlineMs: ANSWER_MS });
 }
 
 function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): CodedProblem {

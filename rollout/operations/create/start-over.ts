@@ -36,9 +36,9 @@ export async function clear(attempt: Attempt, journal: Journal): Promise<void> {
   for (const step of stepsOf(attempt)) journal.note(step, "UpdateDatabase");
 }
 
-async function stop({ cluster, workload, discarded }: Attempt): Promise<void> {
-  // The claims come first, because the proof that they are empty ends with the pods.
-  await deleteClaims(cluster, discarded);
+async function stop({ cluster, workload, discarded, seed }: Attempt): Promise<void> {
+  // The claims come first, because the proof that they are empty ends with the pods. That of a copy does not.
+  if (!seed) await deleteClaims(cluster, discarded);
   if (workload) await scale(cluster, workload, 0);
   await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
     const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];

@@ -17,20 +17,8 @@ import { readLedger } from "../../requests";
 import { hashOf, imageOf } from "../../restarts";
 import { discardedVolumes, otherDataKey, otherStorageKey } from "./discarded";
 import { readVolumes, type Volume } from "./evidence";
-import { findSeeded, type Seed } from "./seeded";
-
-/** What is left of a cluster that has never formed, if the config asks for something else now. See docs/adr/0030. */
-export interface Attempt {
-  /** With the name and namespace that it had. */
-  cluster: KubeCluster;
-  workload?: LiveWorkload | undefined;
-  /** The claims that are made again. */
-  discarded: Volume[];
-  /** Whether the workload differs in what Kubernetes cannot change, so that Pulumi must replace it. */
-  isReplaced: boolean;
-  /** Present if its data was to come from elsewhere. */
-  seed?: Seed;
-}
+import { findSeeded } from "./seeded";
+import type { Attempt } from "./types";
 
 interface Unformed {
   workload: LiveWorkload | undefined;

@@ -21,12 +21,13 @@ import { classWarnings } from "./classes";
 import { leftVolumeNotes } from "./left-volumes";
 import { startOver } from "./start-over";
 
-export { type Attempt, findAttempt, isUnformed, isVacant } from "./attempt";
+export { findAttempt, isUnformed, isVacant } from "./attempt";
 export { explainHang } from "./hang";
 export { clearLeftPlace } from "./left-place";
 export { renewLeftVolumes } from "./left-volumes";
 export { findSeeded } from "./seeded";
 export { deleteReplaced, setStoppedWorkload, startMembers } from "./start-over";
+export type { Attempt } from "./types";
 export { startOver };
 
 /**

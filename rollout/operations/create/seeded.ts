@@ -7,16 +7,16 @@ import {
   recoveryClaimNames,
   restoreJobName,
 } from "../../../config";
-import { type KubeObject, OWNER } from "../../../manifests";
+import { OWNER } from "../../../manifests";
 import { type Claim, isOurs, volumeRightsProblems } from "../../checks";
 import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
 import { claimName, hasStaticVolume, isUnbound, isVerified, type MemberClaim, readClaims } from "../../data";
 import { type LiveWorkload, type Member, tolerate } from "../../ports";
 import { type Restore, readLedger } from "../../requests";
 import { ordinalInAnyDomain } from "../migrate";
-import type { Attempt } from "./attempt";
 import { otherStorageKey } from "./discarded";
 import { createdAt, isFilled, namesOf } from "./evidence";
+import type { Attempt, Seed } from "./types";
 
 /*
  * A first install with `backup.restore` or `migrate` is seeded: its data comes from elsewhere. The update creates its workload
@@ -24,14 +24,6 @@ import { createdAt, isFilled, namesOf } from "./evidence";
  */
 
 const ANSWER_MS = 30_000;
-
-/** What a seeded attempt has besides the members' claims. */
-export interface Seed {
-  /** The claims of a restore's trial; absent in a migration. */
-  trials?: KubeObject[];
-  /** The first member, as the old etcd lists it. */
-  learner?: { id: string; name: string } | undefined;
-}
 
 /**
  * The seeded attempt in the place of `cluster`, if `wanted` changes a key that is fixed in it. Throws `Refusal` if its volumes may

@@ -8,10 +8,9 @@ import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
 import { awaitTemplate, renderStage } from "../../restarts";
 import { deleteRestoreClaims } from "../restore";
-import type { Attempt } from "./attempt";
 import { staticVolumeWarnings } from "./discarded";
 import { namesOf, type Volume } from "./evidence";
-import type { Seed } from "./seeded";
+import type { Attempt, Seed } from "./types";
 
 /** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {

@@ -43,7 +43,7 @@ export const SUITES: Record<string, Suite> = {
   operations: onKubernetes("*-full"),
   faults: onKubernetes("faults/*-full"),
   pairs: { files: filesOf("e2e/pairs/*"), run: pairs },
-  petsets: { files: filesOf("e2e/{volumes,removed-keys}-full"), run: onPetSets },
+  petsets: { files: filesOf("e2e/{volumes,removed-keys,first-install}-full"), run: onPetSets },
   applications: { files: filesOf("e2e/applications/*"), run: applications },
   vault: { files: filesOf("e2e/vault/*"), run: vault },
   // A given cluster must enforce NetworkPolicies by itself.

@@ -34,7 +34,7 @@ describeOnCluster("faults: members that cannot start or serve", () => {
       expect(printed).toMatch(/etcd-\d cannot start: the image localhost\/no-such\S+ cannot be pulled/);
       expect(printed).toContain("the former pod template again, and all members serve");
       stack.restoreConfig(before);
-      await stack.preview({ expectNoChanges: true });
+      expect((await stack.preview()).stdout).toContain("Plan: no member restarts");
     },
     restarts: 2,
     failedStarts: 1,

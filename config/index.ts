@@ -81,6 +81,7 @@ export {
   type ParsedConfig,
   type ParsedHosts,
   type ParsedIssuer,
+  parseFormerSpec,
   parseHosts,
   parseIssuer,
   parseSpec,

@@ -8,7 +8,7 @@ import { foreignDataKey, missingObjects } from "../construct/objects";
 import { SettledCluster } from "../construct/settled-cluster";
 import type { KubeObject } from "../manifests";
 import { stageText, walkText } from "./instructions";
-import { readStackFile } from "./stack-file";
+import { readFormerStackFile, readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
 import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
@@ -41,7 +41,14 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (values.walk) {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
     if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
-    const [from, to] = [readStackFile(first), readStackFile(second)];
+    const to = readStackFile(second);
+    const { spec: from, unreadable } = readFormerStackFile(first, second);
+    note(
+      streams,
+      unreadable.map(
+        (key) => `${first}: the value of etcd:${key} is not valid any more, so the steps restart every member.`,
+      ),
+    );
     if (!values["no-validate"]) validateKubernetesFields(to);
     // Another issuer may have another CA.
     const oldCa = values["old-ca"] ?? (classify(from, to).issuerChanged ? undefined : ca);

@@ -1,18 +1,27 @@
 import { LineCounter, parse, YAMLError } from "yaml";
 import { readText, UserError } from "../command";
-import { ConfigError, type EtcdSpec, parseSpec, secretKeyProblems } from "../config";
+import { ConfigError, type EtcdSpec, parseFormerSpec, parseSpec, secretKeyProblems } from "../config";
 
 const PREFIX = "etcd:";
 
 /** The validated config of a stack file, as `pulumi up` reads it. Throws `ConfigError` or `UserError`. */
 export function readStackFile(path: string): EtcdSpec {
+  return parseSpec(rawConfig(path)).spec;
+}
+
+/** The config that a cluster runs with, which need not be valid any more. `nextPath`: the file of the one that follows. */
+export function readFormerStackFile(path: string, nextPath: string): ReturnType<typeof parseFormerSpec> {
+  return parseFormerSpec(rawConfig(path), rawConfig(nextPath));
+}
+
+function rawConfig(path: string): Record<string, unknown> {
   const config = configOf(path);
   const keys = Object.keys(config).filter((key) => key.startsWith(PREFIX));
   const secrets = secretKeyProblems(keys.filter((key) => hasSecret(config[key])));
   if (secrets.length > 0) throw new UserError(secrets.join("\n"));
   const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
   if (raw.hosts !== undefined) throw new ConfigError([ON_HOSTS]);
-  return parseSpec(raw).spec;
+  return raw;
 }
 
 const ON_HOSTS = {

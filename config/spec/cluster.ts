@@ -54,7 +54,7 @@ export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   };
 }
 
-function clusterSpec(config: ClusterConfig): EtcdSpec {
+export function clusterSpec(config: ClusterConfig): EtcdSpec {
   const { name, namespace, replicas, clusterDomain, workload, storage, resources, tls } = config;
   const identity = { name, namespace, clusterDomain };
   const stablePeers = config.service?.stablePeers;

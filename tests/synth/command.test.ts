@@ -185,3 +185,25 @@ test("what Kubernetes would refuse is not written, but a walk may lead away from
   expect((await synth("--walk", bad, good)).code).toBe(0);
   expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
 });
+
+describe("a wrong value in the former config", () => {
+  const walk = (from, to) =>
+    synth("--walk", stackFile("from.yaml", { replicas: 3, ...from }), stackFile("to.yaml", { replicas: 3, ...to }));
+
+  test.each([
+    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { extraArgs: { "quota-backend-bytes": 8_000_000_000 } }],
+    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { settings: { quota: "1Gi" } }],
+    [{ extraEnv: [{ name: "GOMEMLIMIT", value: "1GB" }] }, {}],
+    [{ resources: { limits: { memory: "512m" } } }, { resources: { limits: { memory: "512Mi" } } }],
+    [{ resources: { limits: { memory: "much" } } }, {}],
+    [{ settings: { logLevel: "loud" } }, {}],
+  ])("%j does not block the way to %j, and is refused as a goal", async (wrong, right) => {
+    const { code, out } = await walk(wrong, right);
+    expect([code, out.match(/^# \d+\. .*restart etcd-\d$/gm)?.length]).toEqual([0, 3]);
+    expect((await walk(right, wrong)).code).not.toBe(0);
+  });
+
+  test("an unknown key is still an error", async () => {
+    expect((await walk({ replica: 3 }, {})).code).not.toBe(0);
+  });
+});

@@ -1,0 +1,44 @@
+import { schemas } from "../input";
+
+import { keyPath, refuse } from "../problems";
+import { sourceProblems } from "../rules";
+import type { EtcdSpec } from "../types";
+import { clusterSpec } from "./cluster";
+
+type Raw = Record<string, unknown>;
+
+export interface FormerSpec {
+  spec: EtcdSpec;
+  /** The keys whose former values this release cannot read. */
+  unreadable: string[];
+}
+
+/**
+ * The spec of a config that is being left. It may break rules, or it could not be corrected. A value that cannot be read at
+ * all gives way to that of the `next` config, and the members then restart, because nobody knows what they run.
+ *
+ * @throws ConfigError if it has unknown keys, or values of another type
+ */
+export function parseFormerSpec(raw: Raw, next: Raw): FormerSpec {
+  const { clusterConfig, readConfig } = schemas();
+  const issues = clusterConfig.safeParse(raw, { jitless: true }).error?.issues ?? [];
+  const paths = issues
+    .filter(({ code, path }) => code !== "unrecognized_keys" && code !== "invalid_type" && path.length > 0)
+    .map(({ path }) => path);
+  const config = readConfig(
+    clusterConfig,
+    paths.reduce<unknown>((each, path) => withValueOf(each, next, path), raw) as Raw,
+  );
+  if (config.tls) refuse(sourceProblems(config.tls));
+  const spec = clusterSpec(config);
+  const unreadable = [...new Set(paths.map((path) => keyPath(path)))];
+  // With this mark, the pod template differs from that of every config.
+  const extraEnv = [...spec.extraEnv, { name: "FORMER_CONFIG", value: "unreadable" }];
+  return { spec: paths.length > 0 ? { ...spec, extraEnv } : spec, unreadable };
+}
+
+/** A list gives way as a whole: its entries may have moved. */
+function withValueOf(former: unknown, next: unknown, [key, ...rest]: PropertyKey[]): unknown {
+  if (typeof key !== "string" || typeof former !== "object" || former === null) return next;
+  return { ...former, [key]: withValueOf((former as Raw)[key], (next as Raw | undefined)?.[key], rest) };
+}

@@ -95,7 +95,7 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
 
 /** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
 export function reconcileHosts(update: Update): Promise<void> {
-  return operate(update, [restore, leave, replace, join]);
+  return operate(update, [restore, leave, reviveLearner, replace, join]);
 }
 
 /** There must be a workload, with the right data. `stop`: Pulumi has yet to create it, or a declined request ends the update. */

@@ -47,3 +47,14 @@ test("a first install with a wrong flag takes the correction", async () => {
   expect(await scenario.attempts({ ca: "a", snapshotCount: 13 }, 1)).toEqual([expect.stringContaining("invalid flag")]);
   await repairs(scenario, { ca: "a" });
 });
+
+test.each([{}, { ca: "a" }])("the new member of a replacement takes the correction, with %j", async (goal) => {
+  const scenario = new HostsScenario(3, []);
+  await scenario.until(goal);
+  scenario.world.loseDisk(scenario.world.machines[1], true);
+  scenario.world.timeline.advance(60_000);
+  scenario.nameLostMember();
+  expect(await scenario.attempts({ ...goal, snapshotCount: 13 }, 1)).toEqual([expect.stringContaining("invalid flag")]);
+  expect(scenario.world.raft.members.filter(({ isLearner }) => isLearner)).toHaveLength(1);
+  await repairs(scenario, goal);
+});

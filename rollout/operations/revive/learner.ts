@@ -1,5 +1,5 @@
 import { PLAIN, stageOf, TEMPLATE_HASH } from "../../../manifests";
-import type { KubeOperation } from "../../action";
+import type { Operation } from "../../action";
 import { namedOrdinal, ordinalOf, readReplacement } from "../../cluster";
 import type { PlanStep, RollingRestart } from "../../plan";
 import type { LivePod } from "../../ports";
@@ -28,8 +28,7 @@ interface LearnerRepair {
  * Gives the settings of the config to the new member of a replacement that fails with others. No rolling restart would reach
  * it, because the replacement comes first. It has no vote, and is not ready before the replacement has promoted it.
  */
-export const reviveLearner: KubeOperation<LearnerRepair> = {
-  needsKubernetes: true,
+export const reviveLearner: Operation<LearnerRepair> = {
   isPlannedOnce: true,
 
   async due(update) {

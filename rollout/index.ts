@@ -26,6 +26,7 @@ export {
   foreignIssuerProblems,
   horizonNote,
   isGone,
+  issuerWarnings,
   lastBackup,
   missingPrerequisites,
   nearOutages,

@@ -57,7 +57,8 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (route.stop) return route;
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([
-      ownIssuerProblems(ports, issuer, path),
+      // A cluster reports the missing signer of its own issuer without holding an update up.
+      ownIssuerProblems(ports, issuer, path, stack === undefined && same(olds.issuer, issuer)),
       isNew && stack !== undefined ? foreignIssuerProblems(ports, issuer, stack) : [],
     ]);
     const problems = [

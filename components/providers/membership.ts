@@ -13,6 +13,7 @@ import {
   horizonNote,
   inspectMembership,
   isMigrating,
+  issuerWarnings,
   type KubeCluster,
   lastBackup,
   leaveMigration,
@@ -63,7 +64,12 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
-    const objects = await Promise.all([bootstrapDrift(cluster), claimDrift(cluster), backupAccountDrift(cluster)]);
+    const objects = await Promise.all([
+      bootstrapDrift(cluster),
+      claimDrift(cluster),
+      backupAccountDrift(cluster),
+      deadIssuers(cluster),
+    ]);
     return {
       ...(isKept && { caBundle: await readBundle(cluster) }),
       drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
@@ -72,7 +78,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 
   diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0,
 
-  async apply(ports, olds, { spec }) {
+  async apply(ports, olds, { spec }, { whole }) {
     const cluster = new Cluster(ports, spec);
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
@@ -82,7 +88,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
     );
-    const outages = early(findOutages(ports, olds.spec, spec));
+    const outages = early(findOutages(ports, olds.spec, spec, !whole?.steps.length));
     const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(ports, surroundingsOf(spec))));
     await closeBootstrap(cluster);
     await markVolumes(cluster);
@@ -183,16 +189,30 @@ async function reportHorizon(ports: ProviderPorts, { spec, dryRun }: MembershipI
   return outages;
 }
 
-/** The program fails with this output. Whoever changes the config is at work on the cluster, and only gets a warning. */
+/** Rollout warns of these. They count as drift, like the outages. */
+async function deadIssuers(cluster: KubeCluster): Promise<string[]> {
+  return (await issuerWarnings(cluster).catch(tolerate("forbidden"))) ?? [];
+}
+
+/**
+ * The program fails with this output. Whoever changes the config is at work on the cluster, and only gets a warning.
+ * So does an update with steps, such as a repair, if an issuer is down.
+ */
 async function findOutages(
   ports: ProviderPorts,
   last: EtcdSpec | undefined,
   spec: EtcdSpec,
+  isIdle: boolean,
 ): Promise<{ outages?: NearOutages }> {
-  const terms = await new Cluster(ports, spec).retry("the dates of certificates", () =>
-    readTerms(new Cluster(viewOf(ports), spec)).catch(tolerate("forbidden", "invalid")),
-  );
-  const lines = nearOutages(spec, terms ?? [], ports.clock.now());
+  const [terms, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
+    const cluster = new Cluster(viewOf(ports), spec);
+    const asksIssuers = isIdle && same(last, spec);
+    return Promise.all([
+      readTerms(cluster).catch(tolerate("forbidden", "invalid")),
+      asksIssuers ? deadIssuers(cluster) : [],
+    ]);
+  });
+  const lines = [...issuers, ...nearOutages(spec, terms ?? [], ports.clock.now())];
   if (lines.length > 0 && same(last, spec)) return { outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
   return {};

@@ -48,10 +48,19 @@ function section(title: string, lines: string[]): string[] {
 
 function headline({ steps, cost }: Page): string {
   if (steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
-  const count = rollingRestartsIn(steps).length;
+  const all = rollingRestartsIn(steps);
+  const count = all.filter(([first]) => first!.rolling.reason !== "repair").length;
+  // A member that is between two crashes has no step yet.
+  const isRepair = steps.some((step) => step.during === "rolling-restart" && step.rolling.reason === "repair");
+  const restarts = `${count} rolling restart${count > 1 ? "s" : ""}`;
+  const then = count > 0 ? `, then ${restarts}` : "";
   const parts = [
-    ...(cost.replacesData ? ["the data is replaced"] : cost.passes > count ? ["members are stopped or replaced"] : []),
-    ...(count > 0 ? [`${count} rolling restart${count > 1 ? "s" : ""}`] : []),
+    ...(cost.replacesData
+      ? ["the data is replaced"]
+      : cost.passes > all.length
+        ? ["members are stopped or replaced"]
+        : []),
+    ...(isRepair ? [`a repair${then}`] : count > 0 ? [restarts] : []),
     ...(cost.mayBeMore ? ["the update may need restarts that the preview cannot foresee"] : []),
   ];
   return parts.join("; ") || "no member restarts";

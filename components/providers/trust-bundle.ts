@@ -34,6 +34,8 @@ interface TrustInputs extends AwaitingInputs {
   present?: boolean;
   /** Whether some members do not trust all CAs of the bundle yet. */
   unfinished?: boolean;
+  /** Whether `settled` was found while an issuer could not be asked. */
+  isProvisional?: boolean | undefined;
   /** Identifies this instance of the resource. Absent in the state of earlier releases. */
   instance?: string;
   /** Outputs, as in `TrustOutcome`. */
@@ -50,20 +52,24 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     if ((await notYet(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     const bundle = early(readBundle({ ports, spec: news.spec }));
-    const { plan, settled, unfinished, ...part } = await previewTrust(
+    const { plan, settled, unfinished, isProvisional, ...part } = await previewTrust(
       ports,
       await requestOf(ports, olds, news, session),
     );
     const present = (await bundle) !== undefined;
-    const found = { present, unfinished, expected: settled && trustRevision(settled) };
-    const isDue = differs(olds, { ...news, ...found });
+    const found = { present, unfinished, expected: isProvisional ? olds.expected : settled && trustRevision(settled) };
+    const isDue = differs(olds, { ...news, ...found, isProvisional });
     // An update copies renewed Secrets before it checks Rollout, which then finds no difference any more.
     const lockouts = part.lockouts?.filter(({ kind }) => isDue || kind.startsWith("certificate/"));
     const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (!news.dryRun) warnOf(ports.report, { steps: isDue ? part.steps : [], lockouts });
-    return { plan: isDue ? plan : [], ...found };
+    return {
+      plan: isDue ? plan : [],
+      ...found,
+      ...(isProvisional && (isDue || olds.isProvisional) && { isProvisional }),
+    };
   },
 
   diff: differs,
@@ -98,10 +104,12 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
  *
  * - the ConfigMap is missing, or some members do not trust the whole bundle yet,
  * - the wanted CA is new, or the CA behind an unchanged issuer,
+ * - an issuer is back that the last update could not ask,
  * - certificates will be issued: the issuer may sign with another CA now, and may refuse the request.
  */
 function differs(olds: Partial<TrustInputs>, news: TrustInputs): boolean {
   if (!news.present || news.unfinished || !olds.spec || olds.ca !== news.ca) return true;
+  if (olds.isProvisional && !news.isProvisional) return true;
   const isNewCa = olds.expected !== undefined && news.expected !== undefined && olds.expected !== news.expected;
   return isNewCa || !same(issuedFor(olds.spec), issuedFor(news.spec));
 }

@@ -30,6 +30,7 @@ export {
   failureMark,
   hasFailed,
   ISSUED_FOR,
+  isReady,
   NO_FAILURE,
   NOT_STARTED,
   namesAdvice,

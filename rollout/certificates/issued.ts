@@ -16,6 +16,7 @@ import { type CertificateObject, explain, failureMark, notIssued, throwIfFailed 
 export async function awaitCertificates(
   cluster: KubeCluster,
   check: typeof checkMaterial = checkMaterial,
+  except: LeafSpec[] = [],
 ): Promise<void> {
   const { ports, spec } = cluster;
   if (!spec.tls) return;
@@ -23,7 +24,7 @@ export async function awaitCertificates(
   await Promise.all(
     ownCertificates(spec.tls).map(async (certificate) => {
       const { secretName, issuerRef } = certificate;
-      if (!issuerRef) return;
+      if (!issuerRef || except.includes(certificate)) return;
       const name = certificateName(spec, certificate.alias);
       await awaitCertificate(cluster, { name, secretName, issuerRef }, (material) =>
         check(material, certificate, bundle, ports.clock.now(), purposesIn(spec, certificate)),

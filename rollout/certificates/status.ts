@@ -31,6 +31,12 @@ function condition({ status }: CertificateObject, type: string): CertificateCond
   return status?.conditions?.find((candidate) => candidate.type === type);
 }
 
+/** Whether its Secret has a valid certificate for its newest generation. */
+export function isReady(object: CertificateObject): boolean {
+  const ready = condition(object, "Ready");
+  return ready?.status === "True" && (ready.observedGeneration ?? 0) >= (object.metadata.generation ?? 0);
+}
+
 /**
  * Whether cert-manager failed to issue the certificate last time. It then waits for at least an hour before it tries
  * again.

@@ -14,7 +14,13 @@ export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { horizonNote, WARN_MS } from "./horizon";
 export { nearOutages } from "./near-outages";
-export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
+export {
+  awaitOwnIssuer,
+  deletedIssuerText,
+  foreignIssuerProblems,
+  issuerWarnings,
+  ownIssuerProblems,
+} from "./own-issuer";
 export {
   type Claim,
   checkOwnership,

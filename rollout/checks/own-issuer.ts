@@ -3,16 +3,17 @@ import { CERT_MANAGER, OWNER } from "../../manifests";
 import { issueDeadlineMs, notReady } from "../certificates";
 import { FatalError, type KubeCluster } from "../cluster";
 import type { KubePorts } from "../ports";
-import { noCertManager, ownIssuerRights } from "../sources";
+import { noCertManager, outageText, ownIssuerRights, toleratedOutages } from "../sources";
 import { missingRightsProblem } from "./rights";
 
-/** What speaks against creating an issuer. `path`: where the config has its keys. */
+/** What speaks against creating an issuer. `path`: where the config has its keys. `isIssued`: its CA needs no signature now. */
 export async function ownIssuerProblems(
   { kube }: KubePorts,
   issuer: IssuerSpec,
   path: string,
+  isIssued = false,
 ): Promise<CodedProblem[]> {
-  const { namespace, issuerRef: parent } = issuer;
+  const { namespace } = issuer;
   const [isServed, missing] = await Promise.all([
     kube.serves(CERT_MANAGER, "Certificate"),
     kube.missingRights(ownIssuerRights(issuer)),
@@ -20,6 +21,11 @@ export async function ownIssuerProblems(
   if (!isServed) return [noCertManager(path || "kind")];
   const lacking = missingRightsProblem(namespace, missing);
   if (lacking) return [lacking];
+  return isIssued ? [] : missingParent(kube, issuer, path);
+}
+
+async function missingParent(kube: KubePorts["kube"], issuer: IssuerSpec, path: string): Promise<CodedProblem[]> {
+  const { namespace, issuerRef: parent } = issuer;
   if (parent?.apiGroup !== "cert-manager.io") return [];
   if (await kube.issuer(parent.kind, namespace, parent.name, parent.apiGroup)) return [];
   const rule = `${parent.kind} ${parent.kind === "Issuer" ? `${namespace}/` : ""}${parent.name} does not exist`;
@@ -66,10 +72,26 @@ export function deletedIssuerText({ namespace }: { namespace: string }, name: st
   return `Issuer ${namespace}/${name} of etcd:tls.issuer does not exist, so no certificate is renewed. Run \`pulumi up --refresh\`, which creates it again`;
 }
 
+/** One line for each issuer of a cluster that is down or gone, but whose certificates still serve. */
+export async function issuerWarnings(cluster: KubeCluster): Promise<string[]> {
+  const own = ownIssuerOf(cluster.spec);
+  const outages = await toleratedOutages(cluster);
+  if (!own) return outages.map(outageText);
+  const parents = await missingParent(cluster.ports.kube, own, "etcd:tls.issuer");
+  return [
+    ...outages.map((outage) =>
+      outage.problem.code === "ETCD_PREREQUISITE_MISSING"
+        ? deletedIssuerText(own, issuerName(own))
+        : outageText({ ...outage, problem: { ...outage.problem, path: "etcd:tls.issuer" } }),
+    ),
+    ...parents.map(({ path, rule }) => `${path}: ${rule}. The CA is not renewed until you create it again`),
+  ];
+}
+
 /** Waits for the issuer of `tls.issuer`, whose objects Pulumi has applied by now. */
 export async function awaitOwnIssuer(cluster: KubeCluster): Promise<void> {
   const issuer = ownIssuerOf(cluster.spec);
-  if (!issuer) return;
+  if (!issuer || (await toleratedOutages(cluster)).length > 0) return;
   const { kind, namespace } = issuer;
   const name = issuerName(issuer);
   const look = async (): Promise<string | { done: undefined }> => {

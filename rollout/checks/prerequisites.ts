@@ -22,7 +22,7 @@ export async function checkPrerequisites(cluster: KubeCluster, previous?: EtcdSp
     ...(await checkWorkloadKind(cluster)),
     ...(await checkMonitoring(cluster)),
     ...(await checkBackupPlace(cluster)),
-    ...(await sourceOf(spec).problems(cluster)),
+    ...(await sourceOf(spec).problems(cluster, previous)),
   ];
 }
 

@@ -1,13 +1,33 @@
-import { TEMPLATE_HASH } from "../../manifests";
-import { type Cluster, FatalError, type Journal, type Observation, readRevisions, startedBundle } from "../cluster";
+import type { EtcdSpec } from "../../config";
+import { type KubeObject, TEMPLATE_HASH } from "../../manifests";
+import {
+  type Cluster,
+  DeadlineError,
+  FatalError,
+  failedStep,
+  type Journal,
+  type Observation,
+  readRevisions,
+  startedBundle,
+} from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
 import { NO_SPACE, readHealth } from "../members";
 import type { RollingRestart } from "../plan";
-import { type LivePod, type LiveWorkload, tolerate } from "../ports";
-import { awaitTemplate, hashOf, refuseForeignTemplate, renderStage, rollingStep } from "../restarts";
+import { isFailure, type LivePod, type LiveWorkload, tolerate } from "../ports";
+import {
+  awaitTemplate,
+  CannotStart,
+  FailureWatch,
+  hashOf,
+  isStuck,
+  refuseForeignTemplate,
+  renderStage,
+  rollingStep,
+} from "../restarts";
 import { whyNotStop } from "../scheduling";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
+import { fallbackOf } from "./fallback";
 import { downWithOtherSettings, type Repair, repairOrder, repairRendering, repairRestart, repairStage } from "./find";
 
 /**
@@ -19,17 +39,24 @@ export async function carryOutRepair(
   observation: Observation,
   repair: Repair,
   journal: Journal,
+  previous?: EtcdSpec,
 ): Promise<void> {
   await keepClosed(observation.cluster);
-  await new RepairWalker(owner, observation, repair, journal).run();
+  const walker = new RepairWalker(owner, observation, repair, journal);
+  await walker.run().catch(async (error) => {
+    throw await walker.fallBack(error, previous);
+  });
 }
 
 class RepairWalker {
   private readonly cluster: Cluster;
   private readonly rolling: RollingRestart;
   /** Those that restart for their settings. */
-  private readonly down: string[];
-  private readonly members: string[];
+  private down: string[];
+  private members: string[];
+  private readonly failures: FailureWatch;
+  /** That of the template; absent until it is set. */
+  private revision: string | undefined;
 
   constructor(
     private readonly owner: string,
@@ -41,11 +68,37 @@ class RepairWalker {
     this.rolling = repairRestart(observation, repair);
     this.down = downWithOtherSettings(owner, observation, repair);
     this.members = [...new Set([...repair.members, ...this.down])];
+    this.failures = new FailureWatch(this.cluster);
   }
 
-  async run(): Promise<void> {
+  /** If members cannot start with the config, repairs them with their former settings. Returns the error, with the result. */
+  async fallBack(error: unknown, previous: EtcdSpec | undefined): Promise<unknown> {
+    const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
+    if (!isOverdue && !(error instanceof CannotStart)) return error;
+    try {
+      const pods = await this.cluster.pods();
+      const updated = pods.filter(({ revision }) => revision === this.revision);
+      const stuck = updated.filter(isStuck);
+      const manifest = stuck.length > 0 && fallbackOf(this.owner, this.observation, this.repair, previous, pods);
+      if (!manifest) return error;
+      if (error.failureCode === "ETCD_MEMBER_NOT_READY") error.message = new CannotStart(this.cluster, stuck).message;
+      refuseForeignTemplate(await this.cluster.workload(), this.revision!);
+      this.down = [...new Set([...this.down, ...updated.map(({ name }) => name)])];
+      this.members = [...new Set([...this.members, ...this.down])];
+      await this.run(manifest);
+      error.message +=
+        "\nThe update has repaired the members' trust with their former settings, and all members serve. Each update with this config tries the new ones again";
+    } catch (second) {
+      error.message += `\nThe former settings have not helped: ${failedStep(second).message}`;
+    }
+    return error;
+  }
+
+  /** `fallback`: the workload, if not that of the config. */
+  async run(fallback?: KubeObject): Promise<void> {
     this.journal.beginRollingRestart(this.rolling, this.members);
-    const workload = await this.setTemplate();
+    const workload = await this.setTemplate(fallback);
+    this.revision = workload.updateRevision;
     for (;;) {
       const pods = await this.allPods();
       const left = await this.unrepaired(pods, workload);
@@ -61,7 +114,7 @@ class RepairWalker {
     }
     await this.cluster.wait("ETCD_TRUST_BROKEN", "the members to serve again", async () => {
       this.cluster.forgetCredentials();
-      const lost = lostMember(await this.cluster.pods(), this.cluster.spec.replicas);
+      const lost = lostMember(await this.watchedPods(), this.cluster.spec.replicas);
       const verdict = await readHealth(this.cluster, lost, [NO_SPACE]);
       if (!verdict.isHealthy) return verdict.reasons.join("; ");
       this.journal.leads(verdict.leader);
@@ -73,14 +126,22 @@ class RepairWalker {
    * Sets the member template. No pod restarts because of it, since the update strategy is OnDelete. A member that
    * somebody else restarts starts with this template, and is repaired, too.
    */
-  private async setTemplate(): Promise<LiveWorkload> {
+  private async setTemplate(fallback: KubeObject | undefined): Promise<LiveWorkload> {
     const rendering = repairRendering(this.owner, this.observation, this.repair);
     const stage = repairStage(this.observation, this.repair);
     const changes = this.observation.workload?.templateAnnotations[TEMPLATE_HASH] !== hashOf(rendering, stage);
-    await this.cluster.platform.members.setTemplate(renderStage(rendering, stage, true));
+    await this.cluster.platform.members.setTemplate(fallback ?? renderStage(rendering, stage, true));
     const workload = await awaitTemplate(this.cluster);
     if (changes) this.journal.note(rollingStep(this.rolling, { kind: "template" }), "UpdateEtcdPetSet");
     return workload;
+  }
+
+  /** Throws `CannotStart` if a member has failed on the template for long enough. */
+  private async watchedPods(): Promise<LivePod[]> {
+    const pods = await this.cluster.pods();
+    const failed = this.failures.definite(pods.filter(({ revision }) => revision === this.revision));
+    if (failed.length > 0) throw new CannotStart(this.cluster, failed);
+    return pods;
   }
 
   private allPods(): Promise<LivePod[]> {
@@ -106,7 +167,7 @@ class RepairWalker {
 
   private async awaitReady(names: string[]): Promise<void> {
     await this.cluster.wait("ETCD_MEMBER_NOT_READY", `${names.join(", ")} to be ready`, async () => {
-      const down = (await this.cluster.pods()).filter(({ name, ready }) => names.includes(name) && !ready);
+      const down = (await this.watchedPods()).filter(({ name, ready }) => names.includes(name) && !ready);
       const reason = (pod: LivePod) => `${pod.name}: ${withAdvice(this.cluster, pod)}`;
       return down.length === 0 ? { done: undefined } : down.map(reason).join("; ");
     });
@@ -158,7 +219,7 @@ class RepairWalker {
   /** Waits until the member's process runs, not until it serves: there may be no other member yet that trusts it. */
   private async awaitBack({ name, uid }: LivePod, revision: string, before: string | undefined): Promise<void> {
     const id = await this.cluster.wait("ETCD_MEMBER_NOT_READY", `${name} to run again`, async () => {
-      const pod = (await this.cluster.pods()).find((candidate) => candidate.name === name);
+      const pod = (await this.watchedPods()).find((candidate) => candidate.name === name);
       if (!pod) return "its pod has not been created again";
       if (pod.uid === uid) return "its old pod is still there";
       if (pod.revision !== revision) return `it came back on revision ${pod.revision} instead of ${revision}`;

@@ -26,6 +26,19 @@ export function formerTemplate(history: History, pod: LivePod, next: KubeObject)
   return asItWas(history.workload, pod, next) ?? renderedAgain(history, pod);
 }
 
+/** The same, but with the trust bundle of the history's rendering. */
+export function formerSettings(history: History, pod: LivePod, next: KubeObject): KubeObject | undefined {
+  const { trustRevision } = history.rendering;
+  const { [TRUST_REVISION]: former, [TEMPLATE_HASH]: hash } = pod.annotations;
+  if (!trustRevision || !former || !hash) return undefined;
+  const rendered = renderedAgain(history, pod, { trustRevision });
+  const live = asItWas(history.workload, pod, next);
+  if (rendered || !live) return rendered;
+  // No config has the resulting template, so none may have its hash.
+  const spec = JSON.stringify(live.spec).replaceAll(former, trustRevision).replaceAll(hash, `${hash}-${trustRevision}`);
+  return { ...live, spec: JSON.parse(spec) };
+}
+
 const OWN_ANNOTATIONS = [...Object.keys(FOR_PULUMI), TLS_SETTINGS, OWNER];
 
 /** With whatever people or admission policies had changed in it. */
@@ -38,7 +51,11 @@ function asItWas(workload: LiveWorkload | undefined, pod: LivePod, next: KubeObj
 }
 
 /** For hosts, and for a template that an interrupted update has replaced. The pod's hash proves the result. */
-function renderedAgain({ rendering, previous }: History, { annotations }: LivePod): KubeObject | undefined {
+function renderedAgain(
+  { rendering, previous }: History,
+  { annotations }: LivePod,
+  change: Partial<Rendering> = {},
+): KubeObject | undefined {
   const stage = stageOf(annotations);
   const { spec: present, owner, offered } = rendering;
   const { replicas, storage, hosts } = present;
@@ -51,5 +68,5 @@ function renderedAgain({ rendering, previous }: History, { annotations }: LivePo
     ),
   );
   const found = stage && hash ? candidates.find((each) => hashOf(each, stage) === hash) : undefined;
-  return stage && found && renderStage(found, stage, !sameStage(stage, finalStage(found.spec)));
+  return stage && found && renderStage({ ...found, ...change }, stage, !sameStage(stage, finalStage(found.spec)));
 }

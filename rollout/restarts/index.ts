@@ -2,6 +2,7 @@ export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
 export { FailureWatch, isDown, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
 export { detectEdits } from "./edits";
+export { formerSettings } from "./former-template";
 export { refuseUnhealthy } from "./health";
 export { type MemberState, memberStates } from "./member-states";
 export { endedAlarms, raisesQuota } from "./no-space";

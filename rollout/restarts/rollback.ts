@@ -8,7 +8,7 @@ import { FailureWatch, isFailing, isStuck, keepsVolume, restartUnready } from ".
 import { formerTemplate, type History } from "./former-template";
 import { awaitNewPod } from "./restart";
 import { awaitTemplate, refuseForeignTemplate } from "./template";
-import type { LiveVersions } from "./versions";
+import { type LiveVersions, refuseNewerRelease } from "./versions";
 
 /** Members have failed on the new template for so long that waiting ends. */
 export class CannotStart extends FatalError {
@@ -52,6 +52,12 @@ export class Rollback {
       const server = versions?.members.find(({ name }) => name === pod.name)?.server;
       this.served = { pod, isSameRelease: !!server && minorOf(server) === minorOf(this.cluster.spec.version) };
     }
+    if (this.served?.isSameRelease && versions)
+      refuseNewerRelease(
+        this.cluster.spec,
+        pods.filter((each) => each.revision === revision),
+        versions,
+      );
     const failed = this.failures.definite(pods.filter((each) => each.revision === revision));
     if (failed.length > 0 && this.wayBack(pods)) throw new CannotStart(this.cluster, failed);
   }

@@ -9,7 +9,7 @@ import {
   minorsBetween,
   nextMinor,
 } from "../../config";
-import type { Cluster } from "../cluster";
+import { type Cluster, FatalError } from "../cluster";
 import type { VersionStep } from "../plan";
 import { type LivePod, type MemberVersions, tolerate } from "../ports";
 
@@ -129,6 +129,22 @@ export function needsSnapshot({ members, silent }: LiveVersions, target: Minor):
 
 function isOf36({ server }: MemberVersions): boolean {
   return minorOf(server) === "3.6";
+}
+
+/**
+ * Throws `FatalError` if a member that has the spec's image runs a newer minor release than the spec says. Nothing has
+ * prepared the cluster for that, and once every member runs it, only a downgrade leads back.
+ */
+export function refuseNewerRelease({ version, image, hosts }: EtcdSpec, updated: LivePod[], live: LiveVersions): void {
+  const found = live.members.find(
+    ({ name, server }) => isNewerMinor(minorOf(server), minorOf(version)) && updated.some((pod) => pod.name === name),
+  );
+  // On hosts, the binary decides the release.
+  if (!found || hosts) return;
+  throw new FatalError(
+    "ETCD_VERSION_MISMATCH",
+    `the image ${image} contains etcd ${found.server}, but etcd:version is ${version}, so no member restarts after ${found.name}. To upgrade, set etcd:version to ${found.server}. Otherwise set etcd:image to an image of etcd ${minorOf(version)}`,
+  );
 }
 
 /** Why the members cannot be restarted one at a time with the spec's version. */

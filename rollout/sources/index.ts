@@ -5,6 +5,7 @@ export { hasEndingAnchor } from "./ending-chain";
 export { givenFiles } from "./given-files";
 export { copyGiven, demandGivenSecrets, readGiven, wantedCopy } from "./given-secrets";
 export { caSecretOf, demandPermittedNames, learnCa, peekCa, peekIssuer } from "./issuer-ca";
+export { type IssuerOutage, isAmong, issuerOutages, outageText, presentCa, toleratedOutages } from "./issuer-outage";
 export { noCertManager } from "./issuer-problems";
 export { issuerPath, issuersOf } from "./issuers";
 export { deleteProbes, hasProbes, issueOnce } from "./probes";

@@ -9,7 +9,6 @@ import {
   type LeafSpec,
   leafPath,
   orFault,
-  ownCertificates,
   readCas,
 } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
@@ -26,6 +25,7 @@ import {
   readProfile,
   refusedName,
 } from "../x509";
+import { certificatesFrom } from "./issuers";
 import { proveRequests } from "./prove-requests";
 
 /**
@@ -123,12 +123,6 @@ export async function demandPermittedNames({ ports, spec }: KubeCluster, ref: Is
     const seen = each && (await peekIssuer(ports, spec.namespace, each));
     if (seen) return refuse(forbiddenNames(spec, each, certificatesFrom(spec, ref), seen));
   }
-}
-
-function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): LeafSpec[] {
-  return ownCertificates(tls).filter(
-    ({ issuerRef: from }) => from?.apiGroup === apiGroup && from.kind === kind && from.name === name,
-  );
 }
 
 function aliasOf({ alias }: LeafSpec): LeafAlias {

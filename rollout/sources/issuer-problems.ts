@@ -31,7 +31,7 @@ export function noCertManager(path: string, value?: string): CodedProblem {
   };
 }
 
-async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<CodedProblem[]> {
+export async function checkIssuer(cluster: KubeCluster, { path, ref }: NamedIssuer): Promise<CodedProblem[]> {
   const { spec } = cluster;
   if (ref.apiGroup !== "cert-manager.io") return [];
   const issuer = await cluster.ports.kube.issuer(ref.kind, spec.namespace, ref.name, ref.apiGroup);

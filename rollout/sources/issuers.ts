@@ -1,4 +1,4 @@
-import type { EtcdSpec, IssuerRef } from "../../config";
+import { type EtcdSpec, type IssuerRef, type LeafSpec, ownCertificates } from "../../config";
 
 /** The distinct issuers of the spec. */
 export function issuersOf(spec: EtcdSpec): IssuerRef[] {
@@ -8,6 +8,12 @@ export function issuersOf(spec: EtcdSpec): IssuerRef[] {
 /** The config path that names one of these. */
 export function issuerPath(spec: EtcdSpec, issuer: IssuerRef): string {
   return distinctIssuers(spec).find(({ ref }) => JSON.stringify(ref) === JSON.stringify(issuer))!.path;
+}
+
+export function certificatesFrom({ tls }: EtcdSpec, { apiGroup, kind, name }: IssuerRef): LeafSpec[] {
+  return ownCertificates(tls).filter(
+    ({ issuerRef: from }) => from?.apiGroup === apiGroup && from.kind === kind && from.name === name,
+  );
 }
 
 export interface NamedIssuer {

@@ -19,7 +19,7 @@ export interface CertificateSource {
   /** Rights in Kubernetes that clusters with other sources do not need. */
   rights(spec: EtcdSpec): Right[];
   /** Problems of the source itself, found before anything changes. */
-  problems(cluster: KubeCluster): Promise<CodedProblem[]>;
+  problems(cluster: KubeCluster, previous?: EtcdSpec): Promise<CodedProblem[]>;
   /**
    * The CAs of the certificates to come, PEM, the server's first; undefined as soon as one is not known. `ca`: the cluster's own CA, if it
    * exists.

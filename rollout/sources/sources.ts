@@ -5,7 +5,7 @@ import { readBundle } from "../cluster";
 import { withTrusted } from "../x509";
 import { certManagerRights } from "./cert-manager-rights";
 import { checkGivenSecrets, givenCas } from "./given-secrets";
-import { issuerProblems } from "./issuer-problems";
+import { blockingIssuerProblems } from "./issuer-outage";
 import { issuersOf } from "./issuers";
 import type { CertificateSource } from "./source";
 import { previewCertificates, syncCertificates } from "./sync";
@@ -22,7 +22,7 @@ const none: CertificateSource = {
 /** cert-manager issues and renews the certificates. */
 const issuer: CertificateSource = {
   rights: (spec) => [...secretRights(spec, ["get", "list", "delete"]), ...certManagerRights(spec)],
-  problems: issuerProblems,
+  problems: blockingIssuerProblems,
   async cas(cluster, _ca, lookUp) {
     const cas: string[] = [];
     for (const ref of issuersOf(cluster.spec)) {
@@ -59,7 +59,7 @@ const ownCa: CertificateSource = {
 /** Copies of Secrets that somebody else maintains. */
 const givenSecrets: CertificateSource = {
   ...written,
-  problems: checkGivenSecrets,
+  problems: (cluster) => checkGivenSecrets(cluster),
   cas: givenCas,
 };
 

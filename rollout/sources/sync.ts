@@ -8,12 +8,13 @@ import {
   ownCertificates,
 } from "../../config";
 import { CERT_MANAGER, type KubeObject, renderCertificates } from "../../manifests";
-import { awaitCertificates, checkNames, lifetimeFault } from "../certificates";
+import { awaitCertificates, checkMaterial, checkNames, lifetimeFault } from "../certificates";
 import { contains, type Journal, type KubeCluster, readBundle } from "../cluster";
 import type { PlanStep } from "../plan";
 import { certificatesOf, haveSameSigner, oldCaWarnings } from "../x509";
 import { RenewedChains } from "./ending-chain";
 import { peekIssuer } from "./issuer-ca";
+import { keptCertificates } from "./issuer-outage";
 import { LeafGuard } from "./leaf-guard";
 import { failedBefore, type ReissueCause, reissue, rememberRotation, staleness, toRotate } from "./reissue";
 import type { LeafRequest } from "./source";
@@ -25,15 +26,19 @@ export async function previewCertificates(
 ): Promise<PlanStep[]> {
   const { spec } = cluster;
   if (!previous?.tls) return [];
-  const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
+  const [kept, rotated, failures] = await Promise.all([
+    keptCertificates(cluster),
+    wereIssued(previous) ? toRotate(cluster, spec.tls?.rotate) : ([] as LeafSpec[]),
+    Promise.all(ownCertificates(spec.tls).map(async (leaf) => ((await failedBefore(cluster, leaf)) ? [leaf] : []))),
+  ]);
   const steps: PlanStep[] = [];
   const chains = new RenewedChains(cluster, settled ?? (await readBundle(cluster)) ?? "");
-  for (const { certificate, rendered } of pairs(spec)) {
+  for (const { certificate, rendered } of pairs(spec, kept)) {
     const untouched = same(rendered, renderedOf(previous, certificate));
     if (untouched && (await isEdited(cluster, rendered))) steps.push(restoreStep(rendered));
     const outdated =
       settled !== undefined && isLeftAlone(previous, certificate) && (await stale(cluster, certificate, settled));
-    const failed = await failedBefore(cluster, certificate);
+    const failed = failures.flat().includes(certificate);
     const isDue = rotated.includes(certificate) || Boolean(outdated) || failed;
     const next = isDue || (isLeftAlone(previous, certificate) && (await chains.foresee(certificate)));
     if (next === true) steps.push(reissueStep(rendered));
@@ -68,9 +73,12 @@ export async function syncCertificates(
   const { spec } = cluster;
   const before = journal.record().steps.length;
   const guard = new LeafGuard(cluster);
-  const all = pairs(spec);
-  const edited = await Promise.all(all.map(({ rendered }) => isEdited(cluster, rendered)));
-  for (const { certificate, rendered } of all.filter((_, index) => edited[index])) {
+  const [kept, edited] = await Promise.all([
+    keptCertificates(cluster),
+    Promise.all(pairs(spec).map(({ rendered }) => isEdited(cluster, rendered))),
+  ]);
+  const all = pairs(spec, kept);
+  for (const { certificate, rendered } of pairs(spec).filter((_, index) => edited[index])) {
     await guard.demand(certificate);
     await cluster.ports.kube.apply(rendered);
     journal.note(restoreStep(rendered), "CertificateSynced");
@@ -88,7 +96,7 @@ export async function syncCertificates(
   };
   await reissueAll(async (certificate) => ((await failedBefore(cluster, certificate)) ? {} : undefined));
   // Waits only for certificates that cert-manager is issuing now. The others are reissued below.
-  await awaitCertificates(cluster, checkNames);
+  await awaitCertificates(cluster, checkNames, kept);
   const rotated = wereIssued(previous) ? await toRotate(cluster, spec.tls?.rotate) : [];
   const chains = new RenewedChains(cluster, settled ?? "");
   const replaced = new Map<LeafSpec, string>();
@@ -104,7 +112,7 @@ export async function syncCertificates(
     return token === undefined && because === undefined ? undefined : { token, because };
   });
   if (!wereIssued(previous)) await rememberRotation(cluster);
-  await awaitCertificates(cluster);
+  await awaitCertificates(cluster, checkMaterial, kept);
   await warnOfOldCa(cluster, replaced, settled ?? "");
   journal.condition("CertificateSynced", "every certificate is issued");
   return journal.record().steps.length > before;
@@ -141,11 +149,11 @@ function reissueStep({ metadata }: KubeObject): PlanStep {
   return { kind: "reissue", certificate: metadata.name };
 }
 
-function pairs(spec: EtcdSpec): { certificate: LeafSpec; rendered: KubeObject }[] {
+function pairs(spec: EtcdSpec, except: LeafSpec[] = []): { certificate: LeafSpec; rendered: KubeObject }[] {
   const objects = new Map(renderCertificates(spec).map((object) => [object.metadata.name, object]));
   return ownCertificates(spec.tls).flatMap((certificate) => {
     const rendered = objects.get(certificateName(spec, certificate.alias));
-    return rendered ? [{ certificate, rendered }] : [];
+    return rendered && !except.includes(certificate) ? [{ certificate, rendered }] : [];
   });
 }
 

@@ -11,9 +11,19 @@ import {
 } from "../certificates";
 import { FatalError, isOnKubernetes, type KubeCluster, readTrustedCas, refuse, writeBundle } from "../cluster";
 import type { PlanStep } from "../plan";
-import { issuerPath, issuersOf, learnCa, readGiven, settledBundle } from "../sources";
+import {
+  type IssuerOutage,
+  isAmong,
+  issuerPath,
+  issuersOf,
+  learnCa,
+  presentCa,
+  readGiven,
+  settledBundle,
+  toleratedOutages,
+} from "../sources";
 import type { Trust } from "../x509";
-import { beyond, subjectsIn } from "../x509";
+import { beyond, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
@@ -22,10 +32,15 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
 
   async plan(planning, spec) {
     const { cluster, request, previous } = planning;
-    const { trust, warnings } = await foreseeCas(cluster.withSpec(spec), request, previous);
+    const [outages, { trust: found, warnings }] = await Promise.all([
+      toleratedOutages(cluster.withSpec(spec)),
+      foreseeCas(cluster.withSpec(spec), request, previous),
+    ]);
+    const trust = found && (await despite(outages, planning, found));
     warnings.push(...(await proveTrust(planning, spec, trust)));
     const mayRestart = trust === undefined && hasTlsMembers((await planning.live()).observation);
-    const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer, mayRestart }));
+    const asked = issuersOf(spec).filter((issuer) => !isAmong(outages, issuer));
+    const steps = asked.map((issuer): PlanStep => ({ kind: "ask-issuer", issuer, mayRestart }));
     return { steps, warnings, notes: mayRestart ? [UNKNOWN_CA] : [], result: trust };
   },
 
@@ -35,7 +50,9 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
     const cluster = running.cluster.withSpec(spec);
     const further = (await readTrustedCas(cluster)).join("\n");
     const probes: ComingLeaves = {};
-    const trust = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
+    const outages = await toleratedOutages(cluster);
+    const found = await settledBundle(cluster, running.request.ca, async (ref, issuing) => {
+      if (isAmong(outages, ref)) return presentCa(issuing, ref);
       const ca = await learnCa(issuing, ref, further, ({ alias, commonName }, material) => {
         if (alias === "server" || alias === "client")
           probes[alias] = { path: issuerPath(spec, ref), material, commonName };
@@ -43,11 +60,12 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
       running.journal.note({ kind: "ask-issuer", issuer: ref }, "CertificateSynced");
       return ca;
     });
-    if (!trust)
+    if (!found)
       throw new FatalError(
         "ETCD_PARTIAL_UPDATE",
         `${spec.namespace}/${spec.name}: the cluster's own CA was not created`,
       );
+    const trust = await despite(outages, running, found);
     const warnings = await proveTrust(running, spec, trust, probes);
     // A preview that knows the CAs has warned already.
     if (warnings.length > 0 && !(await foreseeCas(cluster, running.request, running.previous)).trust)
@@ -55,6 +73,13 @@ export const learnCas: Action<EtcdSpec, Trust | undefined> = {
     return trust;
   },
 };
+
+/** An issuer that cannot be asked may come back with any CA of the trust bundle, so all of these stay. */
+async function despite(outages: IssuerOutage[], update: Update, trust: Trust): Promise<Trust> {
+  if (outages.length === 0) return trust;
+  const present = withoutExpired((await update.live()).bundle?.pem, update.cluster.ports.clock.now());
+  return { ...trust, pem: unionOfKnown(present, trust.pem)! };
+}
 
 export const setBundle: Action<Trust> = {
   plan: async (planning, bundle) => ({

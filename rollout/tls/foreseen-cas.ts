@@ -1,8 +1,16 @@
 import { type EtcdSpec, isSameCa } from "../../config";
 import type { UpdateRequest } from "../action";
 import { deletedIssuerText } from "../checks";
-import { type Cluster, isOnKubernetes, readTrustedCas } from "../cluster";
-import { demandPermittedNames, peekCa, settledBundle, subjectOf } from "../sources";
+import { type Cluster, early, isOnKubernetes, readTrustedCas } from "../cluster";
+import {
+  demandPermittedNames,
+  isAmong,
+  peekCa,
+  presentCa,
+  settledBundle,
+  subjectOf,
+  toleratedOutages,
+} from "../sources";
 import type { Trust } from "../x509";
 
 interface Foreseen {
@@ -18,9 +26,10 @@ export async function foreseeCas(
   previous: EtcdSpec | undefined,
 ): Promise<Foreseen> {
   const { spec } = cluster;
+  const outages = early(toleratedOutages(cluster));
   const known = await settledBundle(cluster, request.ca, async (ref, issuing) => {
     const [ca] = await Promise.all([peekCa(issuing.ports, spec.namespace, ref), demandPermittedNames(issuing, ref)]);
-    return ca;
+    return isAmong(await outages, ref) ? presentCa(issuing, ref) : ca;
   });
   if (known) return { trust: known, warnings: [] };
   if (!isOnKubernetes(cluster)) return { warnings: [] };

@@ -4,6 +4,7 @@ import { demandSecretRights } from "../checks";
 import { hasKubernetes, isOnKubernetes, type Journal, type KubeCluster, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
 import { findRepair, hasExpired, mountedSecrets } from "../repair";
+import { issuerOutages } from "../sources";
 import { TemporaryCa } from "../x509";
 
 /**
@@ -13,7 +14,7 @@ import { TemporaryCa } from "../x509";
 export interface LastLeaves {
   /** The spec with the former TLS settings. */
   spec: EtcdSpec;
-  /** Issues the certificates. Absent: cert-manager does, because its Certificates still exist. */
+  /** Issues the certificates. Absent: cert-manager does, because its Certificates still exist and their issuers are Ready. */
   ca?: TemporaryCa;
 }
 
@@ -32,7 +33,8 @@ export async function lastLeaves(
   if ((await findRepair(observation, bundle))?.blocked === undefined) return undefined;
   const spec = { ...cluster.spec, tls };
   if (certificateSource(tls) === "issuer" && isOnKubernetes(cluster)) {
-    return (await haveCertificates(cluster, spec)) ? { spec } : undefined;
+    if (!(await haveCertificates(cluster, spec))) return undefined;
+    if ((await issuerOutages(cluster.withSpec(spec))).length === 0) return { spec };
   }
   // Members that still accept each other would refuse each other's certificates of a CA that is new to them.
   const peer = certificateOf(observation.liveTls, "peer");

@@ -91,7 +91,13 @@ export const repairTrust: Action<Repair> = {
   },
 
   run: async (running, repair) =>
-    carryOutRepair(running.request.owner, (await running.look()).observation, repair, running.journal),
+    carryOutRepair(
+      running.request.owner,
+      (await running.look()).observation,
+      repair,
+      running.journal,
+      running.previous,
+    ),
 };
 
 /** Has cert-manager reissue the leaves of a former spec, for members that lose TLS but cannot use their present ones. */
@@ -161,6 +167,6 @@ function noWayOut({ name }: EtcdSpec, reason: string): CodedProblem {
     path: "etcd:tls",
     value: "absent",
     rule: `TLS cannot be removed from ${name} now: ${reason}, and members still need their certificates while they are restarted`,
-    fix: "Update with etcd:tls as before, which reissues the certificates, and then remove etcd:tls",
+    fix: "Update with etcd:tls as before, which reissues the certificates, and then remove etcd:tls. If their issuer is down, use etcd:tls.ca for that update",
   };
 }

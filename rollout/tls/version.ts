@@ -1,9 +1,11 @@
-import { memberName, minorOf } from "../../config";
+import { type EtcdSpec, memberName, minorOf } from "../../config";
 import { type Action, type Planned, type Planning, wantedCluster } from "../action";
-import { refuse } from "../cluster";
+import { type Cluster, refuse } from "../cluster";
 import type { VersionStep } from "../plan";
 import {
   awaitAnswer,
+  CannotStart,
+  isDown,
   type LiveVersions,
   type Plan,
   planVersions,
@@ -38,9 +40,23 @@ export const beforeVersion: Action<Plan, VersionStep[]> = {
 export const afterVersion: Action<VersionStep[]> = {
   keepsState: true,
   plan: async (_, left) => ({ steps: left }),
-  run: async (running, left) =>
-    settleVersion(wantedCluster(running.request, await running.look()), left, running.journal),
+
+  async run(running, left) {
+    const cluster = wantedCluster(running.request, await running.look());
+    await settleVersion(cluster, left, running.journal);
+    await demandStarted(cluster, running.previous);
+  },
 };
+
+/**
+ * Fails if no member has got as far as starting another minor release. Otherwise Pulumi would record that release, and the way
+ * back would count as a downgrade, which needs an answer of the members.
+ */
+async function demandStarted(cluster: Cluster, previous: EtcdSpec | undefined): Promise<void> {
+  if (!previous || minorOf(previous.version) === minorOf(cluster.spec.version)) return;
+  const pods = await cluster.retry("the members to be read", () => cluster.pods());
+  if (pods.length > 0 && pods.every((pod) => isDown(pod) && !pod.exit)) throw new CannotStart(cluster, pods);
+}
 
 async function planPreparation(
   planning: Planning,

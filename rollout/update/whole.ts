@@ -1,8 +1,8 @@
 import { classify, type EtcdSpec, type OperationKind } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
-import { checkOwnership, checkPrerequisites, checkReplacement, refuseForeign } from "../checks";
-import { type Cluster, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
+import { checkOwnership, checkPrerequisites, checkReplacement, issuerWarnings, refuseForeign } from "../checks";
+import { type Cluster, early, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
 import { planFirst } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
@@ -79,6 +79,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
 
   async plan(planning) {
     const { cluster, request, previous } = planning;
+    const warnings = early(issuerWarnings(cluster));
     // Without the kinds and rights that are missing, nothing below can be asked.
     refuse(await checkPrerequisites(cluster, previous));
     const { observation } = await planning.live();
@@ -88,7 +89,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
     if (!workload) return { ...(await planFirst(planning)), result: "new" };
     refuse(checkOwnership(request.spec, request, workload, previous));
     refuse(checkReplacement(request.spec, workload, previous));
-    return { result: "running" };
+    return { warnings: await warnings, result: "running" };
   },
 
   async run(running, firstHalf) {

@@ -5,7 +5,7 @@ import { demandRights } from "../checks";
 import { Cluster, early, FatalError, hasKubernetes, type KubeCluster, type UpdateRecord } from "../cluster";
 import type { KubePorts } from "../ports";
 import { awaitAddedPodObjects } from "../scheduling";
-import { demandGivenSecrets, hasEndingAnchor, issuersOf, type LeafRequest, sourceOf } from "../sources";
+import { demandGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
 import { afterAttempt, rehearse } from "./anew";
@@ -36,6 +36,8 @@ export interface TrustPreview extends Findings {
   staleTokens?: string[];
   /** Whether the cluster has never formed, and is created again. */
   startsOver?: true;
+  /** Whether an issuer cannot be asked, so that `settled` keeps every CA. */
+  isProvisional?: true;
 }
 
 export interface TrustOutcome extends UpdateRecord {
@@ -51,6 +53,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const { spec } = request;
   const cluster = new Cluster(ports, spec);
   const begun = early(rehearse(ports, request, request.previous));
+  const outages = early(toleratedOutages(cluster));
   await demandRights(cluster);
   await demandGivenSecrets(cluster);
   const { rehearsal, attempt } = await begun;
@@ -66,12 +69,14 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   ]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;
-  const changes = findings.steps.length > issuersOf(spec).length || attempt !== undefined;
+  const changes = findings.steps.some(({ kind }) => kind !== "ask-issuer") || attempt !== undefined;
+  const isProvisional = (await outages).length > 0;
   return {
     ...withPlan(findings),
     ...withLockouts(lockout ? { lockouts: [lockout] } : {}, lockouts),
     ...(work.hit.length > 0 && { staleTokens: work.hit }),
     ...(isKnown && { settled: settled.pem! }),
+    ...(isProvisional && { isProvisional }),
     ...(attempt && { startsOver: true }),
     unfinished: changes || (settled === undefined && (await willIssue(cluster, { previous, settled: bundle?.pem }))),
   };

@@ -56,6 +56,7 @@ describe("members that are down", () => {
       names.toReversed().map((name) => `repair: restart ${name}`),
     );
     expect(scenario.invariants.evictions).toHaveLength(3);
+    expect(preview.notes).toContain(names === ALL ? "Plan: a repair" : "Plan: a repair, then 1 rolling restart");
     expect(
       preview.notes
         .join(" ")
@@ -206,6 +207,56 @@ describe("a template that cannot start", () => {
       await expect(scenario.once(plainSpec(replicas, { version: "3.7.3", ...MISTAKES[name] }))).rejects.toThrow();
       expect(serving(scenario)).toBe(count);
       await repairs(scenario, plainSpec(replicas, { version: "3.7.3" }));
+    },
+  );
+
+  test.each([1, 3])(
+    "an upgrade whose image none of %i pods can pull is reverted after any number of tries",
+    async (replicas) => {
+      const [from, to] = [{ version: "3.6.17" }, { version: "3.7.3", ...MISTAKES.image }].map((keys) =>
+        plainSpec(replicas, keys),
+      );
+      const scenario = await Scenario.settled(from);
+      const { world, invariants } = scenario;
+      scenario.faults.onCall = () => {
+        if (invariants.evictions.length > 0)
+          scenario.faults.restart([{ kind: "kill-before", change: 0, call: 0, choice: 0 }]);
+      };
+      await scenario.once(to).catch(() => {});
+      scenario.disturb([]);
+      invariants.podsReplaced = true;
+      for (const pod of [...world.pods]) world.deletePod(pod);
+      world.timeline.advance(60_000);
+      for (const _ of [1, 2]) await expect(scenario.once(to)).rejects.toThrow("cannot be pulled");
+      expect(serving(scenario)).toBe(0);
+      await repairs(scenario, from);
+    },
+  );
+
+  test("a value that only an earlier release accepted is corrected", async () => {
+    const scenario = await Scenario.settled(tlsSpec());
+    const former = {
+      ...tlsSpec(),
+      extraArgs: { "quota-backend-bytes": "8GB" },
+      extraEnv: [{ name: "GOMEMLIMIT", value: "1GB" }],
+    };
+    await scenario.once(former);
+    await repairs(scenario, tlsSpec(3, { settings: { quota: "1Gi" } }));
+  });
+
+  test.each([
+    ["the version", { version: "3.7.3", image: "example.org/etcd:stable" }],
+    ["the image", { version: "3.6.17" }],
+  ])(
+    "an image with a newer release than the config says stops at its first member, until %s is corrected",
+    async (_, keys) => {
+      const scenario = await Scenario.settled(plainSpec(3, { version: "3.6.17" }));
+      scenario.world.kubelet.releases.set("example.org/etcd:stable", "3.7.3");
+      const wrong = plainSpec(3, { version: "3.6.17", image: "example.org/etcd:stable" });
+      for (const _ of [1, 2])
+        await expect(scenario.once(wrong)).rejects.toThrow("contains etcd 3.7.3, but etcd:version is 3.6.17");
+      expect([scenario.invariants.evictions, serving(scenario)]).toEqual([["db-2"], 3]);
+      await repairs(scenario, plainSpec(3, keys));
     },
   );
 

@@ -1,4 +1,4 @@
-import { needMemory } from "../../world/mistakes";
+import { MISTAKES, needMemory } from "../../world/mistakes";
 import { givenSpec } from "../../world/specs";
 import { quota, raiseAlarm } from "./data";
 import { ALL, type Edit, issuer, memory, type Operator, RESTART, type Stories } from "./operator";
@@ -8,6 +8,8 @@ const OWN_CA: Edit = { tls: { issuerRef: undefined, ca: {} } };
 function issuerOf({ world }: Operator, name: string) {
   return world.certManager.issuers.get(`Issuer/${name}`);
 }
+
+const serving = ({ world }: Operator) => world.raft.members.filter((member) => world.available(member)).length;
 
 /** The issuer has been broken for so long that all certificates have expired. */
 async function expired(operator: Operator, config: Edit = {}): Promise<void> {
@@ -72,6 +74,7 @@ export const CERTIFICATES: Stories = {
       Object.entries({
         "another issuer": issuer("ca-b"),
         "tls.ca": OWN_CA,
+        "no TLS": { tls: undefined },
         "given Secrets": { tls: { issuerRef: undefined, secrets: givenSpec().tls.secrets } },
       }).map(([how, edit]) => [
         `all certificates have expired, and the config changes to ${how}`,
@@ -132,13 +135,25 @@ export const CERTIFICATES: Stories = {
       await operator.begin(issuer("ca-a"));
       distrust(operator);
       await operator.fails({ extraArgs: { "snapshot-count": 13 } }, "ETCD_MEMBER_NOT_READY");
+      expect(serving(operator)).toBe(3);
       await operator.succeeds({ extraArgs: undefined });
     },
     async "a wrong image is in the config, and is removed"(operator) {
       await operator.begin(issuer("ca-a"));
       distrust(operator);
       await operator.fails({ image: "example.org/typo:v3.7.3" }, "ETCD_MEMBER_NOT_READY");
+      expect(serving(operator)).toBe(3);
       await operator.succeeds({ image: undefined });
+    },
+    async "no node takes the pods, whose settings are newer than the trust bundle, and the label is removed"(operator) {
+      await operator.begin(issuer("ca-a"));
+      await operator.succeeds(RESTART);
+      distrust(operator);
+      for (const _ of [1, 2]) {
+        expect(await operator.fails(MISTAKES.node, "ETCD_MEMBER_NOT_READY")).toContain("all members serve");
+        expect(serving(operator)).toBe(3);
+      }
+      await operator.succeeds({ pod: undefined });
     },
     async "members cannot pull the image of the template, which is removed"(operator) {
       await operator.begin(issuer("ca-a"));

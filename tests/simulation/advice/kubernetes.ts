@@ -48,7 +48,7 @@ export const KUBERNETES: Stories = {
     async "the issuer is deleted, and another is named"(operator) {
       await operator.begin(issuer("ca-a"));
       operator.world.certManager.issuers.delete("Issuer/ca-a");
-      await operator.fails(RESTART);
+      await operator.fails({ tls: { clients: [{ name: "orders" }] } });
       await operator.succeeds(issuer("ca-b"));
     },
     async "a CRD is missing, and the key is removed"(operator) {

@@ -30,11 +30,13 @@ test.each([
   scenario.verify();
 });
 
-test("an issuer that somebody has deleted is named in the preview, and stops the update before any restart", async () => {
+test("an issuer that somebody has deleted is named in the preview, and fails the update at its end", async () => {
   const [spec] = CHANGES["own-issuer: remove"];
   const scenario = await Scenario.settled(spec);
   scenario.world.certManager.issuers.delete("Issuer/db-issuer-ca-1");
-  await expect(scenario.once(spec)).rejects.toThrow(/Issuer data\/db-issuer-ca-1 .* does not exist.*up --refresh/);
+  const line = expect.stringMatching(/Issuer data\/db-issuer-ca-1 .* does not exist.*up --refresh/);
+  expect((await scenario.once(spec)).preview.warnings).toContainEqual(line);
+  expect(scenario.state.dynamic.outputs("membership").outages.lines).toEqual([line]);
   expect(scenario.invariants.evictions).toEqual([]);
 });
 

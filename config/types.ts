@@ -12,6 +12,8 @@ export type * from "./types-tls";
  * field.
  */
 export interface EtcdSpec {
+  /** The set of defaults that the other fields already have. Absent: the first. */
+  defaults?: 2;
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. */
   name: string;
   namespace: string;

@@ -19,7 +19,7 @@ export class SettledCluster extends Construct {
   readonly workload: ApiObject;
   /** What the members need, but the config does not contain. Create these objects yourself. */
   readonly missing: MissingObject[];
-  /** Client URLs of the Service and of every member, in this order. */
+  /** The client URL of the Service, followed by those of the members unless `service.stableEndpoints` is on. */
   readonly endpoints: string[];
   /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
   readonly clientSecretName: string | undefined;

@@ -12,6 +12,11 @@ export function podDefaultsFor(release: number): PodDefaults {
   return { awaitsAddress: true, ...(release >= SLEEPS_SINCE && { shutdownDelaySeconds: SHUTDOWN_DELAY_SECONDS }) };
 }
 
+/** The defaults in YAML for GitOps, where nobody knows the release of Kubernetes. */
+export function offlinePodDefaults({ defaults }: Pick<MemberSpec, "defaults">): PodDefaults | undefined {
+  return defaults && podDefaultsFor(SLEEPS_SINCE);
+}
+
 /** Pod template: the defaults with which it was rendered, as JSON. */
 export const POD_DEFAULTS = "pulumi-etcd/pod-defaults";
 

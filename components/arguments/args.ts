@@ -4,6 +4,8 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdCluster`: the keys of the stack config. All of them are optional. */
 export interface EtcdClusterArgs {
+  /** Selects a set of defaults, which no later release changes. Keys that you set always win. `2` is recommended: stable endpoints, an hour of history, a preference for separate zones, only members on the peer port, PKCS#8 keys for applications, and the safe pod settings. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name. */
+  defaults?: number | undefined;
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
   /** Namespace of the cluster. Cannot be changed once the cluster runs. Default: `"etcd"`. */
@@ -46,7 +48,7 @@ export interface EtcdClusterArgs {
   extraEnv?: ExtraEnvArgs[] | undefined;
   /** TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs. */
   tls?: TlsArgs | undefined;
-  /** etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing. */
+  /** etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing, except for `jwt`. */
   auth?: AuthArgs | undefined;
   /** Work on the members' databases. Restarts nothing. */
   maintenance?: MaintenanceArgs | undefined;
@@ -192,7 +194,7 @@ export interface TrustedCAArgs {
 }
 
 export interface PeerArgs {
-  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA. */
+  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
@@ -266,7 +268,7 @@ export interface CertificatePrivateKeyArgs {
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
   /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
   size?: pulumi.Input<number> | undefined;
-  /** Format of the key in the Secret. Default: PKCS1; with Ed25519 always PKCS8. */
+  /** Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
   /** `Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
@@ -435,7 +437,7 @@ export interface CorruptionCheckArgs {
 export interface AutoCompactionArgs {
   /** Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. */
+  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`. */
   retention?: pulumi.Input<string | number> | undefined;
 }
 
@@ -578,7 +580,7 @@ export interface ServiceArgs {
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
   /** Whether each member also gets a Service of its own, `<name>-0` and so on, for clients outside that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
-  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false. */
+  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false; true with `defaults: 2`. */
   stableEndpoints?: pulumi.Input<boolean> | undefined;
   /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false. */
   stablePeers?: boolean | undefined;
@@ -633,7 +635,7 @@ export interface PodArgs {
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
-  /** How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. */
+  /** How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`. */
   topologySpreadConstraints?: pulumi.Input<pulumi.Input<core.v1.TopologySpreadConstraint>[]> | undefined;
   /** Taints of nodes that members tolerate. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
@@ -647,9 +649,9 @@ export interface PodArgs {
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
   /** Fields that replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
-  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps. */
+  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` with `defaults: 2`, and for a cluster that Pulumi creates; otherwise `read`. */
   liveness?: pulumi.Input<"read" | "process"> | undefined;
-  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps. */
+  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes. YAML for GitOps has 2 only with `defaults: 2`. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;

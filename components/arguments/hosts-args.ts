@@ -3,6 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdHosts`, apart from the certificates that the program provides. */
 export interface EtcdHostsKeys {
+  /** Selects a set of defaults, which no later release changes. Keys that you set always win. `2` is recommended: an hour of history, `protect`, and with `tls.ca` only members on the peer port. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name. */
+  defaults?: number | undefined;
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
   /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time. */
@@ -33,7 +35,7 @@ export interface EtcdHostsKeys {
   service?: string | undefined;
   /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards. */
   adopt?: boolean | string | undefined;
-  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: `false`. */
+  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false; true with `defaults: 2`. */
   protect?: boolean | undefined;
   /** Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which counts once. */
   discardData?: pulumi.Input<string> | undefined;
@@ -74,7 +76,7 @@ export interface HostTrustedCAArgs {
 }
 
 export interface HostPeerArgs {
-  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA. */
+  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
@@ -123,7 +125,7 @@ export interface HostCertificatePrivateKeyArgs {
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
   /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
   size?: pulumi.Input<number> | undefined;
-  /** Format of the key in the Secret. Default: PKCS1; with Ed25519 always PKCS8. */
+  /** Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
   /** `Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
@@ -365,6 +367,6 @@ export interface HostCorruptionCheckArgs {
 export interface HostAutoCompactionArgs {
   /** Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. */
+  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`. */
   retention?: pulumi.Input<string | number> | undefined;
 }

@@ -47,7 +47,7 @@ export function withKeptDefaults(
     // An output that the provider does not have is unknown in a preview, so only those are read that count.
     const open = pulumi.output({
       version: offeredVersion(known) ? kept.defaultVersion : undefined,
-      liveness: pod?.liveness == null ? kept.liveness : undefined,
+      liveness: pod?.liveness == null && !offered.defaults ? kept.liveness : undefined,
       size: isSized ? undefined : kept.backupSize,
     });
     return open.apply(({ version, liveness, size }) => {

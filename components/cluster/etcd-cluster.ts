@@ -93,7 +93,7 @@ const KEPT = ["spec.volumeClaimTemplates"];
  * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
  */
 export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
-  /** Client URLs of the Service and of every member, in this order. */
+  /** The client URL of the Service, followed by those of the members unless `service.stableEndpoints` is on. */
   readonly endpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
   readonly members: pulumi.Output<Member[]>;

@@ -1,4 +1,4 @@
-import { accessAfter, applicationOf, certificateLines, changeLines, diffSpecs, type EtcdSpec } from "../../config";
+import { accessAfter, applicationOf, certificateLines, changeLines, chosenFlags, diffSpecs, type EtcdSpec } from "../../config";
 import {
   type Cost,
   costLine,
@@ -24,7 +24,7 @@ export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: Etc
 }
 
 /** Keys that can cut off clients in ways that a preview does not look for. */
-const UNJUDGED = /^(auth|networkPolicy|service(?!\.stablePeers)|migrate|extraArgs|tls\..*\.commonName)\b/;
+const UNJUDGED = /^(auth|networkPolicy|service(?!\.stable(Peers|Endpoints))|migrate|extraArgs|tls\..*\.commonName)\b/;
 
 /** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
@@ -78,6 +78,7 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
   return [
     ...(risks.length === 0 && previous ? [nobody] : risks),
     ...leaseRisks(steps),
+    ...(previous ? historyLines(previous, spec) : []),
     ...(restarted.length > 0 ? [`the update restarts ${[...new Set(restarted)].join(", ")}`] : []),
     ...(awaitsClients
       ? ["clients must load both CAs and their new certificate before you remove etcd:tls.pauseCAChange"]
@@ -85,6 +86,14 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
         ? ["clients must load their new certificate before the old one expires"]
         : []),
   ];
+}
+
+/** etcd drops nothing before the first retention has passed, so there is time to take this back. */
+function historyLines(previous: EtcdSpec, { settings }: EtcdSpec): string[] {
+  const { mode, retention = "" } = settings?.autoCompaction ?? {};
+  if (mode !== "periodic" || chosenFlags(previous)["auto-compaction-retention"] !== undefined) return [];
+  const age = /^\d+$/.test(retention) ? `${retention}h` : retention;
+  return [`clients can no longer read or watch revisions that are older than ${age}`];
 }
 
 /** Their pods may run where the preview does not look. */

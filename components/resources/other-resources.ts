@@ -12,6 +12,9 @@ interface Internals {
 const UNRELATED =
   /^(etcd:index:|pulumi:providers:|kubernetes:(apps|policy|networking\.k8s\.io|rbac\.authorization\.k8s\.io)\/|kubernetes:core\/v1:Service$)/;
 
+/** Keys of `pod` that defaults fill in. */
+const NAMES_NOTHING = ["liveness", "topologySpreadConstraints"];
+
 interface Args {
   spec: pulumi.Input<EtcdSpec>;
   owner: pulumi.Input<string>;
@@ -23,7 +26,7 @@ export function aboutProgram({ spec, owner, awaits }: Args): pulumi.Inputs {
   const find = async (): Promise<boolean | undefined> => {
     // The owner is known only after Pulumi has answered, and by then the program has declared what follows the cluster.
     const [known] = await Promise.all([ifPresent(pulumi.output(spec)), ifPresent(pulumi.output(owner))]);
-    const adds = known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => key !== "liveness");
+    const adds = known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => !NAMES_NOTHING.includes(key));
     return adds ? createsNoObjects() : undefined;
   };
   return awaits ? {} : { createsNoObjects: find() };

@@ -28,7 +28,7 @@ export function accessAfter(old: EtcdSpec | undefined, next: EtcdSpec): Access {
       : [],
     warnings: [
       ...(isDue ? sharedIssuerWarnings(next, tls) : []),
-      ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old.tls, tls)] : []),
+      ...(old?.tls ? [...renamedSecrets(old.tls, tls), ...lostPeerLimit(old, next)] : []),
       ...[...gatewayWarnings(next), ...metricsWarnings(next), ...withoutUser(next)].filter(
         (line) => !known.includes(line),
       ),
@@ -51,12 +51,18 @@ function renamedSecrets(old: TlsSpec, next: TlsSpec): string[] {
   });
 }
 
-/** The limit is a default of `tls.issuer`, and goes with it. */
-function lostPeerLimit(old: TlsSpec, next: TlsSpec): string[] {
-  if (!old.issuer || !old.peer || next.issuer || next.peer) return [];
-  return [
-    "without etcd:tls.issuer, port 2380 no longer admits only members. To keep that, set etcd:tls.peer.membersOnly to true",
-  ];
+/** The limit is a default that depends on other keys, and can go with a change of these. */
+function lostPeerLimit({ tls: old, defaults }: EtcdSpec, next: EtcdSpec): string[] {
+  const { tls } = next;
+  if (!old?.peer || !tls || tls.peer) return [];
+  const causes = {
+    "with etcd:tls.secrets": defaults && !old.secrets && tls.secrets,
+    "without etcd:defaults": defaults && !next.defaults,
+    "without etcd:tls.issuer": old.issuer && !tls.issuer,
+  };
+  const [cause] = Object.entries(causes).find(([, applies]) => applies) ?? [];
+  const fix = "To keep that, set etcd:tls.peer.membersOnly to true";
+  return cause ? [`${cause}, port 2380 no longer admits only members. ${fix}`] : [];
 }
 
 /** What stops clients that speak HTTP and not gRPC. */

@@ -112,6 +112,7 @@ function* combinationProblems(old: EtcdSpec, next: EtcdSpec): Iterable<ConfigPro
   const admits = old.tls?.peer ? "tls.peer.membersOnly" : old.tls?.client.allowedNames && "tls.client.allowedNames";
   if (admits && first !== next.hosts!.members[0]!.name) {
     const rule = `must begin with ${first}: with etcd:${admits}, the members know each other by this name`;
-    yield problem("hosts", undefined, rule, `Keep ${first} first, or turn that key off in an update before`);
+    const off = old.tls?.peer ? "set that key to false" : "remove that key";
+    yield problem("hosts", undefined, rule, `Keep ${first} first, or ${off} in an update before`);
   }
 }

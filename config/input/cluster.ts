@@ -6,6 +6,7 @@ import { auth } from "./auth";
 import { backup } from "./backup";
 import { dnsLabel, GO_DURATION, NOT_EMPTY, OBJECT_NAME } from "./certificate";
 import { DEFAULT_VERSION, MAX_REPLICAS } from "./constants";
+import { defaultsKey } from "./defaults";
 import { IMAGE } from "./image";
 import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
@@ -131,6 +132,9 @@ export const rolloutFields = {
 
 /** The keys of the stack config. Defaults that depend on other keys are not filled in yet. */
 export const clusterConfig = z.strictObject({
+  defaults: defaultsKey(
+    "stable endpoints, an hour of history, a preference for separate zones, only members on the peer port, PKCS#8 keys for applications, and the safe pod settings",
+  ),
   name: text(...CLUSTER_NAME)
     .prefault("etcd")
     .describe(
@@ -263,7 +267,7 @@ export const clusterConfig = z.strictObject({
   auth: auth
     .optional()
     .describe(
-      "etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing.",
+      "etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing, except for `jwt`.",
     ),
   maintenance: maintenance.optional().describe("Work on the members' databases. Restarts nothing."),
   protect: flag()

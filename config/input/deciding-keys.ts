@@ -1,6 +1,6 @@
 /** Keys of the components that decide which resources exist. Pulumi must know their values when the program runs. */
 const DECIDING = [
-  /^(name|replicas|createNamespace|protect|adopt)$/,
+  /^(defaults|name|replicas|createNamespace|protect|adopt)$/,
   /^workload(\.kind)?$/,
   /^service(\.(perMember|stablePeers))?$/,
   /^(networkPolicy|monitoring(\.(podMonitor|rules))?)$/,

@@ -3,6 +3,7 @@ import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
 import { backup as clusterBackup } from "./backup";
 import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
+import { defaultsKey } from "./defaults";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
 const MEMBER_NAME: Check<string> = {
@@ -180,6 +181,7 @@ const backup = section({
 
 /** The keys of `EtcdHosts`, apart from the certificates that the program provides. */
 export const hostsConfig = z.strictObject({
+  defaults: defaultsKey("an hour of history, `protect`, and with `tls.ca` only members on the peer port"),
   name,
   version,
   settings,
@@ -222,9 +224,9 @@ export const hostsConfig = z.strictObject({
       type: ["boolean", "string"],
     }),
   protect: flag()
-    .prefault(false)
+    .optional()
     .describe(
-      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`.",
+      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false; true with `defaults: 2`.",
     ),
   discardData: text()
     .optional()

@@ -21,7 +21,7 @@ export const pod = section({
     ),
   topologySpreadConstraints: list(kubernetesObject("TopologySpreadConstraint"))
     .optional()
-    .describe("How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster."),
+    .describe("How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`."),
   tolerations: list(kubernetesObject("Toleration")).optional().describe("Taints of nodes that members tolerate."),
   priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
   imagePullSecrets: list(section({ name: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace.") }))
@@ -40,7 +40,7 @@ export const pod = section({
     .enum(["read", "process"])
     .optional()
     .describe(
-      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` for a cluster that Pulumi creates; `read` for clusters of earlier releases, and in YAML for GitOps.",
+      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` with `defaults: 2`, and for a cluster that Pulumi creates; otherwise `read`.",
     ),
   shutdownDelaySeconds: wholeNumber({
     test: (seconds) => seconds >= 0 && seconds <= 30,
@@ -49,7 +49,7 @@ export const pod = section({
   })
     .optional()
     .describe(
-      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes, and in YAML for GitOps.",
+      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes. YAML for GitOps has 2 only with `defaults: 2`.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))

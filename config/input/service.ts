@@ -39,7 +39,7 @@ export const service = section({
   stableEndpoints: flag()
     .optional()
     .describe(
-      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false.",
+      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false; true with `defaults: 2`.",
     ),
   stablePeers: flag()
     .optional()

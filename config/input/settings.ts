@@ -38,7 +38,7 @@ const autoCompaction = section({
     .meta({ type: ["string", "number"] })
     .optional()
     .describe(
-      "How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions.",
+      "How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`.",
     ),
 });
 

@@ -76,7 +76,7 @@ const peer = section({
   membersOnly: flag()
     .optional()
     .describe(
-      "Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, else `false`: every certificate of a trusted CA.",
+      "Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA.",
     ),
 });
 

@@ -51,9 +51,16 @@ function* peerProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
   }
 }
 
-export function* admissionWarnings({ tls }: EtcdSpec): Iterable<ConfigProblem> {
-  const [client, server] = (["client", "server"] as const).map((alias) => certificateOf(tls, alias)?.secretName);
-  if (!tls?.peer || client !== server) return;
+export function canAdmitOnlyMembers(spec: EtcdSpec): boolean {
+  return [...peerProblems(spec)].length === 0;
+}
+
+export function sharesServerCertificate({ tls }: EtcdSpec): boolean {
+  return certificateOf(tls, "client")?.secretName === certificateOf(tls, "server")?.secretName;
+}
+
+export function* admissionWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
+  if (!spec.tls?.peer || !sharesServerCertificate(spec)) return;
   const rule = "does not keep out clients that use the server's certificate, as the cluster's client certificate does";
   yield problem(MEMBERS_ONLY, true, rule, "Give clients a certificate of their own");
 }

@@ -1,3 +1,4 @@
+export { canAdmitOnlyMembers, sharesServerCertificate } from "./admission";
 export { maintainsUsers } from "./auth";
 export { clusterProblems, isBuiltInNamespace, versionInTag, warnings } from "./cluster";
 export { isEtcdFlag } from "./etcd-flags";

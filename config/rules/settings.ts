@@ -48,6 +48,7 @@ function* compactionProblems({
   retention,
 }: NonNullable<NonNullable<ClusterConfig["settings"]>["autoCompaction"]>): Iterable<ConfigProblem> {
   const path = "settings.autoCompaction.retention";
+  if (retention === "0") return;
   if (retention === undefined) {
     const fix = "Write how much history to keep, such as `1h`, or leave mode out";
     if (mode) yield problem(path, undefined, "is required with mode, because without it etcd compacts nothing", fix);
@@ -57,7 +58,7 @@ function* compactionProblems({
       yield problem(path, retention, "must be a number of revisions, because mode is revision", fix);
   } else if (!/^[1-9]\d*$/.test(retention) && !((durationSeconds(retention) ?? 0) >= 1)) {
     const rule = "must be a Go duration of at least 1s, or a number of hours, because mode is periodic";
-    yield problem(path, retention, rule, "Write a duration such as `1h` or `30m`. To keep all history, leave it out");
+    yield problem(path, retention, rule, "Write a duration such as `1h` or `30m`. To keep all history, write `0`");
   }
 }
 

@@ -21,6 +21,7 @@ import type {
 } from "../types";
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
+import { withClusterDefaults, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec } from "./finish";
 import { kubernetesSans, qualifiedSans } from "./sans";
@@ -42,9 +43,9 @@ export interface ParsedConfig {
  */
 export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const { clusterConfig, readConfig } = schemas();
-  const config = readConfig(clusterConfig, raw);
+  const config = withClusterDefaults(readConfig(clusterConfig, raw));
   if (config.tls) refuse(sourceProblems(config.tls));
-  const spec = clusterSpec(config);
+  const spec = withPeerDefault(clusterSpec(config), config.tls?.peer?.membersOnly, !config.tls?.secrets);
   refuse(withoutUnknownValues(clusterProblems(config, spec), spec));
   return {
     spec,
@@ -60,6 +61,7 @@ function clusterSpec(config: ClusterConfig): EtcdSpec {
   const stablePeers = config.service?.stablePeers;
   const version = config.version ?? versionInTag(config.image) ?? DEFAULT_VERSION;
   return finishSpec({
+    defaults: config.defaults === 2 ? 2 : undefined,
     name,
     namespace,
     createNamespace: config.createNamespace ?? !isBuiltInNamespace(namespace),

@@ -7,6 +7,7 @@ import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, Ssh
 import { backupOnHosts } from "./backup";
 import { admissionSpec, givenCertificate, tlsSpec } from "./certificates";
 import { maintenanceSpec, rolloutSpec } from "./cluster";
+import { withHostsDefaults, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec, plainJson } from "./finish";
 import { NO_SANS, type RequiredSans } from "./sans";
@@ -46,9 +47,12 @@ const KUBERNETES_ONLY = {
  */
 export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCertificates = []): ParsedHosts {
   const { hostsConfig, readConfig } = schemas();
-  const config = readConfig(hostsConfig, raw);
+  const config = withHostsDefaults(readConfig(hostsConfig, raw));
   const own = ownTls(config);
-  const spec = clusterSpec(config, own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided);
+  const separate = own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided;
+  // An adopted etcd restarts onto its new units with the certificates that it had.
+  const issuesAll = own !== undefined && config.adopt !== "true";
+  const spec = withPeerDefault(clusterSpec(config, separate), config.tls?.peer?.membersOnly, issuesAll);
   refuse(withoutUnknownValues(hostsProblems(config, spec, own, provided), spec));
   return { spec, access: plainJson(accessOf(config)), own, rollCall: config.rollCall, warnings: [...warnings(spec)] };
 }
@@ -79,6 +83,7 @@ export function hostSans(
 function clusterSpec(config: HostsConfig, separate: readonly Alias[]): EtcdSpec {
   const hosts = hostsSpec(config);
   return finishSpec({
+    defaults: config.defaults === 2 ? 2 : undefined,
     name: config.name,
     namespace: NAMESPACE,
     createNamespace: false,

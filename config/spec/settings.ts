@@ -8,7 +8,7 @@ export function settingsSpec(settings: ClusterConfig["settings"]): SettingsSpec 
   const { mode = "periodic", retention } = autoCompaction ?? {};
   return unlessEmpty({
     ...values,
-    autoCompaction: retention === undefined ? undefined : { mode, retention },
+    autoCompaction: retention === undefined || retention === "0" ? undefined : { mode, retention },
     corruptionCheck: unlessEmpty({ ...corruptionCheck, initial: corruptionCheck?.initial || undefined }),
   });
 }

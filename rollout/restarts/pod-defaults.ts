@@ -1,16 +1,23 @@
 import { isDeepStrictEqual } from "node:util";
-import { type PodDefaults, podDefaultsFor, podDefaultsIn, TEMPLATE_HASH } from "../../manifests";
+import type { EtcdSpec } from "../../config";
+import { offlinePodDefaults, type PodDefaults, podDefaultsFor, podDefaultsIn, TEMPLATE_HASH } from "../../manifests";
 import type { KubeCluster, Observation } from "../cluster";
 import { type OfferedDefaults, templateHash } from "./render";
 
-export function offeredDefaults({ release, workload, pods }: Observation): OfferedDefaults | undefined {
-  if (release === undefined) return undefined;
+export function offeredDefaults({ cluster, release, workload, pods }: Observation): OfferedDefaults | undefined {
+  if (release === undefined) return fixedDefaults(cluster.spec);
   // The observation of an edited template has no hash.
   const own = workload && (workload.templateAnnotations[TEMPLATE_HASH] ?? templateHash(workload.object));
   const all = [...(workload ? [workload.templateAnnotations] : []), ...pods.map((pod) => pod.annotations)];
   const defaults = podDefaultsFor(release);
   const present = all.map(podDefaultsIn).filter((each) => !isDeepStrictEqual(each, defaults));
   return { defaults, present, hashes: [own, ...all.map((annotations) => annotations[TEMPLATE_HASH])] };
+}
+
+/** For GitOps, the config alone decides, so that the last stage equals the YAML of that config. */
+function fixedDefaults(spec: EtcdSpec): OfferedDefaults | undefined {
+  const defaults = spec.hosts ? undefined : offlinePodDefaults(spec);
+  return defaults && { defaults, present: [], hashes: [] };
 }
 
 /** The defaults with which Pulumi must render the workload: as it is now, and after an update has set a new template. */

@@ -2,6 +2,7 @@ import { type EtcdSpec, memberName, ownIssuerOf } from "../../config";
 import {
   finalStage,
   type KubeObject,
+  offlinePodDefaults,
   renderCertificates,
   renderIssuer,
   renderTrustBundle,
@@ -17,7 +18,8 @@ import { runningRelease } from "../restarts";
 /** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
 export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
   const revision = spec.tls && bundle !== undefined ? { trustRevision: trustRevision(bundle) } : {};
-  return renderWorkload(spec, { stage: finalStage(spec), ...revision }, { intermediate: true });
+  const template = { stage: finalStage(spec), ...revision, defaults: offlinePodDefaults(spec) };
+  return renderWorkload(spec, template, { intermediate: true });
 }
 
 /** The issuer of `tls.issuer`, and the Certificates. */

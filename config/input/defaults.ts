@@ -1,0 +1,18 @@
+import type * as z from "zod";
+import { wholeNumber } from "../fields";
+
+/** The key that selects a set of defaults. `chosen`: what the second set has on this platform. */
+export function defaultsKey(chosen: string): z.ZodType<number | undefined> {
+  return wholeNumber({
+    test: (edition) => edition === 1 || edition === 2,
+    rule: "must be 1 or 2",
+    fix: "Write 2 for the recommended defaults. A higher number needs a newer package",
+  })
+    .optional()
+    .meta({
+      description: `Selects a set of defaults, which no later release changes. Keys that you set always win. \`2\` is recommended: ${chosen}. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name.`,
+      type: ["integer", "string"],
+      minimum: 1,
+      maximum: 2,
+    });
+}

@@ -1,0 +1,62 @@
+import type { ClusterConfig, HostsConfig, TlsInput } from "../input";
+import { canAdmitOnlyMembers, sharesServerCertificate } from "../rules";
+import type { EtcdSpec } from "../types";
+
+/*
+ * What `defaults: 2` stands for. It is frozen: another value here would restart the members of everybody who has the key, so a
+ * better default belongs into a third set.
+ */
+
+const RETENTION = "1h";
+
+/** Only a preference, so that it holds on nodes without zones, too. A zone that is down does not count. */
+const OVER_ZONES = {
+  topologyKey: "topology.kubernetes.io/zone",
+  maxSkew: 1,
+  whenUnsatisfiable: "ScheduleAnyway",
+  nodeTaintsPolicy: "Honor",
+};
+
+/** The config as if the user had written out the set that `defaults` selects, apart from `withPeerDefault`. */
+export function withClusterDefaults(config: ClusterConfig): ClusterConfig {
+  if (config.defaults !== 2) return config;
+  const { service, pod, tls, migrate } = config;
+  return {
+    ...config,
+    service: { type: "ClusterIP", stableEndpoints: true, ...service },
+    pod: { liveness: "process", topologySpreadConstraints: [OVER_ZONES], ...pod },
+    // A new leader would compact the history of the old members, too, whose clients may need more of it.
+    settings: migrate ? config.settings : withCompaction(config),
+    tls: tls && { ...tls, clients: tls.clients?.map(withPkcs8) },
+  };
+}
+
+export function withHostsDefaults(config: HostsConfig): HostsConfig {
+  if (config.defaults !== 2) return config;
+  return { ...config, protect: config.protect ?? true, settings: withCompaction(config) };
+}
+
+function withCompaction({ settings, extraArgs }: ClusterConfig | HostsConfig): ClusterConfig["settings"] {
+  const { mode, retention } = settings?.autoCompaction ?? {};
+  const hasFlag = Object.keys(extraArgs).some((flag) => flag.startsWith("auto-compaction-"));
+  if (hasFlag || retention !== undefined || mode === "revision") return settings;
+  return { ...settings, autoCompaction: { retention: RETENTION } };
+}
+
+type Application = NonNullable<TlsInput["clients"]>[number];
+
+/** Java reads no other format without a library. */
+function withPkcs8(application: Application): Application {
+  return { ...application, privateKey: { algorithm: "RSA", encoding: "PKCS8", ...application.privateKey } };
+}
+
+/**
+ * Admits only members on the peer port, unless the config decides that. It takes the finished spec, because the names in the
+ * certificates decide whether it can work. `issuesAll`: whether every member's certificate has the names that this package asks for.
+ */
+export function withPeerDefault(spec: EtcdSpec, chosen: boolean | undefined, issuesAll: boolean): EtcdSpec {
+  if (!spec.defaults || !spec.tls || chosen !== undefined) return spec;
+  const { peer: usual, ...tls } = spec.tls;
+  const isWorthIt = usual !== undefined || (issuesAll && !sharesServerCertificate(spec));
+  return { ...spec, tls: isWorthIt && canAdmitOnlyMembers(spec) ? { ...tls, peer: { membersOnly: true } } : tls };
+}

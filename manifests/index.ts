@@ -209,7 +209,14 @@ export { fingerprint } from "./fingerprint";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
 export { LIVE_PROCESS } from "./pod";
-export { DEFAULT_CONTAINER, offlinePodDefaults, POD_DEFAULTS, podDefaultsFor, podDefaultsIn, SLEEPS_SINCE } from "./pod-defaults";
+export {
+  DEFAULT_CONTAINER,
+  offlinePodDefaults,
+  POD_DEFAULTS,
+  podDefaultsFor,
+  podDefaultsIn,
+  SLEEPS_SINCE,
+} from "./pod-defaults";
 export { RCLONE_CONF } from "./rclone";
 export type { PodDefaults } from "./types";
 export { renderTemplateHash } from "./workload";

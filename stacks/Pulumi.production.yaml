@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=../config/schema.json
 # Five members tolerate two failures, such as one failed member while another one restarts.
-# The cluster has mTLS, users and backups. Create its namespace and the password of root first:
+# The cluster has mTLS, users, backups and alerts, and needs cert-manager and the Prometheus Operator.
+# Create its namespace, the password of root and the credentials of the bucket first:
 #   kubectl create namespace etcd-production
 #   kubectl -n etcd-production create secret generic etcd-root --type=kubernetes.io/basic-auth \
 #     --from-literal=username=root --from-literal=password="$(openssl rand -hex 24)"
+#   kubectl -n etcd-production create secret generic s3-credentials \
+#     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 config:
+  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-production
   etcd:createNamespace: false
@@ -22,17 +26,31 @@ config:
     limits:
       memory: 8Gi
   etcd:pod:
-    # A volume keeps its member in the zone where it first ran. Remove this if your nodes have no zones.
+    # A volume keeps its member in the zone where it first ran. Here that is a requirement and not only
+    # a preference, so remove it if your nodes have no zones.
     topologySpreadConstraints:
       - topologyKey: topology.kubernetes.io/zone
         maxSkew: 1
         whenUnsatisfiable: DoNotSchedule
         # A zone that is down does not keep a replaced member from starting in another one.
         nodeTaintsPolicy: Honor
+  etcd:service:
+    # Restarts do not wait for DNS caches. Remove this if your network masquerades connections to Services.
+    stablePeers: true
+  etcd:networkPolicy:
+    # Pods of this namespace may use etcd, and those of Prometheus may read its metrics.
+    clients:
+      - podSelector: {}
+    metrics:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: monitoring
+  etcd:monitoring:
+    # Add the labels by which your Prometheus selects these objects.
+    podMonitor: {}
+    rules: {}
   etcd:settings:
     quota: 4Gi
-    autoCompaction:
-      retention: 1h
     # Members whose data differs from that of the others are found when they start, and after each compaction.
     corruptionCheck:
       initial: true
@@ -43,6 +61,8 @@ config:
     # A certificate for each application, in the Secret etcd-client-orders-cert.
     clients:
       - name: orders
+        # Most clients read their certificate once, so updates restart this workload when it gets a new one.
+        restart: [deployment/orders]
     certificates:
       - alias: server
         subject:
@@ -58,7 +78,11 @@ config:
         permissions:
           - prefix: /orders/
   etcd:backup:
-    # Every night at 3:00 UTC, into a volume that keeps the last seven.
+    # Every night at 3:00 UTC, and before a change of TLS or of the version.
     schedule: "0 3 * * *"
+    before: true
     # Snapshots in a bucket also survive the loss of the Kubernetes cluster.
-    # s3: {bucket: etcd-backups, region: eu-central-1, secretName: s3-credentials}
+    s3:
+      bucket: etcd-backups
+      region: eu-central-1
+      secretName: s3-credentials

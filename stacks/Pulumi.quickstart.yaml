@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../config/schema.json
 # The README's quick start: three small members, which keep serving while you add TLS.
 config:
+  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-quickstart
   etcd:replicas: 3

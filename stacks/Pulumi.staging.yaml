@@ -2,6 +2,7 @@
 # Like production, but smaller. Certificates have a short lifetime, so that problems with their renewal show up here
 # first.
 config:
+  etcd:defaults: 2
   etcd:name: etcd
   etcd:namespace: etcd-staging
   etcd:replicas: 3
@@ -15,8 +16,6 @@ config:
     limits:
       memory: 1Gi
   etcd:settings:
-    autoCompaction:
-      retention: 1h
     corruptionCheck:
       initial: true
       compactHashInterval: 1m

@@ -1,4 +1,12 @@
-import { accessAfter, applicationOf, certificateLines, changeLines, chosenFlags, diffSpecs, type EtcdSpec } from "../../config";
+import {
+  accessAfter,
+  applicationOf,
+  certificateLines,
+  changeLines,
+  chosenFlags,
+  diffSpecs,
+  type EtcdSpec,
+} from "../../config";
 import {
   type Cost,
   costLine,

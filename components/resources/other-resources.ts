@@ -26,7 +26,8 @@ export function aboutProgram({ spec, owner, awaits }: Args): pulumi.Inputs {
   const find = async (): Promise<boolean | undefined> => {
     // The owner is known only after Pulumi has answered, and by then the program has declared what follows the cluster.
     const [known] = await Promise.all([ifPresent(pulumi.output(spec)), ifPresent(pulumi.output(owner))]);
-    const adds = known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => !NAMES_NOTHING.includes(key));
+    const adds =
+      known?.backup || known?.jobs || Object.keys(known?.pod ?? {}).some((key) => !NAMES_NOTHING.includes(key));
     return adds ? createsNoObjects() : undefined;
   };
   return awaits ? {} : { createsNoObjects: find() };

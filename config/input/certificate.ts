@@ -116,7 +116,9 @@ const privateKey = section({
   encoding: z
     .enum(["PKCS1", "PKCS8"])
     .optional()
-    .describe("Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519."),
+    .describe(
+      "Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519.",
+    ),
   rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
     description:
       "`Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed.",

@@ -21,7 +21,9 @@ export const pod = section({
     ),
   topologySpreadConstraints: list(kubernetesObject("TopologySpreadConstraint"))
     .optional()
-    .describe("How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`."),
+    .describe(
+      "How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`.",
+    ),
   tolerations: list(kubernetesObject("Toleration")).optional().describe("Taints of nodes that members tolerate."),
   priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
   imagePullSecrets: list(section({ name: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace.") }))

@@ -17,10 +17,9 @@ const issuer = { generation: config.getNumber("caGeneration") ?? 1 };
 const namespace = new k8s.core.v1.Namespace("orders", {}, { retainOnDelete: true }).metadata.name;
 
 const etcd = new EtcdCluster("orders", {
+  defaults: 2,
   namespace,
   replicas: 3,
-  // Only the Service: DNS caches keep the old addresses of restarted pods.
-  service: { stableEndpoints: true },
   tls: stage === "off" ? undefined : { issuer, clients: [{ name: "orders", ...renewal }], client: { alsoPlaintext } },
 });
 

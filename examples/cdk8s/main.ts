@@ -5,6 +5,7 @@ const app = new App();
 const chart = new Chart(app, "orders");
 
 const etcd = new EtcdCluster(chart, "etcd", {
+  defaults: 2,
   namespace: "orders",
   version: "3.7.3",
   replicas: 3,

@@ -1,6 +1,7 @@
 import { EtcdHosts } from "pulumi-etcd";
 
 const etcd = new EtcdHosts("etcd", {
+  defaults: 2,
   hosts: [
     { name: "etcd-0", address: "10.240.0.10" },
     { name: "etcd-1", address: "10.240.0.11" },
@@ -8,7 +9,6 @@ const etcd = new EtcdHosts("etcd", {
   ],
   ssh: { user: "debian" },
   tls: { ca: {} },
-  protect: true,
 });
 
 export const { endpoints } = etcd;

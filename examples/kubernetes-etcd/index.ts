@@ -3,6 +3,7 @@ import { EtcdHosts } from "pulumi-etcd";
 
 const config = new pulumi.Config();
 
+// It goes without `defaults: 2`, because the kube-apiserver compacts the history itself.
 const etcd = new EtcdHosts("kubernetes", {
   // With three machines: three hosts.
   hosts: [{ name: "controller", address: "10.240.0.10" }],

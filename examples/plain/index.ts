@@ -1,6 +1,7 @@
 import { EtcdCluster } from "pulumi-etcd";
 
 const etcd = new EtcdCluster("orders", {
+  defaults: 2,
   namespace: "orders",
   replicas: 3,
 });

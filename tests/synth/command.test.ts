@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { finalStage, type KubeObject, renderWorkload, trustRevision } from "../../manifests";
+import { finalStage, type KubeObject, podDefaultsFor, renderWorkload, trustRevision } from "../../manifests";
 import { run } from "../../synth/command";
 import { readStackFile } from "../../synth/stack-file";
 import { captured } from "../command/captured";
@@ -40,7 +40,11 @@ describe.each(stacks)("%s", (file) => {
   test("has the workload that Pulumi applies, with the same hash", async () => {
     const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
     expect(code).toBe(0);
-    const template = { stage: finalStage(spec), ...(spec.tls && { trustRevision: trustRevision(CA_A) }) };
+    const template = {
+      stage: finalStage(spec),
+      ...(spec.tls && { trustRevision: trustRevision(CA_A) }),
+      ...(spec.defaults && { defaults: podDefaultsFor(34) }),
+    };
     const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
     expect(workload.spec).toEqual(JSON.parse(JSON.stringify(renderWorkload(spec, template).spec)));
     expect(workload.metadata.annotations).toBeUndefined();

@@ -29,8 +29,14 @@ export interface Session {
   whole?: Findings & { tokens: TokenWork | undefined; startsOver?: boolean };
   /** The uid of the workload in Pulumi's state. */
   recordedWorkload?: string | undefined;
+  /** Whether that state is known to lack it. */
+  isUnrecorded?: boolean;
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
+  /** The config, if a restore or migration that has failed must first be removed from another place. */
+  seededSpec?: EtcdSpec | undefined;
+  /** Only in a preview: the ID of the learner that goes with it. */
+  formerLearner?: string | undefined;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
   /**

@@ -219,6 +219,14 @@ export interface ServiceSpec {
 export interface NetworkPolicySpec {
   clients: KubernetesFields[];
   metrics: KubernetesFields[];
+  /** Absent: outgoing connections are neither allowed nor limited. */
+  egress?: EgressSpec;
+}
+
+/** Where members and Jobs may connect to, besides the members. An absent list allows every destination. */
+export interface EgressSpec {
+  dns?: KubernetesFields[];
+  storage?: KubernetesFields[];
 }
 
 export interface MonitoringSpec {

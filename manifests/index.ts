@@ -5,6 +5,7 @@ import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./back
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
 import { DisruptionBudget } from "./disruption-budget";
+import { addEgressPolicies } from "./egress-policies";
 import { renderHostSet } from "./hosts";
 import { CaIssuer } from "./issuer";
 import { EtcdNamespace } from "./namespace";
@@ -47,6 +48,7 @@ export {
   shutsOut,
 } from "./bootstrap";
 export { CERT_MANAGER } from "./certificate";
+export { DNS_PORTS } from "./egress-policies";
 export * from "./hosts";
 export { labels, memberSelector } from "./labels";
 export { fullName, objectKey, pulumiId } from "./object-names";
@@ -97,11 +99,12 @@ export function renderDisruptionBudget(spec: EtcdSpec): KubeObject {
   return synthesizeOne((scope) => new DisruptionBudget(scope, "budget", spec));
 }
 
-/** The NetworkPolicy; none unless the config asks for it. */
+/** The NetworkPolicies that the config asks for. */
 export function renderNetworkPolicy(spec: EtcdSpec): KubeObject[] {
   const { networkPolicy } = spec;
   return synthesize((scope) => {
     if (networkPolicy) new MemberNetworkPolicy(scope, "network-policy", spec, networkPolicy);
+    if (networkPolicy?.egress) addEgressPolicies(scope, spec, networkPolicy.egress);
   });
 }
 

@@ -26,6 +26,7 @@ rules:
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
   # Only for `etcd:networkPolicy` and `etcd:monitoring`. To remove such an object, keep its permissions until then.
+  # `list` also lets the preview warn of NetworkPolicies that deny what members and Jobs need.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]

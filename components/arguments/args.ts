@@ -573,6 +573,15 @@ export interface NetworkPolicyArgs {
   clients?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
   /** Who may connect to port 2381, which serves metrics over plain HTTP; with `monitoring.tls`, to port 2382 instead. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
   metrics?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
+  /** Allows the outgoing connections of members and Jobs, for a namespace that denies them. In any other namespace, it denies these pods all others. `egress: {}` uses every default. Default: outgoing connections are left alone. */
+  egress?: EgressArgs | undefined;
+}
+
+export interface EgressArgs {
+  /** The DNS servers, as in a NetworkPolicy's `to`. Default: every destination on the ports 53 and 5353, which includes caches on the nodes. */
+  dns?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
+  /** Where Jobs may connect to for `backup.s3` or `backup.remote`, on any port. Include the service that grants their credentials. Default: every destination. */
+  storage?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
 }
 
 export interface ServiceArgs {

@@ -111,7 +111,7 @@ function decidingOnly(args: Args): Args {
     ...(service != null && {
       service: { perMember: (service as Args).perMember, stablePeers: (service as Args).stablePeers },
     }),
-    ...(networkPolicy != null && { networkPolicy: {} }),
+    ...(networkPolicy != null && { networkPolicy: { egress: (networkPolicy as Args).egress && {} } }),
     ...(monitoring != null && { monitoring: decidingMonitoring(monitoring as Args) }),
     ...(backup != null && { backup: decidingBackup(backup as Args) }),
     ...(auth != null && { auth: decidingAuth(auth as Args) }),

@@ -257,8 +257,13 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const peerServices = renderPeerServices(cluster.shape).map((_, ordinal) =>
       declareObject(`${name}-${ordinal}-peer`, cluster, (spec) => renderPeerServices(spec)[ordinal]!, opts),
     );
-    const policies = renderNetworkPolicy(cluster.shape).map((_, index) =>
-      declareObject(name, cluster, (spec) => renderNetworkPolicy(spec)[index]!, opts),
+    const policies = renderNetworkPolicy(cluster.shape).map(({ metadata }, index) =>
+      declareObject(
+        metadata.name.replace(cluster.shape.name, () => name),
+        cluster,
+        (spec) => renderNetworkPolicy(spec)[index]!,
+        opts,
+      ),
     );
     const budget = declareObject(name, cluster, renderDisruptionBudget, opts);
     const claims = declareBackupClaim(name, kept, opts);

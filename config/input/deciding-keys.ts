@@ -3,7 +3,7 @@ const DECIDING = [
   /^(defaults|name|replicas|createNamespace|protect|adopt)$/,
   /^workload(\.kind)?$/,
   /^service(\.(perMember|stablePeers))?$/,
-  /^(networkPolicy|monitoring(\.(podMonitor|rules))?)$/,
+  /^(networkPolicy(\.egress)?|monitoring(\.(podMonitor|rules))?)$/,
   /^auth(\.(enabled|users))?$/,
   /^backup(\.s3|\.remote|\.volume(\.claim)?)?$/,
   // Of `EtcdHosts`: the hosts and their names. The other keys of a host may be Outputs.

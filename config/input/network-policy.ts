@@ -12,8 +12,21 @@ const PEER: Check<Record<string, unknown>> = {
   fix: 'Write a peer such as `{ podSelector: {} }` or `{ ipBlock: { cidr: "203.0.113.0/24" } }`',
 };
 
-const peers = () =>
-  list(check(kubernetesObject("networking.v1.NetworkPolicyPeer"), PEER)).prefault([{ podSelector: {} }]);
+const peerList = () => list(check(kubernetesObject("networking.v1.NetworkPolicyPeer"), PEER));
+const peers = () => peerList().prefault([{ podSelector: {} }]);
+
+const egress = section({
+  dns: peerList()
+    .optional()
+    .describe(
+      "The DNS servers, as in a NetworkPolicy's `to`. Default: every destination on the ports 53 and 5353, which includes caches on the nodes.",
+    ),
+  storage: peerList()
+    .optional()
+    .describe(
+      "Where Jobs may connect to for `backup.s3` or `backup.remote`, on any port. Include the service that grants their credentials. Default: every destination.",
+    ),
+});
 
 /** Who may connect to the members. */
 export const networkPolicy = section({
@@ -23,4 +36,9 @@ export const networkPolicy = section({
   metrics: peers().describe(
     "Who may connect to port 2381, which serves metrics over plain HTTP; with `monitoring.tls`, to port 2382 instead. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace.",
   ),
+  egress: egress
+    .optional()
+    .describe(
+      "Allows the outgoing connections of members and Jobs, for a namespace that denies them. In any other namespace, it denies these pods all others. `egress: {}` uses every default. Default: outgoing connections are left alone.",
+    ),
 });

@@ -14,6 +14,7 @@ export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { horizonNote, WARN_MS } from "./horizon";
 export { nearOutages } from "./near-outages";
+export { deniedConnections } from "./network-policies";
 export { awaitOwnIssuer, deletedIssuerText, foreignIssuerProblems, ownIssuerProblems } from "./own-issuer";
 export {
   type Claim,

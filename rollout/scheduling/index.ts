@@ -6,3 +6,4 @@ export type { PodTemplate, Stop } from "./pod";
 export { readQuotas } from "./quotas";
 export { jobReferences, memberReferences, type Reference } from "./references";
 export { amount, type PodResources, ROUNDING, shownAmount, sum, usage } from "./requests";
+export { type LabelSelector, selects } from "./selectors";

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { describeProblem } from "../../config";
 import { type Check, kubeCheck } from "../action";
 import {
@@ -5,6 +6,7 @@ import {
   checkFormerPolicy,
   checkPodObjects,
   checkPolicy,
+  deniedConnections,
   placementWarnings,
   tryPods,
 } from "../checks";
@@ -23,6 +25,10 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   const members = grows ? "more" : costOf(steps).restarts > 0 ? "again" : "none";
   const restores = steps.some((step) => effectOf(step) === "replace-data");
   const backupVolume = cluster.spec.backup?.volume !== undefined && previous?.backup?.volume === undefined;
+  const hasNewTraffic = (["backup", "networkPolicy"] as const).some(
+    (key) => !isDeepStrictEqual(cluster.spec[key], previous?.[key]),
+  );
+  const denied = members !== "none" || restores || hasNewTraffic ? early(deniedConnections(cluster)) : [];
   if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
@@ -37,6 +43,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     ...(await checkPolicy(cluster, { makesPods, restores })),
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
     ...(await hindered),
+    ...(await denied),
   ];
   if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.

@@ -1,9 +1,8 @@
-import { describeOnCluster, eventually, onScenario, type Scenario } from "./harness";
+import { describeOnCluster, onScenario } from "./harness";
 import { environment } from "./harness/cluster/environment";
+import { startStorage, withoutRclone } from "./harness/cluster/storage";
 import { etcdctl } from "./harness/load/etcdctl";
 import { SNAPSHOT_MS, takeSnapshot } from "./harness/operations/snapshots";
-
-const withoutRclone = () => (environment().rcloneImage ? undefined : "the cluster has no image with rclone");
 
 describeOnCluster("snapshots in a storage with a private CA", describeStorage, withoutRclone);
 
@@ -43,40 +42,4 @@ function describeStorage() {
     },
     2 * SNAPSHOT_MS,
   );
-}
-
-const CONF = `[storage]
-type = s3
-provider = Rclone
-endpoint = https://s3:9000
-access_key_id = backup-writer
-secret_access_key = correct-horse
-`;
-
-async function startStorage({ kube, namespace, issuerName, environment: { rcloneImage } }: Scenario): Promise<void> {
-  const labels = { app: "s3" };
-  const apply = (kind: string, name: string, fields: object, apiVersion = "v1") =>
-    kube.apply({ apiVersion, kind, metadata: { name, namespace, labels }, ...fields });
-  await apply("Secret", "s3", {
-    stringData: { AWS_ACCESS_KEY_ID: "backup-writer", AWS_SECRET_ACCESS_KEY: "correct-horse" },
-  });
-  await apply("Secret", "rclone", { stringData: { "rclone.conf": CONF } });
-  const certificate = { secretName: "s3-tls", dnsNames: ["s3"], issuerRef: { name: issuerName } };
-  await apply("Certificate", "s3", { spec: certificate }, "cert-manager.io/v1");
-  await apply("Service", "s3", { spec: { selector: labels, ports: [{ port: 9000 }] } });
-  const serve =
-    "rclone serve s3 --config /dev/null --addr :9000 --auth-key backup-writer,correct-horse --cert /tls/tls.crt --key /tls/tls.key";
-  const container = {
-    name: "s3",
-    image: rcloneImage,
-    command: ["/bin/sh", "-c", `mkdir -p /data/backups; exec ${serve} /data`],
-    volumeMounts: [{ name: "tls", mountPath: "/tls" }],
-  };
-  await apply("Pod", "s3", {
-    spec: { containers: [container], volumes: [{ name: "tls", secret: { secretName: "s3-tls" } }] },
-  });
-  await eventually("the storage to run", SNAPSHOT_MS, async () => {
-    const { status } = (await kube.get("v1", "Pod", "s3", namespace))!;
-    return (status as { phase?: string }).phase === "Running";
-  });
 }

@@ -177,7 +177,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Certificate") return [...this.world.certManager.certificates.values()];
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
-    if (kind === "PersistentVolume" || kind === "Event") return [];
+    if (["PersistentVolume", "Event", "NetworkPolicy"].includes(kind)) return [];
     if (kind === "StorageClass") return this.world.founding.classes();
     if (kind === "ResourceQuota") return this.world.room.quotas();
     if (kind === "PodDisruptionBudget") return this.world.room.budgets();

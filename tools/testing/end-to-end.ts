@@ -15,7 +15,7 @@ import { givenTurns } from "./turns.ts";
  */
 const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\/|e2e\/library\.test/;
 
-const USES_BUCKET = /(restore|storage)-full/;
+const USES_BUCKET = /(restore|storage)-full|default-deny/;
 
 /** One file more than may have clients that write (tests/e2e/harness/load/turn.ts), which prepares its next case meanwhile. */
 function together(): string {

@@ -1,4 +1,5 @@
 import { describeProblem, memberHost, PEER_PORT } from "../../../config";
+import { deniedConnections } from "../../checks";
 import { DeadlineError, eventsOf, type KubeCluster } from "../../cluster";
 import { isUnbound, type MemberClaim, missingClass, readClaims } from "../../data";
 import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
@@ -56,6 +57,8 @@ async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<stri
   const peers = await Promise.all(pods.map((pod) => cluster.peers(pod).catch(tolerate("no-answer"))));
   const answers = peers.filter((each) => each !== undefined);
   if (spec.replicas === 1 || answers.length === 0 || answers.some((each) => each.length > 0)) return undefined;
+  const [denied] = await deniedConnections(cluster);
+  if (denied) return denied;
   const left = namesOf(await readLeft(cluster, []));
   const members = pods.map(({ name }) => name);
   return [

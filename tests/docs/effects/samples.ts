@@ -99,6 +99,12 @@ export const SAMPLES: Record<string, Sample> = {
   "service.ipFamilies": { value: ["IPv6"] },
   networkPolicy: { value: {} },
   "networkPolicy.clients": { value: [{ namespaceSelector: {} }], base: { networkPolicy: {} } },
+  "networkPolicy.egress": { value: {}, base: { networkPolicy: {} } },
+  "networkPolicy.egress.dns": { value: [{ namespaceSelector: {} }], base: { networkPolicy: { egress: {} } } },
+  "networkPolicy.egress.storage": {
+    value: [{ podSelector: {} }],
+    base: { ...inBucket, networkPolicy: { egress: {} } },
+  },
   "networkPolicy.metrics": { value: [{ namespaceSelector: {} }], base: { networkPolicy: {} } },
   "monitoring.tls": {
     value: true,

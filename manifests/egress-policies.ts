@@ -1,0 +1,40 @@
+import type { networking } from "@pulumi/kubernetes/types/input";
+import { ApiObject } from "cdk8s";
+import type { Construct } from "constructs";
+import { CLIENT_PORT, type EgressSpec, type EtcdSpec, PEER_PORT } from "../config";
+import { backupSelector, labels, memberSelector } from "./labels";
+
+type Rule = networking.v1.NetworkPolicyEgressRule;
+
+/** Policies see the port of the DNS pods, not that of their Service. On OpenShift, that is 5353. */
+export const DNS_PORTS = [53, 5353];
+
+/** Lets members and Jobs connect to what they need in a namespace that denies it. Elsewhere, it limits them to that. */
+export function addEgressPolicies(scope: Construct, spec: EtcdSpec, { dns, storage }: EgressSpec): void {
+  const ports = DNS_PORTS.flatMap((port) => ["UDP", "TCP"].map((protocol) => ({ port, protocol })));
+  const toDns = allow(dns, { ports });
+  const toMembers = (port: number): Rule => ({
+    to: [{ podSelector: { matchLabels: memberSelector(spec) } }],
+    ports: [{ port, protocol: "TCP" }],
+  });
+  const add = (suffix: string, component: "member" | "backup", egress: Rule[]): ApiObject =>
+    new ApiObject(scope, suffix, {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "NetworkPolicy",
+      metadata: { name: `${spec.name}-${suffix}`, namespace: spec.namespace, labels: labels(spec, component) },
+      spec: {
+        podSelector: { matchLabels: component === "member" ? memberSelector(spec) : backupSelector(spec) },
+        policyTypes: ["Egress"],
+        egress,
+      } satisfies networking.v1.NetworkPolicySpec,
+    });
+  add("egress", "member", [...toDns, toMembers(PEER_PORT)]);
+  if (!spec.backup) return;
+  const toStorage = spec.backup.s3 || spec.backup.remote ? allow(storage, {}) : [];
+  add("jobs-egress", "backup", [...toDns, toMembers(CLIENT_PORT), ...toStorage]);
+}
+
+/** Without a list, every destination. In Kubernetes an empty one would mean the same, so it gets no rule. */
+function allow(to: EgressSpec["dns"], rule: Rule): Rule[] {
+  return to?.length === 0 ? [] : [{ ...(to && { to }), ...rule }];
+}

@@ -12,6 +12,8 @@ export type * from "./types-tls";
  * field.
  */
 export interface EtcdSpec {
+  /** The set of defaults that the other fields already have. Absent: the first. */
+  defaults?: 2;
   /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. */
   name: string;
   namespace: string;
@@ -217,6 +219,14 @@ export interface ServiceSpec {
 export interface NetworkPolicySpec {
   clients: KubernetesFields[];
   metrics: KubernetesFields[];
+  /** Absent: outgoing connections are neither allowed nor limited. */
+  egress?: EgressSpec;
+}
+
+/** Where members and Jobs may connect to, besides the members. An absent list allows every destination. */
+export interface EgressSpec {
+  dns?: KubernetesFields[];
+  storage?: KubernetesFields[];
 }
 
 export interface MonitoringSpec {

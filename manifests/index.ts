@@ -5,6 +5,7 @@ import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./back
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
 import { DisruptionBudget } from "./disruption-budget";
+import { addEgressPolicies } from "./egress-policies";
 import { renderHostSet } from "./hosts";
 import { CaIssuer } from "./issuer";
 import { EtcdNamespace } from "./namespace";
@@ -47,6 +48,7 @@ export {
   shutsOut,
 } from "./bootstrap";
 export { CERT_MANAGER } from "./certificate";
+export { DNS_PORTS } from "./egress-policies";
 export * from "./hosts";
 export { labels, memberSelector } from "./labels";
 export { fullName, objectKey, pulumiId } from "./object-names";
@@ -97,11 +99,12 @@ export function renderDisruptionBudget(spec: EtcdSpec): KubeObject {
   return synthesizeOne((scope) => new DisruptionBudget(scope, "budget", spec));
 }
 
-/** The NetworkPolicy; none unless the config asks for it. */
+/** The NetworkPolicies that the config asks for. */
 export function renderNetworkPolicy(spec: EtcdSpec): KubeObject[] {
   const { networkPolicy } = spec;
   return synthesize((scope) => {
     if (networkPolicy) new MemberNetworkPolicy(scope, "network-policy", spec, networkPolicy);
+    if (networkPolicy?.egress) addEgressPolicies(scope, spec, networkPolicy.egress);
   });
 }
 
@@ -209,7 +212,14 @@ export { fingerprint } from "./fingerprint";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
 export { LIVE_PROCESS } from "./pod";
-export { DEFAULT_CONTAINER, POD_DEFAULTS, podDefaultsFor, podDefaultsIn, SLEEPS_SINCE } from "./pod-defaults";
+export {
+  DEFAULT_CONTAINER,
+  offlinePodDefaults,
+  POD_DEFAULTS,
+  podDefaultsFor,
+  podDefaultsIn,
+  SLEEPS_SINCE,
+} from "./pod-defaults";
 export { RCLONE_CONF } from "./rclone";
 export type { PodDefaults } from "./types";
 export { renderTemplateHash } from "./workload";

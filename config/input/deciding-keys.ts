@@ -1,9 +1,9 @@
 /** Keys of the components that decide which resources exist. Pulumi must know their values when the program runs. */
 const DECIDING = [
-  /^(name|replicas|createNamespace|protect|adopt)$/,
+  /^(defaults|name|replicas|createNamespace|protect|adopt)$/,
   /^workload(\.kind)?$/,
   /^service(\.(perMember|stablePeers))?$/,
-  /^(networkPolicy|monitoring(\.(podMonitor|rules))?)$/,
+  /^(networkPolicy(\.egress)?|monitoring(\.(podMonitor|rules))?)$/,
   /^auth(\.(enabled|users))?$/,
   /^backup(\.s3|\.remote|\.volume(\.claim)?)?$/,
   // Of `EtcdHosts`: the hosts and their names. The other keys of a host may be Outputs.

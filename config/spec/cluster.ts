@@ -21,6 +21,7 @@ import type {
 } from "../types";
 import { backupSpec } from "./backup";
 import { tlsSpec } from "./certificates";
+import { withClusterDefaults, withPeerDefault } from "./defaults";
 import { withoutUnknownValues } from "./fields";
 import { finishSpec } from "./finish";
 import { kubernetesSans, qualifiedSans } from "./sans";
@@ -42,7 +43,7 @@ export interface ParsedConfig {
  */
 export function parseSpec(raw: Record<string, unknown>): ParsedConfig {
   const { clusterConfig, readConfig } = schemas();
-  const config = readConfig(clusterConfig, raw);
+  const config = withClusterDefaults(readConfig(clusterConfig, raw));
   if (config.tls) refuse(sourceProblems(config.tls));
   const spec = clusterSpec(config);
   refuse(withoutUnknownValues(clusterProblems(config, spec), spec));
@@ -59,7 +60,8 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
   const identity = { name, namespace, clusterDomain };
   const stablePeers = config.service?.stablePeers;
   const version = config.version ?? versionInTag(config.image) ?? DEFAULT_VERSION;
-  return finishSpec({
+  const spec = finishSpec({
+    defaults: config.defaults === 2 ? 2 : undefined,
     name,
     namespace,
     createNamespace: config.createNamespace ?? !isBuiltInNamespace(namespace),
@@ -108,6 +110,7 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
     },
     rollout: rolloutSpec(config.rollout),
   });
+  return withPeerDefault(spec, tls?.peer?.membersOnly, !tls?.secrets);
 }
 
 /** An empty map asks for nothing. */

@@ -1,9 +1,9 @@
 import { schemas } from "../input";
-
 import { keyPath, refuse } from "../problems";
 import { sourceProblems } from "../rules";
 import type { EtcdSpec } from "../types";
 import { clusterSpec } from "./cluster";
+import { withClusterDefaults } from "./defaults";
 
 type Raw = Record<string, unknown>;
 
@@ -30,7 +30,7 @@ export function parseFormerSpec(raw: Raw, next: Raw): FormerSpec {
     paths.reduce<unknown>((each, path) => withValueOf(each, next, path), raw) as Raw,
   );
   if (config.tls) refuse(sourceProblems(config.tls));
-  const spec = clusterSpec(config);
+  const spec = clusterSpec(withClusterDefaults(config));
   const unreadable = [...new Set(paths.map((path) => keyPath(path)))];
   // With this mark, the pod template differs from that of every config.
   const extraEnv = [...spec.extraEnv, { name: "FORMER_CONFIG", value: "unreadable" }];

@@ -54,6 +54,7 @@ const subject = (prefix: string): Record<string, Sample> => ({
 
 /** A value for each key that changes objects. Sections are here if they have an effect of their own. */
 export const SAMPLES: Record<string, Sample> = {
+  defaults: { value: 2 },
   name: { value: "orders" },
   namespace: { value: "databases" },
   createNamespace: { value: false },
@@ -98,6 +99,12 @@ export const SAMPLES: Record<string, Sample> = {
   "service.ipFamilies": { value: ["IPv6"] },
   networkPolicy: { value: {} },
   "networkPolicy.clients": { value: [{ namespaceSelector: {} }], base: { networkPolicy: {} } },
+  "networkPolicy.egress": { value: {}, base: { networkPolicy: {} } },
+  "networkPolicy.egress.dns": { value: [{ namespaceSelector: {} }], base: { networkPolicy: { egress: {} } } },
+  "networkPolicy.egress.storage": {
+    value: [{ podSelector: {} }],
+    base: { ...inBucket, networkPolicy: { egress: {} } },
+  },
   "networkPolicy.metrics": { value: [{ namespaceSelector: {} }], base: { networkPolicy: {} } },
   "monitoring.tls": {
     value: true,

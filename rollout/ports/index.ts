@@ -83,7 +83,7 @@ export interface KubePort {
   workload(spec: EtcdSpec): Promise<LiveWorkload | undefined>;
   /** Pods that the workload owns, by ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
-  /** Server-side apply, forced, under the field manager `pulumi-etcd`. */
+  /** Server-side apply, forced, under the field manager `pulumi-etcd`. In a dry run, a pod with an owner counts as new. */
   apply(object: KubeObject, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
   list(
@@ -92,6 +92,8 @@ export interface KubePort {
     namespace: string | undefined,
     labelSelector?: string,
     fieldSelector?: string,
+    /** For a search: the list may end soon after the first such object. */
+    isEnough?: (object: KubeObject) => boolean,
   ): Promise<Listed[]>;
   /** Fails with `Conflict` if an object of that name exists. */
   create(object: KubeObject): Promise<KubeObject>;

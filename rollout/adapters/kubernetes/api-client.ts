@@ -21,6 +21,8 @@ export interface ApiRequest {
   retryOn?: readonly number[];
   /** Never retry. */
   once?: boolean;
+  /** Reduces the answer before it is remembered. */
+  trim?: (answer: unknown) => unknown;
 }
 
 export interface ApiClientOptions {
@@ -65,6 +67,11 @@ export class ApiClient {
     return this.#way.time;
   }
 
+  /** The same client without its memory. */
+  forgetful(): ApiClient {
+    return new ApiClient(this.#way, { timeoutMs: this.#timeoutMs, retryBudgetMs: this.#retryBudgetMs });
+  }
+
   /** Returns the decoded answer. Throws `KubeError`. */
   request<T>(request: ApiRequest): Promise<T> {
     return this.#recall("request", request, () => this.#repeat<T>(request));
@@ -81,7 +88,7 @@ export class ApiClient {
     for (let attempt = 0; ; attempt++) {
       const left = Math.ceil(giveUpAt - performance.now());
       const outcome = await this.#attempt(request, Math.max(1_000, Math.min(this.#timeoutMs, left)));
-      if ("value" in outcome) return outcome.value as T;
+      if ("value" in outcome) return (request.trim ? request.trim(outcome.value) : outcome.value) as T;
       const delay = outcome.retryAfterMs ?? backoff(attempt);
       if (request.once || !outcome.retry || performance.now() + delay >= giveUpAt) throw outcome.error;
       await new Promise((resolve) => setTimeout(resolve, delay));
@@ -158,6 +165,7 @@ export class ApiClient {
     const body = request.body === undefined ? undefined : Buffer.from(JSON.stringify(request.body));
     const headers = {
       accept: "application/json",
+      "accept-encoding": "gzip",
       "user-agent": "pulumi-etcd",
       ...(body && { "content-type": request.contentType ?? "application/json", "content-length": String(body.length) }),
     };

@@ -3,8 +3,10 @@ import { Agent, request as httpRequest, type IncomingHttpHeaders, type IncomingM
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
+import { promisify } from "node:util";
+import { gunzip } from "node:zlib";
 import type { Headers, TlsSettings } from "./login";
 
 export interface HttpRequest {
@@ -111,8 +113,13 @@ export class Connections {
     });
     outgoing.end(body);
     const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
-    return { status: incoming.statusCode ?? 0, headers: incoming.headers, text: await text(incoming) };
+    return answerOf(incoming.statusCode ?? 0, incoming.headers, await buffer(incoming));
   }
+}
+
+async function answerOf(status: number, headers: IncomingHttpHeaders, body: Buffer): Promise<Answer> {
+  const isPacked = headers["content-encoding"] === "gzip" && body.length > 0;
+  return { status, headers, text: (isPacked ? await promisify(gunzip)(body) : body).toString() };
 }
 
 function sendOver(session: ClientHttp2Session, { url, method, headers, body, signal }: HttpRequest): Promise<Answer> {
@@ -130,7 +137,7 @@ function sendOver(session: ClientHttp2Session, { url, method, headers, body, sig
     stream.on("close", () => {
       if (!head || stream.rstCode)
         return reject(Object.assign(new Error("the connection broke"), { code: "ECONNRESET" }));
-      resolve({ status: Number(head[":status"]), headers: head, text: Buffer.concat(chunks).toString() });
+      resolve(answerOf(Number(head[":status"]), head, Buffer.concat(chunks)));
     });
     if (body) stream.end(body);
   });

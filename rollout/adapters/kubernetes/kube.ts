@@ -19,6 +19,8 @@ import { Discovery, type Resource, resourcePath } from "./discovery";
 import { KubeError } from "./error";
 import { type ClusterAccess, serverFor } from "./kubeconfig";
 import { listed } from "./listed";
+import { admitAnew } from "./new-pod";
+import { readPages, withoutBulk } from "./pages";
 import { isHeldUp, livePod, type PodObject } from "./pod";
 import { newestWarning } from "./pod-events";
 import { missingRights } from "./rights";
@@ -127,6 +129,8 @@ export class KubeAdapter implements KubePort {
   }
 
   async apply(object: KubeObject, { fieldManager = FIELD_MANAGER, dryRun }: ApplyOptions = {}): Promise<KubeObject> {
+    if (dryRun && object.kind === "Pod" && "ownerReferences" in object.metadata)
+      return admitAnew(object, (pod) => this.#write("create", pod, { method: "POST", query: { dryRun: "All" } }));
     const write = (each: KubeObject) =>
       this.#write("apply", each, {
         method: "PATCH",
@@ -173,11 +177,13 @@ export class KubeAdapter implements KubePort {
     namespace: string | undefined,
     labelSelector?: string,
     fieldSelector?: string,
+    isEnough?: (object: KubeObject) => boolean,
   ): Promise<Listed[]> {
     const request = await this.#request("list", { apiVersion, kind, namespace });
     if (!request) return [];
     const query = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
-    const { items = [] } = await this.#api.request<{ items?: KubeObject[] }>({ ...request, query });
+    const trim = kind === "Node" || kind === "Pod" ? { trim: withoutBulk } : {};
+    const items = await readPages(this.#api, { ...request, query, ...trim }, isEnough);
     return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
 

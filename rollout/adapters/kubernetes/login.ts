@@ -5,6 +5,7 @@ import type { Authenticator } from "@kubernetes/client-node/dist/auth.js";
 import { KubeError } from "./error";
 import { type ExecPlugin, invalid, type KubeCluster, type KubeUser } from "./kubeconfig-file";
 import { LOGIN_MINUTES, promptingPlugin } from "./login-plugin";
+import { checkIdentity } from "./server-identity";
 
 export interface TlsSettings {
   ca?: string | undefined;
@@ -13,6 +14,7 @@ export interface TlsSettings {
   key?: string | undefined;
   servername?: string | undefined;
   rejectUnauthorized?: false;
+  checkServerIdentity?: typeof checkIdentity;
 }
 
 export type Headers = Record<string, string | string[]>;
@@ -57,6 +59,7 @@ export class Login {
       cert: pem(user["client-certificate-data"], user["client-certificate"]),
       key: pem(user["client-key-data"], user["client-key"]),
       ...(cluster["tls-server-name"] && { servername: cluster["tls-server-name"] }),
+      ...(cluster.server.includes("://[") && { checkServerIdentity: checkIdentity }),
       ...(cluster["insecure-skip-tls-verify"] === true && { rejectUnauthorized: false }),
       headers: { ...impersonation(user), ...(authorization && { Authorization: authorization }) },
     };

@@ -13,6 +13,8 @@ const transientCodes = new Set([
   "EHOSTUNREACH",
   "ENETUNREACH",
   "EAI_AGAIN",
+  // A compressed answer was cut off.
+  "Z_BUF_ERROR",
 ]);
 
 /** Whether the same call may succeed a moment later. */

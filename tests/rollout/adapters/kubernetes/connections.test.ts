@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createSecureServer } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { loadKubeConfig, Memory } from "../../../../rollout/adapters";
 import { ApiClient } from "../../../../rollout/adapters/kubernetes/api-client";
 import { TestAuthority } from "../etcd/tls-material";
@@ -62,6 +63,14 @@ test("requests share one connection, side by side and in a row", async () => {
   await Promise.all(Array.from({ length: 20 }, () => api.request(GET)));
   await api.request({ ...GET, method: "DELETE", body: { a: 1 } });
   expect([requests.length, sessions.length]).toEqual([21, 1]);
+});
+
+test("answers are compressed, and one that is cut off is asked for again", async () => {
+  const packed = gzipSync('{"a":"ä"}');
+  answer = (_, response) =>
+    response.writeHead(200, { "content-encoding": "gzip" }).end(requests.length > 1 ? packed : packed.subarray(0, 15));
+  expect(await client().request(GET)).toEqual({ a: "ä" });
+  expect(requests.map((headers) => headers["accept-encoding"])).toEqual(["gzip", "gzip"]);
 });
 
 test.each([

@@ -67,7 +67,10 @@ describe("reading", () => {
       ["etcd-2", 2, true, "etcd-77"],
       ["etcd-10", 10, true, "etcd-77"],
     ]);
-    expect(api.asked("GET", "/api/v1/namespaces/db/pods")[0]!.query).toEqual({ labelSelector: "app=etcd" });
+    expect(api.asked("GET", "/api/v1/namespaces/db/pods")[0]!.query).toEqual({
+      labelSelector: "app=etcd",
+      limit: "500",
+    });
   });
 
   test("the event that says why a container is not created", async () => {

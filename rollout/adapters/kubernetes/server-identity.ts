@@ -1,0 +1,12 @@
+import { X509Certificate } from "node:crypto";
+import { isIPv6 } from "node:net";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
+
+/**
+ * Node's check of a server's name, after it has verified the chain. Some releases, such as 22.23.0 and 24.17.0, match no IPv6
+ * address, so OpenSSL compares those.
+ */
+export function checkIdentity(host: string, certificate: PeerCertificate): Error | undefined {
+  if (isIPv6(host) && new X509Certificate(certificate.raw).checkIP(host) !== undefined) return undefined;
+  return checkServerIdentity(host, certificate);
+}

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import type { LivePod } from "../ports";
-import { mayReadNodes, takesMembers } from "../scheduling";
+import { type LivePod, tolerate } from "../ports";
+import { mayReadNodes, takesMembers, UNREAD } from "../scheduling";
 
 interface Constraint {
   topologyKey?: string;
@@ -16,7 +16,8 @@ export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): 
   const hard = all.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
   if ((hard.length === 0 && !pod.nodeSelector && !pod.affinity?.nodeAffinity) || !(await mayReadNodes(cluster)))
     return [];
-  const nodes = await cluster.ports.kube.list("v1", "Node", undefined);
+  const nodes = await cluster.ports.kube.list("v1", "Node", undefined).catch(tolerate(...UNREAD));
+  if (!nodes) return ["the nodes could not be listed, so the preview cannot tell whether they fit etcd:pod"];
   const usable = nodes.filter((node) => takesMembers(node, pod));
   if (usable.length === 0)
     return [

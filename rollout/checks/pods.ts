@@ -18,6 +18,7 @@ import {
   type PodResources,
   type PodTemplate,
   refusedPodProblem,
+  withOrdinal,
 } from "../scheduling";
 import { sharedManagers } from "./field-owners";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
@@ -51,7 +52,11 @@ export async function tryPods(
   release = SLEEPS_SINCE,
   workload?: LiveWorkload,
 ): Promise<string[]> {
-  const template = coming.members === "none" ? undefined : nextMemberPod(cluster, release, workload);
+  const ordinal = coming.members === "more" ? (workload?.replicas ?? 0) : 0;
+  const template =
+    coming.members === "none"
+      ? undefined
+      : withOrdinal(cluster.spec, nextMemberPod(cluster, release, workload), ordinal);
   refuse(delayProblems(cluster, release));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);

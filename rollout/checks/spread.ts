@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import type { LivePod } from "../ports";
-import { mayReadNodes, takesMembers } from "../scheduling";
+import { type LivePod, tolerate } from "../ports";
+import { mayReadNodes, takesMembers, UNREAD } from "../scheduling";
 
 const ZONE = "topology.kubernetes.io/zone";
 
@@ -15,6 +15,11 @@ interface Crowd {
 
 /** Says if a majority of the members shares a node or a zone, although another one has room for one of them. */
 export async function spreadNotes(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
+  // A note is not worth a failed preview.
+  return (await findNotes(cluster, pods).catch(tolerate(...UNREAD))) ?? [];
+}
+
+async function findNotes(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
   const { ports, spec } = cluster;
   const placed = pods.filter(({ node }) => node !== undefined);
   if (spec.replicas < 3 || placed.length < spec.replicas) return [];
@@ -22,25 +27,13 @@ export async function spreadNotes(cluster: KubeCluster, pods: LivePod[]): Promis
   const names = [...new Set(placed.map(({ node }) => node!))];
   const used =
     names.length > 1 ? await Promise.all(names.map((name) => ports.kube.get("v1", "Node", undefined, name))) : [];
-  const zoneOf = (node: KubeObject | undefined): string | undefined => node?.metadata.labels?.[ZONE];
   const onNode = crowdOf(placed, ({ node }) => node);
   const inZone = crowdOf(placed, ({ node }) => zoneOf(used.find((each) => each?.metadata.name === node)));
-  // The list can be long, so it is read only now.
-  if (!onNode && !inZone) return [];
-  const nodes = (await ports.kube.list("v1", "Node", undefined)).filter((node) => takesMembers(node, spec.pod));
-  return (
-    noteOf(
-      "node",
-      onNode,
-      nodes.map(({ metadata }) => metadata.name),
-    ) ??
-    noteOf(
-      "zone",
-      inZone,
-      nodes.flatMap((node) => zoneOf(node) ?? []),
-    ) ??
-    []
-  );
+  return (await noteOf(cluster, "node", onNode)) ?? (await noteOf(cluster, "zone", inZone)) ?? [];
+}
+
+function zoneOf(node: KubeObject | undefined): string | undefined {
+  return node?.metadata.labels?.[ZONE];
 }
 
 function crowdOf(pods: LivePod[], placeOf: (pod: LivePod) => string | undefined): Crowd | undefined {
@@ -51,11 +44,25 @@ function crowdOf(pods: LivePod[], placeOf: (pod: LivePod) => string | undefined)
   return { place, members: pods.filter((pod) => placeOf(pod) === place).map(({ name }) => name), counts };
 }
 
-function noteOf(kind: "node" | "zone", crowd: Crowd | undefined, places: string[]): string[] | undefined {
+async function noteOf(
+  { ports, spec }: KubeCluster,
+  kind: "node" | "zone",
+  crowd: Crowd | undefined,
+): Promise<string[] | undefined> {
   if (!crowd) return undefined;
   const { place, members, counts } = crowd;
-  const other = places.find((each) => (counts.get(each) ?? 0) <= members.length - 2);
-  if (other === undefined) return undefined;
+  const full = [...counts].filter(([, count]) => count > members.length - 2).map(([each]) => each);
+  const placeOf = (node: KubeObject): string | undefined => (kind === "zone" ? zoneOf(node) : node.metadata.name);
+  const hasRoom = (node: KubeObject): boolean =>
+    ![undefined, ...full].includes(placeOf(node)) && takesMembers(node, spec.pod);
+  // Every preview asks, and the list can be long: the API server filters it, and one node is enough.
+  const labels = [
+    ...Object.entries(spec.pod?.nodeSelector ?? {}).map(([key, value]) => `${key}=${value}`),
+    ...(kind === "zone" ? [ZONE, `${ZONE} notin (${full.join()})`] : []),
+  ];
+  const node = (await ports.kube.list("v1", "Node", undefined, labels.join(), undefined, hasRoom)).find(hasRoom);
+  if (!node) return undefined;
+  const other = placeOf(node);
   return [
     `${members.join(", ")} share the ${kind} ${place}: if it fails, the quorum is lost. The ${kind} ${other} could take one of them: see docs/zones.md`,
   ];

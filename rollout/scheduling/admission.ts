@@ -1,8 +1,7 @@
 import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
-import { DATA_VOLUME, type KubeObject } from "../../manifests";
+import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { claimName } from "../data";
-import { expected, type LiveWorkload, type Objection } from "../ports";
+import { expected, type Objection } from "../ports";
 import { ifAllowed } from "./if-allowed";
 import { type Hindrances, type PodFields, type PodTemplate, skipAdvice, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
@@ -17,36 +16,18 @@ export interface Answer {
   isForbidden?: true;
 }
 
-/** A member's pod as the workload's controller would send it: policies often treat pods without an owner differently. */
-export function memberPod(
-  spec: EtcdSpec,
-  { metadata, spec: fields }: PodTemplate,
-  workload?: LiveWorkload,
-): PodTemplate {
-  const data = { name: DATA_VOLUME, persistentVolumeClaim: { claimName: claimName(spec, 0) } };
-  const owner = workload && {
-    apiVersion: workload.object.apiVersion,
-    kind: workload.kind,
-    name: spec.name,
-    uid: workload.uid,
-  };
-  return {
-    metadata: { ...metadata, ...(owner && { ownerReferences: [{ ...owner, controller: true }] }) },
-    spec: { ...fields, volumes: [data, ...(fields.volumes ?? [])] },
-  };
-}
-
 export async function dryRunPod(cluster: KubeCluster, template: PodTemplate): Promise<Answer> {
   const { name, namespace } = cluster.spec;
-  const metadata = { ...template.metadata, name: `${name}-dry-run`, namespace };
+  const metadata = { name: `${name}-dry-run`, ...template.metadata, namespace };
   try {
     const pod = { apiVersion: "v1", kind: "Pod", metadata, spec: template.spec };
     const right = { group: "", resource: "pods", verb: "create", namespace };
     const admitted = await ifAllowed(cluster, [right], () => cluster.ports.kube.apply(pod, { dryRun: true }));
     return admitted ? { pod: admitted } : { isForbidden: true };
   } catch (error) {
-    const { objection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "other");
-    if (objection?.rule === "no-dry-run" || kind === "not-found") return {};
+    const { objection, kind, message } = expected(error, "forbidden", "invalid", "not-found", "conflict", "other");
+    // A conflict means that the pod was admitted, and that its name is still taken.
+    if (objection?.rule === "no-dry-run" || kind === "not-found" || kind === "conflict") return {};
     return objection ? { refusal: objection } : { failure: message };
   }
 }

@@ -1,8 +1,9 @@
 import { describeProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import type { LivePod, LiveWorkload } from "../ports";
-import { admissionHindrances, dryRunPod, memberPod } from "./admission";
+import { type Answer, admissionHindrances, dryRunPod } from "./admission";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
+import { memberPod, withOrdinal } from "./member-pod";
 import { missingObjects } from "./missing-objects";
 import { placementHindrances, type Replacement, readOwnNodes } from "./placement";
 import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
@@ -25,8 +26,9 @@ export async function findHindrances(
   const asks = (check: "admission" | "nodes"): boolean => !spec.rollout.skipChecks?.includes(check);
   if (stops.length === 0) return { problems: [], warnings: [] };
   const evicted = stops.find(({ isEvicted }) => isEvicted)?.pod.name;
-  const [answer, quotas, ownNodes, budgets, refused, objects] = await Promise.all([
-    asks("admission") ? dryRunPod(cluster, next) : undefined,
+  const coming = stops.map(({ pod }) => withOrdinal(spec, next, pod.ordinal));
+  const [answers, quotas, ownNodes, budgets, refused, objects] = await Promise.all([
+    asks("admission") ? Promise.all(coming.map((pod) => dryRunPod(cluster, pod))) : [],
     asks("admission") ? readQuotas(cluster) : undefined,
     asks("nodes") ? readOwnNodes(cluster, stops) : undefined,
     evicted ? readBudgets(cluster) : [],
@@ -34,24 +36,25 @@ export async function findHindrances(
     evicted && isPreview ? refusedEviction(cluster, evicted) : [],
     Promise.all(stops.map(({ pod }) => cluster.get("v1", "Pod", pod.name))),
   ]);
-  const replacements = stops.flatMap((stop, index): Replacement[] => {
+  const replacements = stops.flatMap((stop, index): (Replacement & { answer: Answer | undefined })[] => {
     const present = objects[index] as PodObject | undefined;
     if (!present) return [];
-    const fields = (answer?.pod?.spec as PodFields | undefined) ?? guessed(present.spec, next.spec);
-    return [
-      { ...stop, present, next: { ...present, metadata: { ...present.metadata, ...next.metadata }, spec: fields } },
-    ];
+    const [answer, pod] = [answers[index], coming[index]!];
+    const fields = (answer?.pod?.spec as PodFields | undefined) ?? guessed(present.spec, pod.spec);
+    const metadata = { ...present.metadata, labels: answer?.pod?.metadata.labels ?? pod.metadata?.labels };
+    return [{ ...stop, answer, present, next: { ...present, metadata, spec: fields } }];
   });
-  const [first] = replacements;
-  if (!first) return { problems: [], warnings: [] };
+  if (replacements.length === 0) return { problems: [], warnings: [] };
+  // A policy may treat each ordinal differently. Mostly it does not, so one refusal is enough.
+  const admissions = replacements.map(({ answer, present, next }) =>
+    answer ? admissionHindrances(spec, { answer, quotas, present: present.spec, next: next.spec, isPreview }) : {},
+  );
   // A budget may select a single member. Mostly it selects all, so one refusal is enough.
   const blocked = replacements.flatMap((each) =>
     each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
   );
   const found: Hindrances[] = [
-    answer
-      ? admissionHindrances(spec, { answer, quotas, present: first.present.spec, next: first.next.spec, isPreview })
-      : {},
+    admissions.find(({ problems }) => problems) ?? admissions.find(({ warnings }) => warnings) ?? {},
     asks("nodes") ? await placementHindrances(cluster, replacements, ownNodes) : {},
     { problems: [...blocked.slice(0, 1), ...refused] },
   ];

@@ -8,7 +8,11 @@ import { selects } from "./selectors";
 
 /** Whether the pod has rules about the pods of its namespace. */
 export function mindsNeighbours(pod: PodFields): boolean {
-  return antiAffinityOf(pod).length + constraintsOf(pod).length > 0;
+  return topologyKeysOf(pod).length > 0;
+}
+
+export function topologyKeysOf(pod: PodFields): string[] {
+  return [...antiAffinityOf(pod), ...constraintsOf(pod)].map(({ topologyKey }) => topologyKey);
 }
 
 /** `matchLabelKeys` would need the labels that the controller is going to add. */
@@ -21,42 +25,45 @@ function constraintsOf({ topologySpreadConstraints = [] }: PodFields) {
   return topologySpreadConstraints.filter((each) => each.whenUnsatisfiable === "DoNotSchedule" && !each.matchLabelKeys);
 }
 
-/** `others`: the other pods of the namespace that have a node. */
-export function whyApart(
-  pod: PodObject,
-  node: KubeObject,
-  nodes: KubeObject[],
-  others: PodObject[],
-): string | undefined {
-  const domainOf = (name: string | undefined, key: string, among = nodes): string | undefined =>
-    among.find(({ metadata }) => metadata.name === name)?.metadata.labels?.[key];
-  for (const { topologyKey, labelSelector } of antiAffinityOf(pod.spec)) {
-    const domain = node.metadata.labels?.[topologyKey];
-    const rival = others.find(
-      ({ metadata, spec }) =>
-        selects(labelSelector, metadata.labels) && domainOf(spec.nodeName, topologyKey) === domain,
-    );
-    if (domain !== undefined && rival) return `is too close to ${rival.metadata.name} for the pod's anti-affinity`;
-  }
-  for (const { topologyKey, labelSelector, maxSkew, minDomains = 1, ...policies } of constraintsOf(pod.spec)) {
-    const domain = node.metadata.labels?.[topologyKey];
-    if (domain === undefined) return `lacks the label ${topologyKey} of etcd:pod.topologySpreadConstraints`;
+export type NodeRule = (node: KubeObject) => string | undefined;
+
+/** Counts once for all nodes. `others`: the other pods of the namespace that have a node. */
+export function apartRule(pod: PodObject, nodes: KubeObject[], others: PodObject[]): NodeRule {
+  const domainsOf = (among: KubeObject[], key: string): Map<string | undefined, string | undefined> =>
+    new Map(among.map(({ metadata }) => [metadata.name, metadata.labels?.[key]]));
+  const distances = antiAffinityOf(pod.spec).map(({ topologyKey, labelSelector }): NodeRule => {
+    const domains = domainsOf(nodes, topologyKey);
+    const rivals = others.filter(({ metadata }) => selects(labelSelector, metadata.labels));
+    return ({ metadata }) => {
+      const domain = metadata.labels?.[topologyKey];
+      const rival = domain === undefined ? undefined : rivals.find(({ spec }) => domains.get(spec.nodeName) === domain);
+      return rival && `is too close to ${rival.metadata.name} for the pod's anti-affinity`;
+    };
+  });
+  const spreads = constraintsOf(pod.spec).map((constraint): NodeRule => {
+    const { topologyKey, labelSelector, maxSkew, minDomains = 1, nodeAffinityPolicy, nodeTaintsPolicy } = constraint;
     const eligible = nodes.filter(
       (each) =>
-        (policies.nodeAffinityPolicy === "Ignore" || isSelected(each, pod.spec)) &&
-        (policies.nodeTaintsPolicy !== "Honor" || closedBy(each, pod.spec) === undefined),
+        (nodeAffinityPolicy === "Ignore" || isSelected(each, pod.spec)) &&
+        (nodeTaintsPolicy !== "Honor" || closedBy(each, pod.spec) === undefined),
     );
-    const counted = others.filter(
-      ({ metadata }) => selects(labelSelector, metadata.labels) && !metadata.deletionTimestamp,
-    );
-    const count = (name: string): number =>
-      counted.filter(({ spec }) => domainOf(spec.nodeName, topologyKey, eligible) === name).length;
-    const domains = [...new Set(eligible.flatMap(({ metadata }) => metadata.labels?.[topologyKey] ?? []))];
-    const fewest = domains.length < minDomains ? 0 : Math.min(...domains.map(count));
-    if (count(domain) + Number(selects(labelSelector, pod.metadata.labels)) - fewest > maxSkew)
-      return `would put too many members into ${domain} for etcd:pod.topologySpreadConstraints`;
-  }
-  return undefined;
+    const domains = domainsOf(eligible, topologyKey);
+    const taken = others
+      .filter(({ metadata }) => selects(labelSelector, metadata.labels) && !metadata.deletionTimestamp)
+      .map(({ spec }) => domains.get(spec.nodeName));
+    const count = (domain: string): number => taken.filter((each) => each === domain).length;
+    const all = [...new Set(domains.values())].filter((each) => each !== undefined);
+    const fewest = all.length < minDomains ? 0 : Math.min(...all.map(count));
+    return ({ metadata }) => {
+      const domain = metadata.labels?.[topologyKey];
+      if (domain === undefined) return `lacks the label ${topologyKey} of etcd:pod.topologySpreadConstraints`;
+      const skew = count(domain) + Number(selects(labelSelector, pod.metadata.labels)) - fewest;
+      return skew > maxSkew
+        ? `would put too many members into ${domain} for etcd:pod.topologySpreadConstraints`
+        : undefined;
+    };
+  });
+  return (node) => [...distances, ...spreads].map((rule) => rule(node)).find(Boolean);
 }
 
 /** `others`: the other pods on the node. The scheduler evicts those of a lower priority. */

@@ -4,7 +4,7 @@ import { may } from "../data";
 import type { Right } from "../ports";
 import { allowsNode, type NodeSelector } from "./selectors";
 
-interface Taint {
+export interface Taint {
   key?: string;
   value?: string;
   effect?: string;
@@ -21,6 +21,9 @@ const CORDON: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSche
 
 export const READ_NODES: Right[] = ["get", "list"].map((verb) => ({ group: "", resource: "nodes", verb }));
 
+/** The ways in which a read of nodes can fail. */
+export const UNREAD = ["unreached", "forbidden", "not-found", "invalid", "other"] as const;
+
 export function mayReadNodes(cluster: KubeCluster): Promise<boolean> {
   return may(cluster, ...READ_NODES);
 }
@@ -30,10 +33,14 @@ export function takesMembers(node: KubeObject, pod: Wishes = {}): boolean {
   return isSelected(node, pod) && closedBy(node, pod) === undefined;
 }
 
-export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affinity }: Wishes): boolean {
+export function requiredNodes({ affinity }: Wishes): NodeSelector | undefined {
   const rules = affinity?.nodeAffinity as { requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector } | undefined;
+  return rules?.requiredDuringSchedulingIgnoredDuringExecution;
+}
+
+export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affinity }: Wishes): boolean {
   return (
-    allowsNode(rules?.requiredDuringSchedulingIgnoredDuringExecution, metadata) &&
+    allowsNode(requiredNodes({ affinity }), metadata) &&
     Object.entries(nodeSelector).every(([key, value]) => metadata.labels?.[key] === value)
   );
 }
@@ -53,9 +60,6 @@ function tolerates({ key, operator, value = "", effect }: Taint & { operator?: s
   return operator === "Exists" || value === (taint.value ?? "");
 }
 
-/** Whether Karpenter or the Cluster Autoscaler has left its marks on the node. The latter often leaves none. */
-export function isAutoscaled({ metadata: { labels, annotations }, spec }: KubeObject): boolean {
-  const taints = ((spec ?? {}) as { taints?: Taint[] }).taints ?? [];
-  const keys = [...Object.keys({ ...labels, ...annotations }), ...taints.map(({ key = "" }) => key)];
-  return keys.some((key) => /^karpenter\.sh\/|^cluster-autoscaler\.kubernetes\.io\/|ClusterAutoscaler$/.test(key));
+export function taintsOf({ spec }: KubeObject): Taint[] {
+  return ((spec ?? {}) as { taints?: Taint[] }).taints ?? [];
 }

@@ -2,9 +2,11 @@ import { type CodedProblem, codedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { LIST_VOLUMES, may, readClaim } from "../data";
+import { isAutoscaled, namesNodes, possibleNodes } from "./autoscaler";
 import { ifAllowed } from "./if-allowed";
-import { mindsNeighbours, whyApart, whyFull } from "./neighbours";
-import { closedBy, isAutoscaled, isSelected, READ_NODES } from "./nodes";
+import { apartRule, mindsNeighbours, type NodeRule, whyFull } from "./neighbours";
+import { NodePods } from "./node-pods";
+import { closedBy, isSelected, READ_NODES } from "./nodes";
 import { type Hindrances, type PodObject, type Stop, skipAdvice, unseenWarning } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
@@ -22,7 +24,16 @@ interface Verdict {
   fix?: string;
 }
 
+/** Of a PersistentVolume. */
+interface Reach {
+  local?: object;
+  nodeAffinity?: { required?: NodeSelector };
+}
+
 const NAMED_NODES = 3;
+
+/** GKE gives pods the other names, which are profiles of the same scheduler that only rank the nodes differently. */
+const KUBE_SCHEDULER = ["default-scheduler", "gke.io/default-scheduler", "gke.io/optimize-utilization-scheduler"];
 
 /** The nodes on which these members run; undefined if the user may not read nodes. */
 export async function readOwnNodes(cluster: KubeCluster, stops: Stop[]): Promise<KubeObject[] | undefined> {
@@ -39,9 +50,15 @@ export async function placementHindrances(
   replacements: Replacement[],
   ownNodes: KubeObject[] | undefined,
 ): Promise<Hindrances> {
-  // Another scheduler has other rules.
-  if (replacements.some(({ next }) => (next.spec.schedulerName ?? "default-scheduler") !== "default-scheduler"))
-    return {};
+  const other = replacements
+    .map(({ next }) => next.spec.schedulerName)
+    .find((name) => name && !KUBE_SCHEDULER.includes(name));
+  if (other)
+    return {
+      warnings: [
+        `the scheduler ${other} places the members by rules of its own, so the update does not check whether a node takes a member's next pod. To silence this warning, ${skipAdvice("nodes")}`,
+      ],
+    };
   if (!ownNodes) return { warnings: [unseenWarning("nodes", "get and list nodes")] };
   const scheduler = new Scheduler(cluster);
   const problems: CodedProblem[] = [];
@@ -55,21 +72,29 @@ class Scheduler {
   /** The next pods that have found a node. They take the place of their namesakes. */
   private readonly placed: PodObject[] = [];
 
-  constructor(private readonly cluster: KubeCluster) {}
+  private readonly nodePods: NodePods;
+  private nodes: Promise<KubeObject[]> | undefined;
+
+  constructor(private readonly cluster: KubeCluster) {
+    this.nodePods = new NodePods(cluster.ports.kube);
+  }
 
   async place(replacement: Replacement): Promise<CodedProblem[]> {
     const { present, next } = replacement;
     const { ports, spec } = this.cluster;
+    this.nodes ??= ports.kube.list("v1", "Node", undefined);
     const [nodes, reach, neighbours] = await Promise.all([
-      ports.kube.list("v1", "Node", undefined),
+      this.nodes,
       this.reachOfVolume(replacement),
       ports.kube.list("v1", "Pod", spec.namespace).then((pods) => this.othersAmong(pods, next)),
     ]);
     const isOwn = ({ metadata }: KubeObject): boolean => metadata.name === present.spec.nodeName;
-    const allowed = nodes.filter((node) => allowsNode(reach === "unknown" ? undefined : reach, node.metadata));
+    const volume = reach === "unknown" ? undefined : reach;
+    const allowed = nodes.filter((node) => allowsNode(volume?.nodeAffinity?.required, node.metadata));
+    const whyApart = apartRule(next, nodes, neighbours);
     const verdicts: Verdict[] = [];
     for (const node of [...allowed.filter(isOwn), ...allowed.filter((each) => !isOwn(each))]) {
-      const verdict = whyClosed(next, node) ?? (await this.whyCrowded(replacement, node, nodes, neighbours));
+      const verdict = whyClosed(next, node) ?? (await this.whyCrowded(replacement, node, whyApart, neighbours));
       if (verdict) {
         verdicts.push(verdict);
         continue;
@@ -78,10 +103,13 @@ class Scheduler {
       this.placed.push({ ...next, spec: { ...next.spec, nodeName: node.metadata.name } });
       return [];
     }
-    const isPinned = typeof reach === "object" && namesNodes(reach);
+    const required = volume?.nodeAffinity?.required;
+    const isPinned = volume?.local !== undefined || namesNodes(required, nodes);
     const hasOther = nodes.some((node) => !isOwn(node) && !whyClosed(next, node));
-    const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, { isPinned, hasOther });
-    if (isPinned || !nodes.some(isAutoscaled)) return [problem];
+    const canAdd = !isPinned && possibleNodes(next.spec, required, nodes).some((node) => !whyApart(node));
+    const problem = noNodeProblem(this.cluster, present.metadata.name, verdicts, { isPinned, hasOther, canAdd });
+    if (!canAdd || !isAutoscaled(next.spec, nodes)) return [problem];
+    if (reach === "unknown") this.doubts.add(unseenWarning("nodes", "list persistentvolumes"));
     this.doubts.add(
       `${problem.rule}. An autoscaler manages nodes here, so the update counts on it to add one. To silence this warning, ${skipAdvice("nodes")}`,
     );
@@ -91,12 +119,12 @@ class Scheduler {
   private async whyCrowded(
     replacement: Replacement,
     node: KubeObject,
-    nodes: KubeObject[],
+    whyApart: NodeRule,
     neighbours: PodObject[],
   ): Promise<Verdict | undefined> {
     const { present, next } = replacement;
     const { name } = node.metadata;
-    const apart = whyApart(next, node, nodes, neighbours);
+    const apart = whyApart(node);
     if (apart)
       return {
         node: name,
@@ -105,12 +133,7 @@ class Scheduler {
       };
     if (name === present.spec.nodeName && !grows(replacement)) return undefined;
     const seesAll = await may(this.cluster, { group: "", resource: "pods", verb: "list" });
-    const pods = seesAll
-      ? this.othersAmong(
-          await this.cluster.ports.kube.list("v1", "Pod", undefined, undefined, `spec.nodeName=${name}`),
-          next,
-        )
-      : neighbours;
+    const pods = seesAll ? this.othersAmong(await this.nodePods.on(name), next) : neighbours;
     const full = whyFull(
       next,
       node,
@@ -130,14 +153,14 @@ class Scheduler {
     return [...running.filter((each) => !isReplaced(each)), ...this.placed];
   }
 
-  /** The nodes on which the member's volume can be mounted; undefined for all. */
-  private async reachOfVolume({ pod, keepsVolume }: Replacement): Promise<NodeSelector | "unknown" | undefined> {
+  /** Where the member's volume can be mounted; undefined if it gets a new one. */
+  private async reachOfVolume({ pod, keepsVolume }: Replacement): Promise<Reach | "unknown" | undefined> {
     const name = keepsVolume ? (await readClaim(this.cluster, pod.ordinal))?.spec?.volumeName : undefined;
     if (!name) return undefined;
     if (!(await may(this.cluster, LIST_VOLUMES))) return "unknown";
     const { kube } = this.cluster.ports;
     const [volume] = await kube.list("v1", "PersistentVolume", undefined, undefined, `metadata.name=${name}`);
-    return (volume?.spec as { nodeAffinity?: { required?: NodeSelector } } | undefined)?.nodeAffinity?.required;
+    return volume?.spec as Reach | undefined;
   }
 }
 
@@ -167,20 +190,12 @@ function whyClosed({ spec }: PodObject, node: KubeObject): Verdict | undefined {
   return taint && { node: name, why: `has the taint ${taint.key}:${taint.effect}`, fix };
 }
 
-/** A local volume is on one node. Other volumes can follow to a new node of their zone. */
-function namesNodes({ nodeSelectorTerms = [] }: NodeSelector): boolean {
-  return nodeSelectorTerms.every(
-    ({ matchExpressions = [], matchFields = [] }) =>
-      matchFields.length > 0 || matchExpressions.some(({ key }) => /\/(hostname|node|nodename)$/.test(key)),
-  );
-}
-
-/** `isPinned`: its volume is local. `hasOther`: another node is open to the pod. */
+/** `isPinned`: its volume is local. `hasOther`: another node is open to the pod. `canAdd`: a new node could take it. */
 function noNodeProblem(
   { spec }: KubeCluster,
   member: string,
   verdicts: Verdict[],
-  { isPinned, hasOther }: { isPinned: boolean; hasOther: boolean },
+  { isPinned, hasOther, canAdd }: Record<"isPinned" | "hasOther" | "canAdd", boolean>,
 ): CodedProblem {
   const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);
   const more = verdicts.length - named.length;
@@ -192,7 +207,10 @@ function noNodeProblem(
     spec.replicas > 1
       ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own, which deletes its volume and copies the data of the others`
       : "The only member of a cluster cannot move to another node";
-  const other = isPinned ? hasOther && move : `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`;
+  const added = canAdd
+    ? `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`
+    : "A new node would not take it either";
+  const other = isPinned ? hasOther && move : added;
   return codedProblem(
     "ETCD_POD_UNSCHEDULABLE",
     "name",

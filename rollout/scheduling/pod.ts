@@ -25,6 +25,8 @@ interface PodTerm {
 /** The fields of a pod that decide whether and where it runs. */
 export interface PodFields extends PodResources {
   nodeName?: string;
+  hostname?: string;
+  subdomain?: string;
   nodeSelector?: Record<string, string>;
   tolerations?: object[];
   affinity?: {
@@ -41,7 +43,7 @@ export interface PodFields extends PodResources {
 }
 
 export interface PodTemplate {
-  metadata?: { labels?: Record<string, string> };
+  metadata?: { name?: string; generateName?: string; labels?: Record<string, string>; ownerReferences?: object[] };
   spec: PodFields;
 }
 

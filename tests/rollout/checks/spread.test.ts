@@ -1,5 +1,6 @@
 import { parseSpec } from "../../../config";
 import { placementWarnings, spreadNotes } from "../../../rollout/checks";
+import { Failure } from "../../../rollout/ports";
 
 const ZONE = "topology.kubernetes.io/zone";
 
@@ -55,6 +56,32 @@ test.each([
 
 test("who may not read nodes gets no note", async () => {
   expect(await notes("a1 a1 a1", all("a1 b1 c1"), { missing: [{}] })).toBe("");
+});
+
+describe("among many nodes", () => {
+  const pods = ["a1", "a2", "b1"].map((place, ordinal) => ({ name: `db-${ordinal}`, node: place }));
+  const { spec } = parseSpec({ pod: { nodeSelector: { disk: "ssd" } } });
+  const cluster = (calls) => ({
+    spec,
+    ports: { kube: { missingRights: async () => [], get: async (...args) => node(args[3]), ...calls } },
+  });
+  const late = () => Promise.reject(new Failure("unreached", "no answer in time"));
+
+  test("the note asks only for one node that could help", async () => {
+    const list = jest.fn(async () => []);
+    await spreadNotes(cluster({ list }), pods);
+    const [[, , , selector, , isEnough], ...more] = list.mock.calls;
+    expect([selector, more]).toEqual([`disk=ssd,${ZONE},${ZONE} notin (a,b)`, []]);
+    expect([node("c1", {}, { disk: "ssd" }), node("c2", { taints }, { disk: "ssd" })].map(isEnough)).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  test("a read that fails costs only the note or the warning", async () => {
+    for (const calls of [{ list: late }, { get: late }]) expect(await spreadNotes(cluster(calls), pods)).toEqual([]);
+    expect((await placementWarnings(cluster({ list: late }), pods)).join()).toMatch(/could not be listed/);
+  });
 });
 
 describe("before members restart", () => {

@@ -1,76 +1,4 @@
-import { describeProblem, parseSpec } from "../../../config";
-import { Cluster } from "../../../rollout";
-import { KubeError } from "../../../rollout/adapters/kubernetes/error";
-import { findHindrances } from "../../../rollout/scheduling";
-
-const HOST = "kubernetes.io/hostname";
-const ZONE = "topology.kubernetes.io/zone";
-const labels = { app: "db" };
-const needing = (memory, more = {}) => ({
-  containers: [{ name: "etcd", resources: { requests: { memory } } }],
-  ...more,
-});
-const pod = (name, nodeName, spec = needing("1Gi"), namespace = "data") => ({
-  metadata: { name, namespace, labels: name.startsWith("db-") ? labels : {} },
-  spec: { ...spec, nodeName },
-});
-const node = (name, spec = {}, more = {}) => ({
-  metadata: { name, labels: { [HOST]: name, [ZONE]: `zone-${name[0]}`, ...more } },
-  spec,
-  status: { allocatable: { memory: "4Gi", pods: "110" } },
-});
-const cordoned = { unschedulable: true };
-const at = (key, value) => ({ nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }] });
-const refusing = (reason, detail, status?) => () => {
-  throw new KubeError({ reason, detail, status, method: "PATCH" });
-};
-
-/** Three members on the nodes a, b and c. Returns what is said against stopping those in `stopped`. */
-async function ask({
-  nodes = [node("a"), node("b"), node("c")],
-  pods = ["a", "b", "c"].map((name, index) => pod(`db-${index}`, name)),
-  others = [],
-  next = needing("1Gi"),
-  volume = undefined,
-  admit = (given) => given,
-  evict = () => {},
-  forbidden = [],
-  config = {},
-  stopped = [0],
-  stop = {},
-  isPreview = true,
-  ...listed
-} = {}) {
-  const lists = { Node: nodes, ResourceQuota: [], PodDisruptionBudget: [], ...listed };
-  const asked = [];
-  const kube = {
-    missingRights: async (rights) => rights.filter(({ verb, resource }) => forbidden.includes(`${verb} ${resource}`)),
-    get: async (_, kind, __, name) =>
-      kind === "PersistentVolumeClaim"
-        ? { metadata: { name }, spec: { volumeName: "volume" } }
-        : [...nodes, ...pods].find(({ metadata }) => metadata.name === name),
-    async list(_, kind, namespace) {
-      asked.push(kind);
-      if (kind === "PersistentVolume") return [{ spec: { nodeAffinity: volume && { required: volume } } }];
-      if (kind === "Pod")
-        return [...pods, ...others].filter(({ metadata }) => !namespace || metadata.namespace === namespace);
-      return lists[kind];
-    },
-    apply: async (given) => admit(given),
-    tryEviction: async () => evict(),
-  };
-  const cluster = new Cluster({ kube }, parseSpec({ name: "db", namespace: "data", ...config }).spec);
-  const stops = stopped.map((ordinal) => ({
-    pod: { name: `db-${ordinal}`, ordinal, ready: true, node: pods[ordinal].spec.nodeName },
-    keepsVolume: true,
-    isEvicted: true,
-    ...stop,
-  }));
-  const { problems, warnings } = await findHindrances(cluster, stops, { metadata: { labels }, spec: next }, isPreview);
-  return { refusal: problems.map(describeProblem).join("\n"), warnings, asked };
-}
-
-const fine = { refusal: "", warnings: [] };
+import { ask, at, cordoned, fine, HOST, labels, needing, node, pod, refusing, ZONE } from "./stop-setup";
 
 test("a member that fits where it is needs no list of nodes or pods", async () => {
   const found = await ask();
@@ -136,6 +64,11 @@ describe("nodes", () => {
       { pods: together, volume: at(HOST, "a"), next: needing("1Gi", spread()) },
       /too many members into zone-a/,
     ],
+    [
+      "GKE's name for the scheduler",
+      { nodes: tainted, next: needing("1Gi", { schedulerName: "gke.io/optimize-utilization-scheduler" }) },
+      /node a has the taint/,
+    ],
     ["a taint", { nodes: tainted }, /node a has the taint gpu:NoSchedule/],
     [
       "a selector that no node has",
@@ -179,7 +112,6 @@ describe("nodes", () => {
     ["a toleration", { nodes: tainted, next: needing("1Gi", { tolerations: [{ key: "gpu", operator: "Exists" }] }) }],
     ["the room of the old pod", { others: neighbour, volume: at(HOST, "a"), next: needing("2Gi") }],
     ["a higher priority", { others: neighbour, volume: at(HOST, "a"), next: needing("3Gi", { priority: 10 }) }],
-    ["another scheduler", { nodes: tainted, next: needing("1Gi", { schedulerName: "volcano" }) }],
     ["the key", { nodes: tainted, config: { rollout: { skipChecks: ["nodes"] } } }],
   ])("do not with %s", async (_, given) => {
     expect(await ask(given)).toMatchObject(fine);
@@ -187,6 +119,7 @@ describe("nodes", () => {
 
   test.each([
     ["an autoscaler", { nodes: [node("a", cordoned, { "karpenter.sh/nodepool": "x" })] }, /is cordoned. An autoscaler/],
+    ["another scheduler", { nodes: tainted, next: needing("1Gi", { schedulerName: "volcano" }) }, /scheduler volcano/],
     ["no right to read nodes", { nodes: tainted, forbidden: ["list nodes"] }, /may not get and list nodes/],
     [
       "no right to read volumes",
@@ -250,6 +183,14 @@ describe("admission", () => {
       { admit: refusing("Invalid", "the freeze lasts until Monday") },
       /until Monday.*add `admission`/,
     ],
+    [
+      "a policy against a later member",
+      {
+        stopped: [0, 1],
+        admit: (given) => (given.spec.hostname === "db-1" ? refusing("Invalid", "not db-1")() : given),
+      },
+      /not db-1/,
+    ],
     ["a webhook that is down", { admit: refusing("Other", "failed calling webhook", 500) }, /failed calling webhook/],
     [
       "a deleted ServiceAccount",
@@ -273,6 +214,18 @@ describe("admission", () => {
     ],
     ["an exceeded quota of other pods", { ResourceQuota: quota("1Gi", ofClass("batch")) }],
     ["a ServiceAccount that the program may create", { admit: missing, next: withAccount }],
+    ["a pod that is admitted, but whose name is taken", { admit: refusing("Conflict", "already exists", 409) }],
+    [
+      "a policy that gives each ordinal its zone",
+      {
+        stopped: [0, 1, 2],
+        next: needing("3Gi"),
+        admit: ({ metadata, spec }) => ({
+          metadata,
+          spec: { ...spec, nodeSelector: { [ZONE]: `zone-${"abc"[metadata.labels["apps.kubernetes.io/pod-index"]]}` } },
+        }),
+      },
+    ],
     ["a webhook without dry runs", { admit: refusing("Invalid", 'admission webhook "x" does not support dry run') }],
     [
       "the key",

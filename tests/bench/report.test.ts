@@ -10,6 +10,7 @@ import {
   farChangeRow,
   fiftyRow,
   nearChangeRow,
+  nodesRow,
   previewRow,
   rotateRow,
   safeWritesRow,
@@ -48,6 +49,7 @@ test.each([
   ["a change behind a cache", 1100, (ours) => cachedChangeRow("add", [{ ...quiet, ...ours }], [second])],
   ["a rotation", 3000, (ours) => rotateRow([{ ours, idle: second }], 0)],
   ["ten clusters", 3000, (ours) => tenRow([{ ours, one: second }])],
+  ["many nodes", 1500, (ours) => nodesRow([ours], [second])],
   ["fifty clusters", 5000, (ours) => fiftyRow([ours], [second], 1023)],
 ])("%s may take %d ms if the reference takes a second", (_, limit, row) => {
   expect(missedGoals(row(took(limit)))).toEqual([]);

@@ -8,6 +8,7 @@ import { Lab } from "./lab";
 import { changes, peers, pods } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
 import { dns } from "./parts/dns";
+import { nodes } from "./parts/nodes";
 import { preview } from "./parts/preview";
 import { busy, proxy, restart } from "./parts/restarts";
 import { rolling } from "./parts/rolling";
@@ -31,6 +32,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   rolling,
   clusters,
   fifty,
+  nodes,
 };
 
 /** Each step has its own limit. After Jest's, a part would go on beside the next one. */

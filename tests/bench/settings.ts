@@ -14,12 +14,14 @@ export const PARTS = [
   "rolling",
   "clusters",
   "fifty",
+  "nodes",
 ] as const;
 export type Part = (typeof PARTS)[number];
 
 /** What the README shows, and what the report says about busy clients and a slow kube-proxy. */
 const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods"];
 export const USERS_ROUND_TRIP_MS = 100;
+export const MANY_NODES = 1000;
 export const DNS_CACHE_SECONDS = 30;
 /** How close to a handover a write may fail. */
 export const HANDOVER_MS = 250;

@@ -1,6 +1,7 @@
 import type { TimedStep } from "../../../components/state/outputs";
 import { DROPPED_PER_MOVE } from "../../e2e/harness/cases/clients";
 import { sum } from "../harm";
+import { MANY_NODES, USERS_ROUND_TRIP_MS } from "../settings";
 import type { Sample } from "../stack";
 import { type Count, type LoadFigures, type Losses, median, type TimeRow } from "./results";
 
@@ -164,6 +165,13 @@ export function tenRow(turns: Turns<"one">): TimeRow {
   return {
     ...measured("preview of 10 clusters, 0 ms", ours, noDiff(ours)),
     ...within(3, "one cluster", side(turns, "one")),
+  };
+}
+
+export function nodesRow(ours: Sample[], few: Sample[]): TimeRow {
+  return {
+    ...measured(`preview among ${MANY_NODES} nodes, ${USERS_ROUND_TRIP_MS} ms`, ours, noDiff(ours)),
+    ...within(1.5, "three nodes", few),
   };
 }
 

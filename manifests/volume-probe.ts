@@ -1,7 +1,8 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { type EtcdSpec, quantityValue, volumeProbeName } from "../config";
+import { type EtcdSpec, METRICS_PORT, quantityValue, volumeProbeName } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
 import { labels } from "./labels";
+import { DATA_PATH } from "./place";
 import { claimVolume, DATA_MOUNT } from "./restore";
 import type { KubeObject } from "./types";
 
@@ -11,8 +12,21 @@ const PROBE = "volume-probe";
 type Amounts = Record<string, string>;
 type Resources = { requests?: Amounts; limits?: Amounts };
 
-/** Enough to print a version. Nodes and quota need not have room for a further member. */
+/** Enough for an etcd without data. Nodes and quota need not have room for a further member. */
 const ENOUGH: Amounts = { cpu: "100m", memory: "128Mi", "ephemeral-storage": "64Mi" };
+
+/** A lone etcd that serves only its own pod. Should a member ever get this volume, it does not take this data for its own. */
+const WRITER = {
+  args: [
+    `--data-dir=${DATA_PATH}/probe`,
+    "--listen-client-urls=http://127.0.0.1:2379",
+    "--advertise-client-urls=http://127.0.0.1:2379",
+    "--listen-peer-urls=http://127.0.0.1:2380",
+    `--listen-metrics-urls=http://0.0.0.0:${METRICS_PORT}`,
+  ],
+  // It is healthy once it has written its log and its database.
+  readinessProbe: { httpGet: { path: "/health", port: METRICS_PORT }, periodSeconds: 1, timeoutSeconds: 5 },
+};
 
 interface Template {
   metadata: Pick<KubeObject["metadata"], "labels" | "annotations">;
@@ -43,7 +57,10 @@ export function isProbe({ metadata }: KubeObject): boolean {
   return metadata.labels?.[COMPONENT] === PROBE;
 }
 
-/** A Job whose pod is admitted and placed like the next pod of a live workload, and ends at once. */
+/**
+ * A Job whose pod is admitted and placed like the next pod of a live workload. With a volume, it writes there as a member does,
+ * becomes ready, and runs until it is deleted. Without one, it ends at once.
+ */
 export function probeJob(workload: KubeObject, task: ProbeTask, jobs: EtcdSpec["jobs"] = {}): KubeObject {
   const { template } = workload.spec as { template: Template };
   const metadata = { ...probeMetadata(workload), annotations: { [SNAPSHOT_FOR]: task.id } };
@@ -70,20 +87,34 @@ function probePod(member: Template["spec"], claim: string, { mounts, isFullSize 
   const container = {
     name: "probe",
     ...{ image, imagePullPolicy, command, securityContext, terminationMessagePolicy },
-    args: ["--version"],
+    ...(mounts ? WRITER : { args: ["--version"] }),
     resources: isFullSize ? resources : { requests: capped(requests), limits: capped(limits) },
     volumeMounts: mounts ? [DATA_MOUNT] : [],
   };
+  const initContainers = mounts ? ((member.initContainers ?? []) as core.v1.Container[]).filter(preparesVolume) : [];
+  const needed = initContainers.flatMap(mountsOf).map(({ name }) => name);
+  const volumes = ((member.volumes ?? []) as core.v1.Volume[]).filter(({ name }) => needed.includes(name));
   return {
     ...member,
     restartPolicy: "Never",
     // The rules that keep members apart would keep it off every node: the former member still runs.
     affinity: { nodeAffinity: member.affinity?.nodeAffinity },
     topologySpreadConstraints: [],
-    initContainers: [],
+    initContainers,
     containers: [container],
-    volumes: mounts ? [claimVolume(DATA_MOUNT.name, claim)] : [],
+    volumes: mounts ? [claimVolume(DATA_MOUNT.name, claim), ...volumes] : [],
   };
+}
+
+/** Where a class ignores `fsGroup`, an init container may hand the volume to the member's user. */
+function preparesVolume(container: core.v1.Container): boolean {
+  return (
+    !container.restartPolicy && mountsOf(container).some(({ name, readOnly }) => name === DATA_MOUNT.name && !readOnly)
+  );
+}
+
+function mountsOf({ volumeMounts = [] }: core.v1.Container): core.v1.VolumeMount[] {
+  return volumeMounts as core.v1.VolumeMount[];
 }
 
 /** A ResourceQuota refuses a pod that leaves out an amount which it counts, so the names stay those of a member. */

@@ -48,7 +48,7 @@ export class Jobs {
     }));
   }
 
-  /** A Job has done its work, or has failed, after a while. That of a trial runs until it is deleted. */
+  /** A Job has done its work, or has failed, after a while. An etcd, as that of a trial, runs until it is deleted. */
   start(job: KubeObject): void {
     const { name } = job.metadata;
     this.all.set(name, job);
@@ -56,6 +56,10 @@ export class Jobs {
     this.world.timeline.after(5000, () => {
       if (this.all.get(name) !== job) return;
       if (podOf(job).containers?.[0]?.name === "etcd") return this.try(job);
+      if (podOf(job).containers?.[0]?.readinessProbe && !this.fail)
+        return void this.statuses.set(name, {
+          containerStatuses: [{ name: "probe", ready: true, state: { running: {} } }],
+        });
       const failed = this.fail || !this.finish(job, startedAt);
       const type = failed ? "Failed" : "Complete";
       const ended = !failed && { completionTime: new Date(this.world.now()).toISOString() };

@@ -18,6 +18,7 @@ export interface Container {
   command?: string[];
   args?: string[];
   env?: Variable[];
+  readinessProbe?: object;
 }
 
 interface Variable {

@@ -63,7 +63,8 @@ async function giveUp(cluster: KubeCluster, replacement: Replacement, failure: s
   // First of all: the next update would continue a replacement that counts as begun.
   await recordReplacement(cluster, { replacing: { ...replacement, proof: "dropped" } });
   const rule = `${withoutToken(token)} keeps its volume, because a new one did not work: ${failure}`;
-  const fix = "Check the StorageClass, and that nodes and quotas have room for one more volume and a small pod";
+  const fix =
+    "If the members' user may not write there, correct etcd:pod in an update of its own. Check the StorageClass, and that nodes and quotas have room for one more volume and a small pod";
   const request: Request = { kind: "replace", value: token };
   const ledger =
     reason === undefined && (await changeLedger(cluster, (all) => withEntry(all, { ...request, declined: rule })));

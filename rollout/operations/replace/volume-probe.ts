@@ -7,7 +7,7 @@ import { HeldUp, removeJob, runJob } from "../snapshot";
 
 const CLAIM = "PersistentVolumeClaim";
 
-/** Shows that a member can get a new volume and a pod on it, as far as the user's rights allow. */
+/** Shows that a member can get a new volume and write to it, as far as the user's rights allow. */
 export class VolumeProbe {
   private readonly name: string;
 
@@ -27,7 +27,7 @@ export class VolumeProbe {
     if (isStatic) return (await may(cluster, LIST_VOLUMES)) ? [] : [unproven("list PersistentVolumes")];
     return retains
       ? [
-          `StorageClass ${className} retains volumes: afterwards, delete the empty, released PersistentVolumes of the claim ${this.name}`,
+          `StorageClass ${className} retains volumes: afterwards, delete the released PersistentVolumes of the claim ${this.name}`,
         ]
       : [];
   }
@@ -90,7 +90,7 @@ export class VolumeProbe {
       );
     };
     const texts = { what: "a pod on a new volume", consequence: "the member stays" };
-    return runJob(this.cluster, { name: this.name, id, start, ...texts });
+    return runJob(this.cluster, { name: this.name, id, start, untilReady: mounts, ...texts });
   }
 }
 

@@ -11,6 +11,7 @@ interface PodStatus {
 
 interface ContainerStatus {
   name: string;
+  ready?: boolean;
   state?: {
     running?: object;
     waiting?: { message?: string };
@@ -70,6 +71,10 @@ function isOwn(job: KubeObject, container: ContainerStatus): boolean {
 /** Whether a pod has got past its init containers. */
 export function isRunning(pod: KubeObject): boolean {
   return (statusOf(pod).containerStatuses ?? []).some(({ state }) => state?.running !== undefined);
+}
+
+export function hasReadyContainer(pod: KubeObject): boolean {
+  return (statusOf(pod).containerStatuses ?? []).some(({ ready }) => ready);
 }
 
 export function runningContainer(pods: Listed[]): string | undefined {

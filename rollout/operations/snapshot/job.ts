@@ -3,7 +3,7 @@ import { type KubeObject, SNAPSHOT_FOR } from "../../../manifests";
 import { DeadlineError, dataSize, FatalError, type KubeCluster, timeFor, type Work } from "../../cluster";
 import { ANY_FAILURE, type Objection, tolerate } from "../../ports";
 import { endSidecars, type Outcome, outcomeOf } from "./job-outcome";
-import { holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
+import { hasReadyContainer, holdUp, lastExit, ownPods, podsOfJob, runningContainer } from "./job-pods";
 
 interface JobResult {
   /** What it is, and for which update. */
@@ -21,6 +21,8 @@ export interface SnapshotJob extends JobResult {
   consequence: string;
   /** Absent if the Job is deleted after a failure, so that nobody can look at it. */
   advice?: string;
+  /** Whether its work is done as soon as its container is ready. */
+  untilReady?: boolean;
   start: () => Promise<void>;
 }
 
@@ -54,7 +56,10 @@ export async function runJob(cluster: KubeCluster, job: SnapshotJob): Promise<vo
     if (!live) await job.start();
     const result = live && (await resultOf(cluster, live, job));
     if (!live || !result || live.metadata.deletionTimestamp) return "its Job has not started yet";
-    if (result.is === "running") return notFinished(cluster.spec, job);
+    if (result.is === "running") {
+      const isReady = job.untilReady && (await ownPods(cluster, live)).some(hasReadyContainer);
+      return isReady ? { done: undefined } : notFinished(cluster.spec, job);
+    }
     if (result.is === "failed")
       throw new FatalError("ETCD_SNAPSHOT_FAILED", await failure(cluster, job, result.reason));
     if (result.lingers) await endSidecars(cluster, live, result.at);

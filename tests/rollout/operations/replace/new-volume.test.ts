@@ -28,14 +28,17 @@ function leftovers({ world }: Scenario): unknown[] {
   return [world.jobs.get("db-probe"), world.volumes.object("db-probe")].filter(Boolean);
 }
 
-const neverRuns: Wrap = ({ kube }) => ({
-  kube: {
-    get: async (...args) => {
-      const found = await kube.get(...args);
-      return found?.kind === "Job" ? { ...found, status: {} } : found;
+const withPodStatus =
+  (status: object): Wrap =>
+  ({ kube }) => ({
+    kube: {
+      list: async (...args) =>
+        (await kube.list(...args)).map((each) => (args[3] === "job-name=db-probe" ? { ...each, status } : each)),
     },
-  },
-});
+  });
+
+const neverRuns = withPodStatus({});
+const neverReady = withPodStatus({ containerStatuses: [{ name: "probe", ready: false, state: { running: {} } }] });
 
 const noQuota: Wrap = ({ kube }) => ({
   kube: {
@@ -47,6 +50,7 @@ const noQuota: Wrap = ({ kube }) => ({
 describe.each(BOTH)("%s", (_, spec) => {
   test.each([
     ["the pod does not run", neverRuns],
+    ["etcd does not become healthy on the volume", neverReady],
     ["the claim is refused", noQuota],
   ])("touches no member if %s", async (_, wrap) => {
     const scenario = await settled();
@@ -141,6 +145,27 @@ test("the pod of the probe is placed like a member, is small, and is no member t
       metadata: { labels: { "app.kubernetes.io/component": "volume-probe" } },
       spec: { ...pod, containers: [{ resources: { limits: { cpu: "100m", memory: "128Mi" } } }] },
     },
+  });
+});
+
+test("the probe writes as a member's user, after the init containers that prepare the volume", async () => {
+  const mounting = (name, ...volumes) => ({
+    name,
+    image: "tools",
+    volumeMounts: volumes.map((each) => ({ name: each, mountPath: `/${each}` })),
+  });
+  const pod = {
+    securityContext: { runAsUser: 7, runAsGroup: 8, fsGroup: 9 },
+    initContainers: [mounting("chown", "data", "script"), mounting("other", "cache")],
+    volumes: ["script", "cache"].map((name) => ({ name, emptyDir: {} })),
+  };
+  const { object } = (await settled(plainSpec(3, { pod }))).world.workload!.live();
+  const [member] = object.spec.template.spec.containers;
+  expect(probeJob(object, { id: "", mounts: true, isFullSize: false }).spec.template.spec).toMatchObject({
+    securityContext: pod.securityContext,
+    initContainers: [{ name: "chown" }],
+    containers: [{ securityContext: member.securityContext, volumeMounts: [member.volumeMounts[0]] }],
+    volumes: [{ persistentVolumeClaim: { claimName: "db-probe" } }, { name: "script" }],
   });
 });
 

@@ -4,6 +4,7 @@ export { foundingService } from "./founding";
 export { type HostSet, renderHostSet } from "./host-set";
 export { filesOf, type HostMaterial, installScript, renderInstalled } from "./install";
 export * from "./layout";
+export { removalCommand } from "./removal";
 export { makeFolder, makeUser, PUT, putFile, quote, shellScript } from "./script";
 export { TRIAL_PORT_OFFSET, trialFiles, trialPlace, trialService } from "./trial";
 export { annotationsIn, environmentOf, hostFlags, isSameUnit, OPEN_FILES } from "./unit";

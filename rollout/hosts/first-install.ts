@@ -1,5 +1,5 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, type HostsSpec, inUrl, PEER_PORT } from "../../config";
-import { bootstrapIn, closedMembers, foundingService, layoutOf, quote } from "../../manifests";
+import { bootstrapIn, closedMembers, removalCommand } from "../../manifests";
 import { type Cluster, refuse } from "../cluster";
 import { hasWritten } from "../data";
 import { type HostFacts, tolerate } from "../ports";
@@ -99,14 +99,5 @@ export function startOverAdvice(spec: EtcdSpec, facts: HostFacts[]): string {
 
 function removal(wanted: HostsSpec, { place }: HostFacts): string {
   const { dataDir = wanted.dataDir, configDir = wanted.configDir, service = wanted.service } = place;
-  const hosts = { ...wanted, dataDir, configDir, service };
-  const { unit, state, tls } = layoutOf(hosts);
-  const [founding, member] = [foundingService(hosts), quote(`${dataDir}/member`)];
-  const files = [unit, `/etc/systemd/system/${founding}`, state, tls].map(quote).join(" ");
-  return [
-    ...[founding, `${service}.service`].map((name) => `systemctl disable --now ${quote(name)} 2>/dev/null`),
-    `rm -rf ${files}`,
-    "systemctl daemon-reload",
-    `[ ! -d ${member} ] || mv -T ${member} "$(mktemp -d ${member}.left.XXXXXX)"`,
-  ].join("; ");
+  return removalCommand({ ...wanted, dataDir, configDir, service });
 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { describeOnCluster, onScenario } from "./harness";
+import { describeOnCluster, onScenario, type Scenario } from "./harness";
 import { repository } from "./harness/cluster/environment";
 import { putUserSecret } from "./harness/cluster/user-secret";
 import { PulumiStack } from "./harness/program/pulumi";
@@ -34,11 +34,14 @@ describeOnCluster("every stack in stacks/", () => {
         if (issuerRef?.kind === "ClusterIssuer") {
           await stack.set({ "etcd:tls.issuerRef.name": await current().clusterIssuer(issuerRef.name) });
         }
+        if (name === "production") await prepareProduction(current(), stack);
         const { stdout } = await stack.preview();
         expect(stdout).toMatch(/^ {4}\+ \d+ to create$/m);
         const warnings = stdout.match(/^ *warning: (?!using pulumi-resource-).*/gm) ?? [];
         // The update that turns on both users and mTLS says what they mean for clients that speak HTTP.
-        expect(warnings).toEqual(name === "production" ? [expect.stringContaining("etcd's HTTP gateway")] : []);
+        const expected = name === "production" ? ["etcd's HTTP gateway", "deployment/orders"] : [];
+        expect(warnings).toHaveLength(expected.length);
+        for (const text of expected) expect(warnings).toContainEqual(expect.stringContaining(text));
       } finally {
         await stack.remove();
       }
@@ -46,3 +49,12 @@ describeOnCluster("every stack in stacks/", () => {
     PREVIEW_MS,
   );
 });
+
+/** Adds the Secret of the bucket. Without the Prometheus Operator, the preview must say so, and pass without the alerts. */
+async function prepareProduction({ kube, namespace }: Scenario, stack: PulumiStack): Promise<void> {
+  const stringData = { AWS_ACCESS_KEY_ID: "test", AWS_SECRET_ACCESS_KEY: "test" };
+  await kube.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "s3-credentials", namespace }, stringData });
+  if (await kube.serves("monitoring.coreos.com/v1", "PodMonitor")) return;
+  expect(await stack.previewRefused()).toContain("Install the Prometheus Operator");
+  await stack.unset("etcd:monitoring");
+}

@@ -27,6 +27,7 @@ export {
   horizonNote,
   isGone,
   issuerWarnings,
+  keepForeignFields,
   lastBackup,
   missingPrerequisites,
   nearOutages,

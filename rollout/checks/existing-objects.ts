@@ -17,6 +17,8 @@ import {
 import { managersOf, refuse } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
 import { surroundingsOf } from "./deleted-objects";
+import { MARK } from "./field-owners";
+import { at } from "./field-sets";
 
 /**
  * Finds objects of ours that Kubernetes has, but Pulumi's state lacks. Pulumi must import them, because it refuses to create an
@@ -44,6 +46,8 @@ export interface RecordedObjects {
   uids: string[];
   /** Whether the stack has components in several Kubernetes clusters, so that a name does not identify an object. */
   isSpread: boolean;
+  /** The keys of the labels and annotations that Pulumi wrote last, by `fullName`. */
+  written?: Record<string, string[]>;
 }
 
 export interface Search {
@@ -117,7 +121,10 @@ const IMMUTABLE: Record<string, string[]> = {
 
 function describe(live: KubeObject, wanted: KubeObject): ExistingObject {
   const isUnset = (field: string): boolean => (wanted.spec as Record<string, unknown>)[field] === undefined;
-  const madeUp = managersOf(live).find(({ manager }) => manager.startsWith("pulumi-kubernetes-"));
+  // Another stack's patch has such a manager, too. An apply under its name would remove what it has set.
+  const madeUp = managersOf(live).find(
+    ({ manager, fieldsV1 }) => manager.startsWith("pulumi-kubernetes-") && at(fieldsV1, "f:metadata", "f:labels", MARK),
+  );
   return {
     id: pulumiId(wanted),
     uid: live.metadata.uid!,

@@ -4,7 +4,7 @@ import { managersOf } from "../cluster";
 import { expected, type KubePorts, type ManagedFields, tolerate, type WorkloadPlace } from "../ports";
 import { at, handOver } from "./field-sets";
 
-const MARK = "f:app.kubernetes.io/managed-by";
+export const MARK = "f:app.kubernetes.io/managed-by";
 const TEMPLATE = ["f:spec", "f:template"];
 
 const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
@@ -13,17 +13,17 @@ const OURS = { manager: FIELD_MANAGER, operation: "Apply" } as const;
 const CREATOR = /^pulumi-(resource-)?kubernetes/;
 
 /** Pulumi takes the fields of these managers in every update of an object, and so removes what they have added. */
-const DISPOSSESSED = /^(kubectl|before-first-apply)/;
+export const DISPOSSESSED = /^(kubectl|before-first-apply)/;
 
 /** A name for such fields that Pulumi leaves alone. */
-const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
+export const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
 
 function foreignEntries(object: KubeObject): ManagedFields[] {
   return managersOf(object).filter(({ manager }) => !manager.startsWith("pulumi"));
 }
 
 /** Whether this tool has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
-function hasCopied({ fieldsV1 }: ManagedFields): boolean {
+export function hasCopied({ fieldsV1 }: ManagedFields): boolean {
   const hash = at(fieldsV1, ...TEMPLATE, "f:metadata", "f:annotations", `f:${TEMPLATE_HASH}`);
   return (hash ?? at(fieldsV1, "f:metadata", "f:labels", MARK)) !== undefined;
 }

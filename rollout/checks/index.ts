@@ -12,6 +12,7 @@ export {
 } from "./existing-objects";
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
+export { keepForeignFields } from "./foreign-fields";
 export { horizonNote, WARN_MS } from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";

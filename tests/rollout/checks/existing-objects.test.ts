@@ -40,8 +40,13 @@ test("fields whose removal would replace an imported object are named, unless th
   ]);
 });
 
-test("an imported object keeps the field manager that Pulumi made up in a lost state", async () => {
-  const managedFields = [{ manager: "pulumi-kubernetes" }, { manager: "pulumi-kubernetes-1a2b3c4d" }];
+test("an imported object keeps the field manager that Pulumi made up in a lost state, not that of another stack's patch", async () => {
+  const owning = (manager, label) => ({ manager, fieldsV1: { "f:metadata": { "f:labels": { [`f:${label}`]: {} } } } });
+  const managedFields = [
+    owning("pulumi-kubernetes", "app.kubernetes.io/managed-by"),
+    owning("pulumi-kubernetes-0f0f0f0f", "of-another-stack"),
+    owning("pulumi-kubernetes-1a2b3c4d", "app.kubernetes.io/managed-by"),
+  ];
   const keys = ["Service etcd", "PersistentVolumeClaim etcd-backups"];
   const found = await findExisting(cluster(...keys.map((key) => live(key, { managedFields }))), wanted, {
     isNew: true,

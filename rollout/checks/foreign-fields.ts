@@ -1,0 +1,115 @@
+import { fullName, type KubeObject } from "../../manifests";
+import { managersOf } from "../cluster";
+import { expected, type FieldSet, type KubePorts, type ManagedFields, tolerate } from "../ports";
+import type { RecordedObjects } from "./existing-objects";
+import { DISPOSSESSED, hasCopied, KEPT } from "./field-owners";
+import { handOver } from "./field-sets";
+
+/**
+ * Before each update of an object, Pulumi's plugin takes the fields of kubectl's managers, and its apply then removes those that the
+ * program does not set. So these go to a manager that the plugin leaves alone. See docs/adr/0025.
+ */
+
+/** The plugin takes the fields of this manager, too. */
+const CREATOR = { manager: "pulumi-kubernetes", operation: "Update" } as const;
+
+/** Annotations that are added to an object after it was rendered. */
+const NOTES = /^f:pulumi(\.com|-etcd)\//;
+
+/** Fields of `spec` that Kubernetes does not accept beside one that we set. */
+const RIVALS = ["f:minAvailable", "f:renewBeforePercentage"];
+
+const ATTEMPTS = 5;
+const PAUSE_MS = 100;
+
+/** Writes `keepingManagers` for those of the objects that exist. It changes no field's value. */
+export async function keepForeignFields(
+  ports: KubePorts,
+  wanted: KubeObject[],
+  recorded?: RecordedObjects,
+): Promise<void> {
+  const keep = (object: KubeObject): Promise<void> => keepOn(ports, object, recorded?.written?.[fullName(object)]);
+  // The check of permissions names the missing ones, and without them Pulumi cannot write the object either.
+  await Promise.all(wanted.map((object) => keep(object).catch(tolerate("forbidden"))));
+}
+
+async function keepOn({ kube, clock }: KubePorts, wanted: KubeObject, written: string[] | undefined): Promise<void> {
+  const { apiVersion, kind, metadata } = wanted;
+  for (let attempt = 1; ; attempt++) {
+    const live = await kube.get(apiVersion, kind, metadata.namespace, metadata.name);
+    const managers = live && keepingManagers(live, wanted, written);
+    try {
+      return managers && (await kube.setManagers(live, managers));
+    } catch (error) {
+      // A controller may have written the status in between.
+      if (attempt === ATTEMPTS) throw error;
+      expected(error, "conflict");
+      await clock.sleep(PAUSE_MS);
+    }
+  }
+}
+
+/**
+ * The field managers with which Pulumi's apply of `wanted` removes nothing of anybody else; undefined if the object has them.
+ * `written`: the keys of the labels and annotations that Pulumi wrote last.
+ */
+export function keepingManagers(
+  live: KubeObject,
+  wanted: KubeObject,
+  written: string[] = [],
+): ManagedFields[] | undefined {
+  const present = managersOf(live);
+  const isTaken = ({ manager, subresource }: ManagedFields): boolean => DISPOSSESSED.test(manager) && !subresource;
+  const isKept = ({ manager }: ManagedFields): boolean => manager === KEPT.manager;
+  let entries = present;
+  const move = (giver: (entry: ManagedFields) => boolean, heir: Heir, paths: string[][]): void => {
+    if (paths.length > 0) entries = handOver(live, entries, giver, heir, paths);
+  };
+  for (const entry of present.filter(isTaken)) {
+    // In a copy of our object, as from a restore, keys that the config has dropped since are still ours.
+    const isOurs = ([part, , key = ""]: string[]): boolean =>
+      hasCopied(entry) && (part === "f:spec" || written.includes(key.slice(2)));
+    const foreign = leavesOf(entry.fieldsV1).filter((path) => isForeign(path, wanted) && !isOurs(path));
+    move(({ manager, operation }) => manager === entry.manager && operation === entry.operation, KEPT, foreign);
+  }
+  // A field that the config has begun to set is ours from now on, so that removing it from the config removes it.
+  const kept = leavesOf(present.find(isKept)?.fieldsV1 ?? {});
+  const claimed = kept.filter((path) => isSet(path, wanted));
+  move(isKept, CREATOR, claimed);
+  return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
+}
+
+type Heir = Pick<ManagedFields, "manager" | "operation">;
+
+function leavesOf(fields: FieldSet): string[][] {
+  return Object.entries(fields).flatMap(([key, inner]) =>
+    Object.keys(inner).length === 0 ? [[key]] : leavesOf(inner).map((rest) => [key, ...rest]),
+  );
+}
+
+/** What `MemberSet` sets. `sharedManagers` looks after the template. */
+const OF_WORKLOAD =
+  /^f:(replicas|serviceName|selector|updateStrategy|pod(Management|Placement)Policy|revisionHistoryLimit|template|volumeClaimTemplates)$/;
+
+/** A workload is wanted without its `spec`, which depends on the running members. */
+function isForeign(path: string[], wanted: KubeObject): boolean {
+  const [part, field = "", key = ""] = path;
+  if (part === "f:metadata" && field === "f:annotations" && NOTES.test(key)) return false;
+  if (part === "f:spec" && (RIVALS.includes(field) || (!wanted.spec && OF_WORKLOAD.test(field)))) return false;
+  return !isSet(path, wanted);
+}
+
+function isSet(path: string[], object: KubeObject): boolean {
+  return path.reduce<unknown>(child, object) !== undefined;
+}
+
+/** A step is `.` for the value itself, `f:` and a field's name, `k:` and the keys of a list's item, or `v:` and an item. */
+function child(value: unknown, step: string): unknown {
+  if (step === "." || value === undefined) return value;
+  const text = step.slice(2);
+  if (step.startsWith("f:")) return (value as Record<string, unknown>)[text];
+  const items = Array.isArray(value) ? value : [];
+  if (step.startsWith("v:")) return items.find((item) => JSON.stringify(item) === text);
+  const keys = Object.entries(JSON.parse(text) as object);
+  return items.find((item) => keys.every(([name, key]) => item[name] === key));
+}

@@ -178,6 +178,7 @@ export class SimulatedKube implements KubePort {
     if (kind === "Secret") return [...this.world.certManager.secrets.values()].map(({ object }) => object);
     if (kind === "CertificateRequest") return [...this.world.certManager.requests.values(), ...this.world.requests];
     if (["PersistentVolume", "Event", "NetworkPolicy"].includes(kind)) return [];
+    if (kind === "Service") return this.world.old?.services ?? [];
     if (kind === "StorageClass") return this.world.founding.classes();
     if (kind === "ResourceQuota") return this.world.room.quotas();
     if (kind === "PodDisruptionBudget") return this.world.room.budgets();

@@ -13,6 +13,8 @@ export class OldSet {
   replicas: number;
   containers: object[] = [];
   volumes: object[] = [];
+  services: KubeObject[] = [];
+  /** Also those of its pods. */
   labels: Record<string, string> = {};
   annotations: Record<string, string> = {};
 
@@ -66,7 +68,10 @@ export class OldSet {
 
   live(): LiveWorkload {
     const metadata = { name: OLD, namespace: this.world.spec.namespace, labels: this.labels };
-    const spec = { serviceName: OLD, template: { spec: { containers: this.containers, volumes: this.volumes } } };
+    const spec = {
+      serviceName: OLD,
+      template: { metadata: { labels: this.labels }, spec: { containers: this.containers, volumes: this.volumes } },
+    };
     const object: KubeObject = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
     return {
       kind: "StatefulSet",

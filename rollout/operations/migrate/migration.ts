@@ -24,6 +24,7 @@ import { expected, type LivePod, type LiveWorkload, type Member, tolerate } from
 import { learnerProblem, planSize, sizePlanStep } from "../resize";
 import { oldFlag } from "./old-flags";
 import { type OldMember, type OldMembersState, oldMembers, planOldMembers } from "./old-members";
+import { overlapProblems } from "./overlap";
 import { hasVoted, mustResume, RESUME_STEP } from "./resumption";
 
 /** Whether the first member has yet to join the etcd of the StatefulSet of `migrate`. */
@@ -62,6 +63,8 @@ export async function planMigration(cluster: KubeCluster): Promise<{ steps: Plan
     const removal = spec.migrate!.removeOld ? planOldMembers(assumedMembers(await cluster.oldPods()), spec) : [];
     return { steps: [RESUME_STEP, ...removal], notes: migrationNotes(spec, spec.migrate!.removeOld === true) };
   }
+  // Only here, before there is a workload: a migration that has begun cannot change its name.
+  refuse(await overlapProblems(cluster));
   const { steps } = planSize({ size: { members: 0, pods: 0 } }, spec);
   if (!(await hasCredentials(cluster))) {
     const pods = await cluster.oldPods();

@@ -12,6 +12,7 @@ import { EtcdNamespace } from "./namespace";
 import { MemberNetworkPolicy } from "./network-policy";
 import { MemberMonitor } from "./pod-monitor";
 import { RestoreJob, type WriteTask, writePod } from "./restore";
+import { addRestoreByHand, type RestoreByHand } from "./restore-by-hand";
 import { MemberRules } from "./rules";
 import { ClientService, HeadlessService, MemberService, PeerService } from "./services";
 import { type TrialTask, trialPod } from "./trial";
@@ -136,6 +137,11 @@ export function renderBackup(spec: EtcdSpec): KubeObject[] {
 /** The Job that takes a snapshot before an update. */
 export function renderBackupJob(spec: MemberSpec, backup: BackupSpec, options: SingleBackup): KubeObject {
   return synthesizeOne((scope) => new BackupJob(scope, "backup-job", spec, backup, options));
+}
+
+/** The pods and claims with which people restore a snapshot without Pulumi. */
+export function renderRestoreByHand(spec: EtcdSpec, task: RestoreByHand): KubeObject[] {
+  return synthesize((scope) => addRestoreByHand(scope, spec, task));
 }
 
 /** The Job that restores data beside the members, and runs an etcd on it. */

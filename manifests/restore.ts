@@ -41,7 +41,7 @@ export class RestoreJob extends ApiObject {
  * A new volume is made for the node of its first pod, and the member follows it. The members' anti-affinity is left out:
  * they still run during the trial, perhaps on every node.
  */
-function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
+export function memberPlacement({ pod }: MemberSpec): Partial<PodParts> {
   const { nodeAffinity } = (pod?.affinity ?? {}) as core.v1.Affinity;
   return nodeAffinity ? { affinity: { nodeAffinity } } : {};
 }

@@ -61,7 +61,7 @@ function readOnly(mounts: Mount[]) {
 }
 
 /** Name of the volume with snapshots. */
-const SNAPSHOTS_VOLUME = "snapshots";
+export const SNAPSHOTS_VOLUME = "snapshots";
 
 /** What a client of the members mounts: its certificate, and the CAs that it trusts. */
 function clientMounts(spec: MemberSpec): Mount[] {

@@ -8,18 +8,22 @@ import { foreignDataKey, missingObjects } from "../construct/objects";
 import { SettledCluster } from "../construct/settled-cluster";
 import type { KubeObject } from "../manifests";
 import { stageText, walkText } from "./instructions";
+import { restoreObjects, withoutMembers } from "./restore";
 import { readFormerStackFile, readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
 import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
-  pulumi-etcd-synth STACK.yaml [--new] [--ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth STACK.yaml [--new | --stopped] [--ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth STACK.yaml --restore SNAPSHOT
   pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o FOLDER]
 
 Writes the Kubernetes objects of a stack config as YAML, to the standard output or into FOLDER.
 
   --new      for a cluster that does not exist yet: its members form it
+  --stopped  the same objects, but the workload runs no member
+  --restore  only the pods that write a snapshot to the volumes of stopped members
   --walk     the stages from one config to another, with the steps between them
   --ca       CA certificates that members and clients trust, PEM
   --old-ca   with --walk: those that they trust now. Default: --ca
@@ -38,6 +42,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (values.help) return streams.out(USAGE);
   const { ca, output } = values;
   const [first, second] = positionals;
+  demandOneMode(values);
   if (values.walk) {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
     if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
@@ -59,9 +64,24 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
   const spec = readStackFile(first);
   if (!values["no-validate"]) validateKubernetesFields(spec);
+  if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
   if (values.new) demandOwnData(spec);
   const trusted = trustedCas(spec, ca);
-  writeSettled(spec, trusted, { isNew: values.new === true, folder: output }, streams);
+  writeSettled(
+    spec,
+    trusted,
+    { isNew: values.new === true, isStopped: values.stopped === true, folder: output },
+    streams,
+  );
+}
+
+function demandOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): void {
+  const [mode, other] = (["restore", "stopped", "new", "walk"] as const).filter((name) => values[name] !== undefined);
+  if (other && mode !== "new") throw new UserError(`--${mode} does not go with --${other}\n\n${USAGE}`);
+  if (mode === "restore" && values.output !== undefined)
+    throw new UserError(
+      "--restore does not go with -o: these objects must not be committed, because pruning them would delete the members' volumes. Pipe them to `kubectl apply -f -`",
+    );
 }
 
 function demandOwnData(spec: EtcdSpec): void {
@@ -76,6 +96,8 @@ const OPTIONS = {
   help: { type: "boolean", short: "h" },
   new: { type: "boolean" },
   "no-validate": { type: "boolean" },
+  stopped: { type: "boolean" },
+  restore: { type: "string" },
   walk: { type: "boolean" },
   ca: { type: "string" },
   "old-ca": { type: "string" },
@@ -88,20 +110,22 @@ const UNREGISTERED =
 function writeSettled(
   spec: EtcdSpec,
   trusted: string | undefined,
-  { isNew, folder }: { isNew: boolean; folder: string | undefined },
+  { isNew, isStopped, folder }: { isNew: boolean; isStopped: boolean; folder: string | undefined },
   streams: Streams,
 ): void {
   const chart = new Chart(new App(), "etcd");
   const { missing } = new SettledCluster(chart, "cluster", { spec, trusted, isNew });
-  const objects = chart.toJson() as KubeObject[];
+  const running = chart.toJson() as KubeObject[];
+  const objects = isStopped ? withoutMembers(running, spec) : running;
   if (folder === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(writeYaml(folder, objects, missing), streams);
   const bootstrap = `ConfigMap ${bootstrapName(spec)}`;
   const start = isNew
     ? `${bootstrap} lets members without data form a new cluster. When all members run, render again without --new`
     : `${bootstrap} lets no member without data start. For a cluster that does not exist yet, render with --new first`;
+  const next = isStopped ? "The workload runs no member. To start them, render again without --stopped" : start;
   const peers = isNew && usesPeerServices(spec) ? [UNREGISTERED] : [];
-  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${start}.`, ...peers]);
+  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${next}.`, ...peers]);
 }
 
 function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {

@@ -126,7 +126,7 @@ async function uidsOf(scenario: Scenario): Promise<string[]> {
   return (await scenario.pods()).map(({ uid }) => uid).sort();
 }
 
-/** A stack whose first member gets the data of a snapshot, as docs/backups.md says (Restore by hand). */
+/** A stack whose first member gets the data of a snapshot from an init container, as earlier releases advised. */
 async function restore(scenario: Scenario, file: string): Promise<PulumiStack> {
   const { namespace } = scenario;
   const host = `${RESTORED}-0.${RESTORED}-pods.${namespace}.svc.${scenario.environment.clusterDomain}`;

@@ -66,7 +66,7 @@ export const restore: Operation<{ asked: string | undefined }> = {
     const rule =
       "cannot be carried out by applying YAML: the members have to be stopped, and their volumes deleted, in between";
     if (isSnapshot(source)) {
-      const fix = "Leave it out, and restore the snapshot by hand, as docs/backups.md says (Restore by hand)";
+      const fix = "Leave it out, and restore the snapshot as docs/backups.md says (Restore with GitOps)";
       yield problem("backup.restore.snapshot", source, rule, fix);
     } else {
       const fix = "Leave it out, and do it by hand, as docs/recovery.md says (Most of the volumes are lost)";

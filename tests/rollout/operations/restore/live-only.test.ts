@@ -3,7 +3,10 @@ import { restore } from "../../../../rollout/operations/restore";
 import { plainSpec } from "../../../world";
 
 test.each([
-  [{ backup: { schedule: "@daily", restore: { snapshot: "a.db" } } }, /^etcd:backup.restore.snapshot.*Restore by hand/],
+  [
+    { backup: { schedule: "@daily", restore: { snapshot: "a.db" } } },
+    /^etcd:backup.restore.snapshot.*Restore with GitOps/,
+  ],
   [{ rollout: { recover: "db-1" } }, /^etcd:rollout.recover = "db-1": cannot be carried out by applying YAML/],
 ])("%j cannot be written as YAML, but may stay in the config", (config, text) => {
   const spec = plainSpec(3, config);

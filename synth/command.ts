@@ -80,7 +80,7 @@ function demandOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): 
   if (other && mode !== "new") throw new UserError(`--${mode} does not go with --${other}\n\n${USAGE}`);
   if (mode === "restore" && values.output !== undefined)
     throw new UserError(
-      "--restore does not go with -o: these objects must not be committed, because pruning them would delete the members' volumes. Pipe them to `kubectl apply -f -`",
+      "--restore does not go with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/backups.md says (Restore with GitOps)",
     );
 }
 

@@ -1,9 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { KubeObject } from "../../manifests";
+import { appliesNothing } from "./cli-command";
 
 /**
  * Makes an object depend on a check of another resource's output: if `demand` throws, the program fails, and Pulumi
- * plans nothing for the object.
+ * plans nothing for the object. A refresh or a destroy with `--run-program` goes on, because it applies no inputs.
  *
  * @param leaf A field of the object's spec that always exists. It becomes an Output, so it must not have fields itself:
  * previews do not show differences inside an Output.
@@ -16,7 +17,11 @@ export function onlyIf<T>(
 ): KubeObject {
   const fields = object.spec as Record<string, unknown>;
   const value = output.apply((known) => {
-    demand(known);
+    try {
+      demand(known);
+    } catch (refusal) {
+      if (!appliesNothing()) throw refusal;
+    }
     return fields[leaf];
   });
   return { ...object, spec: { ...fields, [leaf]: value } };

@@ -1,0 +1,62 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+
+/*
+ * With `--run-program`, a refresh and a destroy give the program the old outputs of every resource, exactly as `up --target`
+ * does for those that it skips. Pulumi has no API that tells these apart, so the command line of the CLI has to.
+ */
+
+export interface RunningProcess {
+  pid: number;
+  parent: number;
+  args: string[];
+}
+
+/** With their aliases. */
+const APPLYING = ["up", "update", "preview", "pre", "watch"];
+const NOT_APPLYING = ["refresh", "destroy", "down", "dn"];
+
+/** Whether this program runs for a refresh or a destroy, which apply no inputs. False in case of doubt. */
+export function appliesNothing(processes = listProcesses(), pid = process.pid): boolean {
+  const has = ({ args }: RunningProcess, words: string[]): boolean => args.some((arg) => words.includes(arg));
+  const clis = clisOf(processes, pid);
+  return clis.length > 0 && clis.every((cli) => has(cli, NOT_APPLYING) && !has(cli, APPLYING));
+}
+
+/** The CLI starts an ordinary program. Inline programs of the Automation API start their CLIs, and share one process. */
+function clisOf(processes: RunningProcess[], pid: number): RunningProcess[] {
+  const isCli = ({ args }: RunningProcess): boolean => basename(args[0] ?? "") === "pulumi";
+  const inline = processes.filter((each) => each.parent === pid && isCli(each) && each.args.includes("auto.inline"));
+  if (inline.length > 0) return inline;
+  const unvisited = new Map(processes.map((each) => [each.pid, each]));
+  for (let each = unvisited.get(pid); each; each = unvisited.get(each.parent)) {
+    if (isCli(each)) return [each];
+    unvisited.delete(each.pid);
+  }
+  return [];
+}
+
+/** Containers often have no `ps`, and macOS has no /proc. Windows has neither. */
+function listProcesses(): RunningProcess[] {
+  if (existsSync("/proc/self/stat"))
+    return readdirSync("/proc").map(Number).filter(Number.isInteger).flatMap(readProcess);
+  try {
+    return execFileSync("ps", ["-A", "-ww", "-o", "pid=", "-o", "ppid=", "-o", "args="], { encoding: "utf8" })
+      .split("\n")
+      .map((line) => line.trim().split(/\s+/))
+      .map(([pid, parent, ...args]) => ({ pid: Number(pid), parent: Number(parent), args }));
+  } catch {
+    return [];
+  }
+}
+
+function readProcess(pid: number): RunningProcess[] {
+  try {
+    const parent = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
+    return [{ pid, parent: Number(parent), args: readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0") }];
+  } catch {
+    // It has ended meanwhile.
+    return [];
+  }
+}

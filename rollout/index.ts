@@ -19,6 +19,7 @@ export {
   demandOwner,
   demandOwnNamespace,
   demandRightContext,
+  demandRights,
   type ExistingObject,
   type ExistingObjects,
   ForeignOwner,
@@ -28,6 +29,7 @@ export {
   isGone,
   issuerWarnings,
   lastBackup,
+  mayOnlyRead,
   missingPrerequisites,
   nearOutages,
   objectsOf,
@@ -42,7 +44,17 @@ export {
   trustOutputs,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
-export { Cluster, codeOf, DeadlineError, early, markInstance, Refusal, readBundle, type UpdateRecord } from "./cluster";
+export {
+  Cluster,
+  codeOf,
+  DeadlineError,
+  early,
+  markInstance,
+  Refusal,
+  readBundle,
+  runningUpdate,
+  type UpdateRecord,
+} from "./cluster";
 export {
   backupAccountDrift,
   bootstrapDrift,
@@ -92,10 +104,12 @@ export {
   outlineUpdate,
   type Preview,
   previewHosts,
+  previewReadOnly,
   previewRollout,
   previewTrust,
   type RolloutRequest,
   readAhead,
+  readOnlyPorts,
   settledWorkload,
   type TokenWork,
   type TrustRequest,

@@ -35,6 +35,7 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
+    if (ports.isReadOnly) return checkReadOnly(ports, olds, news);
     const planned = planAccounts(ports, news.spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
@@ -73,6 +74,17 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     };
   },
 };
+
+/** No member can be asked, so only the config tells what changes. */
+function checkReadOnly(
+  { report }: ProviderPorts,
+  olds: Partial<AuthenticationInputs>,
+  { spec }: AuthenticationInputs,
+): object {
+  const dropped = droppedUsers(olds.spec?.auth, spec.auth);
+  if (dropped.length > 0) report.warn(`this update deletes users of etcd: ${dropped.join(", ")}`);
+  return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_STEPS], secrets: olds.secrets };
+}
 
 /** The workloads that Rollout leaves to this resource. After a revert, it may do so for a change that does not come. */
 async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Promise<string[]> {

@@ -260,8 +260,12 @@ export interface AwaitingInputs extends CommonInputs {
  * Before an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
  * one.
  */
-export async function notYet(ports: Ports, { spec, awaits, dryRun }: AwaitingInputs): Promise<string[]> {
-  if (!awaits) return [];
+export async function notYet(
+  ports: Ports & { isReadOnly?: boolean },
+  { spec, awaits, dryRun }: AwaitingInputs,
+): Promise<string[]> {
+  // An account that may only read cannot tell a missing Secret from a hidden one.
+  if (!awaits || ports.isReadOnly) return [];
   const cluster = new Cluster(ports, spec);
   if (!dryRun) await awaitPrerequisites(cluster);
   const missing = dryRun ? await missingPrerequisites(cluster) : [];

@@ -1,6 +1,7 @@
 import type { Alias, EtcdSpec } from "../../config";
 import { fingerprint } from "../../manifests";
 import { Cluster, copyGiven, differs, wantedCopy } from "../../rollout";
+import { same } from "../state/same";
 import { type AwaitingInputs, notYet } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 
@@ -15,7 +16,11 @@ interface CopyInputs extends HeldSecret, AwaitingInputs {
 
 /** Copies the user's Secrets. Their content never reaches Pulumi's state. */
 export const copiedSecret = secretMethods<CopyInputs>({
-  async check(ports, _olds, news) {
+  async check(ports, olds, news) {
+    if (ports.isReadOnly) {
+      const isSame = olds.spec !== undefined && same(olds.spec.tls?.secrets, news.spec.tls?.secrets);
+      return isSame ? { fingerprint: olds.fingerprint, current: true } : { current: false };
+    }
     if ((await notYet(ports, news)).length > 0) return { current: false };
     const cluster = new Cluster(ports, news.spec);
     const wanted = await wantedCopy(cluster, news.alias);

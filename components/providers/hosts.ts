@@ -23,6 +23,7 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, notYet, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
+import { warnOfOtherUpdate } from "./other-update";
 import { pageLines, pageOf, warnOf } from "./plan-text";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
@@ -63,6 +64,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       ports.report.plan(missing);
       return version;
     }
+    if (news.dryRun && olds.spec) await warnOfOtherUpdate(ports, news.spec, session);
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves, news.formerLeaves]);
     const { operation, plan, drift, discards, ...found } = await previewHosts(

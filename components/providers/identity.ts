@@ -2,11 +2,13 @@ import { randomUUID } from "node:crypto";
 import { CodedError, type EtcdSpec, type Liveness } from "../../config";
 import { fullName, ownerText } from "../../manifests";
 import {
+  Cluster,
   claimCluster,
   clearLeftPlace,
   deleteUnusedBackupClaim,
   demandOwner,
   demandOwnNamespace,
+  demandRights,
   deployedBackupSize,
   deployedVersion,
   type ExistingObjects,
@@ -21,6 +23,7 @@ import {
 import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
 import { holder } from "./access";
+import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
@@ -54,6 +57,8 @@ interface IdentityInputs extends CommonInputs, Clearance, Corrections {
   backupSize?: string;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
+  /** Found by `check`. No update has it, so Pulumi refuses a plan that such a preview has saved, before the first change. */
+  readOnlyPreview?: true;
 }
 
 /**
@@ -78,11 +83,15 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     claimPlace(ports, place, news, command);
     const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec), command);
     if (route.stop) return { ...kept, ...route };
+    const coming = ifKnown(news.coming);
+    // Pulumi writes the Services before it checks the rollout.
+    if (!dryRun && coming) await demandRights(new Cluster(ports, coming));
+    const isReadOnly = early(isReadOnlyPreview(ports, news, place.namespace, session));
     if (createNamespace && olds.ownerId === undefined) await demandOwnNamespace(ports, place);
     const owner = ownerText(stack, ownerId ?? "new");
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
-    const corrections = early(findCorrections(ports, olds, ifKnown(news.coming), { owner, recorded: news.recorded }));
+    const corrections = early(findCorrections(ports, olds, coming, { owner, recorded: news.recorded }));
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -104,7 +113,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
     session.remakesBackupClaim = remakesBackupClaim === true;
-    session.seededSpec = seeded && ifKnown(news.coming);
+    session.seededSpec = seeded && coming;
     session.formerLearner = dryRun ? seeded?.learner : undefined;
     if (seeded && dryRun) ports.report.plan([seededLine(olds.place!)]);
     return {
@@ -115,6 +124,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       backupClass,
       remakesBackupClaim,
       ...reviewWorkload(ports, place, await live, olds, news),
+      ...((await isReadOnly) && { readOnlyPreview: true }),
       adopts,
       existing: await existing,
       defaultVersion: running ?? defaultVersion,

@@ -11,7 +11,9 @@ import { issuerSecret } from "./issuer-secret";
 import { leafSecret } from "./leaf-secret";
 import { membership } from "./membership";
 import { migration } from "./migration";
+import { warnOfOtherUpdate } from "./other-update";
 import type { ProviderPorts } from "./ports";
+import { forReaders } from "./read-only";
 import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
 import { trustBundle } from "./trust-bundle";
@@ -24,15 +26,15 @@ export function kubernetesProviders(
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
-    trustBundle: provider(open, withSurroundings(trustBundle), command),
-    certificateSecret: provider(open, certificateSecret, command),
-    issuerSecret: provider(open, issuerSecret, command),
-    leafSecret: provider(open, leafSecret, command),
-    copiedSecret: provider(open, copiedSecret, command),
-    migration: provider(open, migration, command),
-    rollout: provider(open, withSurroundings(rollout), command),
-    membership: provider(open, membership, command),
-    authentication: provider(open, authentication, command),
+    trustBundle: provider(open, forReaders(withSurroundings(trustBundle)), command),
+    certificateSecret: provider(open, forReaders(certificateSecret), command),
+    issuerSecret: provider(open, forReaders(issuerSecret), command),
+    leafSecret: provider(open, forReaders(leafSecret), command),
+    copiedSecret: provider(open, forReaders(copiedSecret), command),
+    migration: provider(open, forReaders(migration), command),
+    rollout: provider(open, forReaders(withSurroundings(rollout)), command),
+    membership: provider(open, forReaders(membership), command),
+    authentication: provider(open, forReaders(authentication), command),
   };
 }
 
@@ -41,8 +43,10 @@ function withSurroundings<I extends AwaitingInputs>(methods: Methods<I, Provider
   return {
     ...methods,
     async check(ports, olds, news, session) {
-      const demanded = demandSurroundings(ports, olds, news);
+      const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
+      const demanded = early(demandSurroundings(ports, olds, news));
       const found = early(methods.check(ports, olds, news, session));
+      await warned;
       await demanded;
       return found;
     },

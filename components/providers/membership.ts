@@ -59,8 +59,9 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       news.dryRun && reportBackup(ports, news.spec),
     ]);
     if (verifies) return { drift: [] };
-    const outages = await reportHorizon(ports, news);
     const cluster = new Cluster(ports, news.spec);
+    if (ports.isReadOnly) return { ...(isKept && { caBundle: await readBundle(cluster) }), drift: deleted };
+    const outages = await reportHorizon(ports, news);
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);

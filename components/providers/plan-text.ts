@@ -28,7 +28,8 @@ export interface Page extends Findings {
 /** Adds the cost, and the warnings about who can connect. */
 export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: EtcdSpec): Page {
   const warnings = [...(plan.warnings ?? []), ...accessAfter(previous, spec).warnings];
-  return { ...plan, warnings, cost: costOf(plan.steps, plan.lockouts) };
+  const cost = costOf(plan.steps, plan.lockouts);
+  return { ...plan, warnings, cost: plan.isPartial ? { ...cost, mayBeMore: true } : cost };
 }
 
 /** Keys that can cut off clients in ways that a preview does not look for. */

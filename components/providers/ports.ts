@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import { Cluster, type KubePorts, readAhead } from "../../rollout";
+import { Cluster, early, type KubePorts, readAhead } from "../../rollout";
 import {
   EtcdAdapter,
   KubeAdapter,
@@ -12,6 +12,7 @@ import {
   WorkloadEvents,
 } from "../../rollout/adapters";
 import { configuredAccess } from "./access";
+import { isReadOnlyPreview } from "./account";
 import { isUnknown, type Viewing } from "./base";
 import { type Connection, demandSameCluster, WrongGuess } from "./connection";
 import { endWithEngine } from "./engine-connection";
@@ -27,6 +28,8 @@ const UNTIL_DIFF_MS = 30;
 export interface ProviderPorts extends KubePorts, Viewing {
   /** The address of the API server. Checks and refreshes know it. */
   server?: string;
+  /** Only in a preview: whether the account may only read. */
+  isReadOnly?: boolean;
   report: Pick<EngineReport, keyof EngineReport>;
 }
 
@@ -62,7 +65,11 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
   const isFirst = dryRun ? !session.hasReadAhead : dryRun === false && READING.test(resourceUrn);
   if (!spec || !isFirst || isUnknown(spec)) return all;
   session.hasReadAhead = true;
-  const read = (): void => void readAhead(new Cluster(all, spec));
+  const readIfAllowed = async (): Promise<void> => {
+    // Most of these requests would be refused to an account that may only read.
+    if (!(await isReadOnlyPreview(all, resource, spec.namespace, session))) await readAhead(new Cluster(all, spec));
+  };
+  const read = (): void => void early(readIfAllowed());
   // Pulumi starts the Kubernetes provider only when it has the answers about Identity, and reading would hold them up.
   if (coming) return { ...all, checked: () => setTimeout(read, UNTIL_DIFF_MS).unref() };
   read();

@@ -9,6 +9,7 @@ import {
   isGone,
   joinHalves,
   type KubeCluster,
+  previewReadOnly,
   previewRollout,
   type RolloutRequest,
   readBundle,
@@ -68,7 +69,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   async check(ports, olds, given, session) {
     const { firstHalf } = session;
     // A preview does not know the outputs of a TrustBundle that only stores new credentials.
-    const isKept = isUnknown(given.settled) && firstHalf?.isIdle && same(olds.spec?.tls, given.spec.tls);
+    const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
+    const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
     const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
     const missing = await notYet(ports, news);
     if (missing.length > 0) {
@@ -80,7 +82,8 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const last = olds.spec && declaredSpec(olds.spec);
     const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-    const { operation, plan, holdsServer, tokens, startsOver, ...found } = await previewRollout(
+    const preview = ports.isReadOnly ? previewReadOnly : previewRollout;
+    const { operation, plan, holdsServer, tokens, startsOver, ...found } = await preview(
       withoutMember(ports, session.formerLearner),
       request,
       previous,

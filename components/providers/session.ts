@@ -16,6 +16,8 @@ export interface Session {
   readonly command: Command;
   /** Whether a preview has begun to fill the cache with the cluster's objects. */
   hasReadAhead?: boolean;
+  /** Whether it has looked for another update. */
+  hasReadLease?: boolean;
   /** What the check of TrustBundle has found. `previous`: the last config that it knows. */
   firstHalf?: Findings & {
     previous?: EtcdSpec | undefined;
@@ -23,6 +25,8 @@ export interface Session {
     staleTokens?: string[];
     startsOver?: true;
   };
+  /** Instead, if the account may only read: whether TrustBundle has nothing to do. */
+  keepsTrust?: boolean;
   /** What its update has done. */
   firstRecord?: UpdateRecord | undefined;
   /** What the check of Rollout has found, for both halves. */
@@ -60,6 +64,8 @@ export class Command {
   /** By their settings. */
   readonly kubernetes = new Map<string, Promise<KubeConnection>>();
   readonly hosts = new Map<string, { ports: Omit<HostsPorts, "report">; memory: Memory | undefined }>();
+  /** Only in a preview: whether the account may only read, by connection and namespace. */
+  readonly readers = new Map<string, Promise<boolean>>();
   /** Routes for which an earlier update has stopped at another component. Those that depend on it need not stop again. */
   readonly passedRoutes = new Set<string>();
   readonly declared: { urn: unknown; place: string; server: string; kubeSystem: string | undefined }[] = [];

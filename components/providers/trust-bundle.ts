@@ -50,6 +50,14 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   async check(ports, olds, news, session) {
     // The row of Rollout reports what is missing.
     if ((await notYet(ports, news)).length > 0) return { present: false };
+    if (ports.isReadOnly) {
+      // Rollout plans both halves then.
+      const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
+      const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
+      const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
+      session.keepsTrust = !differs(olds, { ...news, ...found });
+      return found;
+    }
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     const bundle = early(readBundle({ ports, spec: news.spec }));
     const { plan, settled, unfinished, isProvisional, ...part } = await previewTrust(

@@ -23,6 +23,8 @@ const SHOWN = new Set([
   "trust",
   "trustHoldsUntil",
   "lastBackup",
+  // Pulumi does not compare hidden fields with a saved plan.
+  "readOnlyPreview",
 ]);
 
 export function wireName(field: string): string {

@@ -42,6 +42,7 @@ export { checkReplacement } from "./replacement";
 export {
   demandRights,
   demandSecretRights,
+  mayOnlyRead,
   missingRightsProblem,
   otherClassProblems,
   volumeRightsProblems,

@@ -2,7 +2,7 @@ import { type CodedProblem, dataSource, type EtcdSpec, type SnapshotPlace, type 
 import { restartRights } from "../applications";
 import { type KubeCluster, refuse } from "../cluster";
 import { classProblems } from "../data";
-import type { Right } from "../ports";
+import type { KubePorts, Right } from "../ports";
 import { OBJECT, sourceOf } from "../sources";
 
 /** Manifest with all rights, as a Role and a ClusterRole. */
@@ -60,6 +60,23 @@ export async function checkRights({ ports, spec }: KubeCluster, former?: TlsSpec
   const distinct = new Map(needed.map((right) => [JSON.stringify(right), right]));
   const problem = missingRightsProblem(spec.namespace, await ports.kube.missingRights([...distinct.values()]));
   return problem ? [problem] : [];
+}
+
+/**
+ * Whether the account may read the members' pods, and may change nothing of a cluster. One that may change some things is meant
+ * to update it, so its preview names the rights that it lacks.
+ */
+export async function mayOnlyRead({ kube }: Pick<KubePorts, "kube">, namespace: string): Promise<boolean> {
+  const right = (verb: string, resource: string, group = ""): Right => ({ group, resource, verb, namespace });
+  // One question settles it for most accounts.
+  if ((await kube.missingRights([right("patch", "services")])).length === 0) return false;
+  const writes = [
+    ...Object.values(WORKLOAD).map(({ group, resource }) => right("patch", resource, group)),
+    right("patch", "certificates", "cert-manager.io"),
+    right("create", "leases", "coordination.k8s.io"),
+  ];
+  const missing = await kube.missingRights([...writes, right("list", "pods")]);
+  return missing.length === writes.length && missing.every(({ verb }) => verb !== "list");
 }
 
 export function missingRightsProblem(namespace: string, missing: Right[]): CodedProblem | undefined {

@@ -10,7 +10,7 @@ export { eventsOf } from "./events";
 export { hasFormerPassword } from "./former-password";
 export { belongsToOtherInstance, instanceOf, markInstance } from "./instances";
 export { Journal, type RestartRecord, type UpdateRecord } from "./journal";
-export { withLease } from "./lease";
+export { runningUpdate, withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { managersOf } from "./managers";
 export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { ANY_FAILURE, expected, PLAIN_READS, type Ports } from "../ports";
+import { ANY_FAILURE, expected, type Named, PLAIN_READS, type Ports, tolerate } from "../ports";
 import { leaseName, platformPorts } from "./platform-ports";
 import { FatalError, waitFor } from "./wait";
 
@@ -33,6 +33,19 @@ export async function withLease<T, P extends Ports>(
   } finally {
     await lease.release();
   }
+}
+
+/**
+ * The holder of a Lease that has not expired; undefined if there is none, or if the Lease cannot be read. It does not wait for a
+ * renewal, so it is good only for a warning.
+ */
+export async function runningUpdate(ports: Ports, cluster: Named): Promise<string | undefined> {
+  const live = await platformPorts(ports)
+    .lock.read(cluster)
+    .catch(tolerate(...ANY_FAILURE));
+  const { holderIdentity, renewTime = "" } = (live as LeaseObject | undefined)?.spec ?? {};
+  if (!holderIdentity) return undefined;
+  return ports.clock.now() - Date.parse(renewTime) < DURATION_SECONDS * 1000 ? holderIdentity : undefined;
 }
 
 class Lease {

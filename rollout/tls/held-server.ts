@@ -19,10 +19,12 @@ export function servesOldServerCert({ cluster, liveTls }: Observation): boolean 
 
 /** Whether clients need another CA for the server certificate to come than for the one that members serve. */
 export async function replacesServerCa(update: Update, settled: Trust): Promise<boolean> {
-  const { cluster, liveTls } = (await update.live()).observation;
+  const { observation, bundle } = await update.live();
+  const { cluster, liveTls } = observation;
   const served = liveTls && (await serverLeaf(cluster, liveTls));
-  if (!served) return false;
+  if (!served && !(liveTls && update.request.isReadOnly)) return false;
   if (settled.coming) return !settled.coming.keepsKey;
+  if (!served) return beyond(bundle, settled).length > 0;
   if (!chainsTo(served.certificate, settled.server || settled.pem!)) return true;
   // The issuer returns no CA, and `tls.trustedCAs` has both.
   return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;

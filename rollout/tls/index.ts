@@ -2,10 +2,12 @@ export { checkApplications, restartApplications } from "./applications";
 export { learnCas, restoreBundle, setBundle } from "./bundle";
 export { mendCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreOldServerCert } from "./deleted-held";
+export { foreseeCas } from "./foreseen-cas";
 export {
   copyOldServerCert,
   heldStep,
   keepsOldServerCert,
+  mustHold,
   replacesServerCa,
   servesOldServerCert,
   switchServerCert,

@@ -131,6 +131,7 @@ const issueLast: Action<Required<LastLeaves>> = {
  * without TLS. Returns the CAs of these certificates if they had to be reissued.
  */
 export async function renewForRemoval(update: Update): Promise<Trust | undefined> {
+  if (update.request.isReadOnly) return undefined;
   const { observation, bundle } = await update.look();
   const last = await lastLeaves(observation, update.previous, bundle?.pem);
   if (!last) return undefined;

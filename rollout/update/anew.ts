@@ -32,7 +32,7 @@ export function withoutMember(ports: KubePorts, id: string | undefined): KubePor
   return { ...ports, etcd };
 }
 
-function overriding<Port extends object>(port: Port, methods: Partial<Port>): Port {
+export function overriding<Port extends object>(port: Port, methods: Partial<Port>): Port {
   return new Proxy(port, {
     get(original, name) {
       const own: unknown = Reflect.get(methods, name) ?? Reflect.get(original, name);

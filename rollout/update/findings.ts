@@ -13,6 +13,8 @@ export interface Findings {
   warnings?: string[];
   /** Who loses access; absent if nobody does. */
   lockouts?: Lockout[] | undefined;
+  /** Whether the update may have steps that this preview could not see. */
+  isPartial?: true;
 }
 
 /** The findings of the parts that a preview shows. It has the warnings of all. */

@@ -5,6 +5,7 @@ export { joinHalves } from "./findings";
 export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
 export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";
+export { previewReadOnly, readOnlyPorts } from "./read-only";
 export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
 export type { TokenWork } from "./tokens";
 export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";

@@ -11,7 +11,7 @@ import {
   spreadNotes,
   surroundingsOf,
 } from "../checks";
-import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle } from "../cluster";
+import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle, runningUpdate } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
 import { readStorage } from "../operations/defragment";
 import { readLedger } from "../requests";
@@ -32,6 +32,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     ports.kube.ping(),
     demandRights(cluster),
     readBundle(cluster),
+    runningUpdate(ports, spec),
     deletedObjects(ports, [...surroundingsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),
     readLedger(cluster, undefined),
     bootstrapDrift(cluster),

@@ -143,7 +143,9 @@ describe("an explicit provider", () => {
     await expect(portsFor({ resourceUrn, connection }, new Command().sessionOf({}))).rejects.toThrow(WrongGuess);
     const inputs = { ...toWire({ resourceUrn, spec, owner: OWNER, connection }), dryRun: true };
     const failuresAfter = async (error: Error) => {
-      ports = { kube: { ping: () => Promise.reject(error) } } as never;
+      ports = {
+        kube: { ping: () => Promise.reject(error), missingRights: async () => [], get: async () => undefined },
+      } as never;
       return (await rollout.check({}, inputs)).failures;
     };
     expect(await failuresAfter(new WrongGuess())).toEqual([]);

@@ -1,0 +1,16 @@
+import { type KubePorts, mayOnlyRead } from "../../rollout";
+import type { CommonInputs } from "./base";
+import type { Session } from "./session";
+
+/** Asks once for all resources, so that no check waits a round trip for the answer. */
+export async function isReadOnlyPreview(
+  ports: Pick<KubePorts, "kube">,
+  { dryRun, connection }: Pick<CommonInputs, "dryRun" | "connection">,
+  namespace: string,
+  { command: { readers } }: Session,
+): Promise<boolean> {
+  if (!dryRun) return false;
+  const key = JSON.stringify([connection, namespace]);
+  if (!readers.has(key)) readers.set(key, mayOnlyRead(ports, namespace));
+  return readers.get(key)!;
+}

@@ -1,0 +1,44 @@
+import { isDeepStrictEqual } from "node:util";
+import type { EtcdSpec } from "../../config";
+import type { Planned, UpdateRequest } from "../action";
+import { FatalError, type KubeCluster, Refusal } from "../cluster";
+import type { PlanStep } from "../plan";
+import { expected } from "../ports";
+import { issuersOf } from "../sources";
+import { foreseeCas } from "../tls";
+import type { Trust } from "../x509";
+
+const ASSUMED = "this account cannot see the coming CA, so the plan assumes that it is new";
+
+/**
+ * The CAs of the coming certificates, for an account that may not be able to read their Secrets. Then the config decides: the
+ * same sources have the CAs of the trust bundle, and another source has a new one.
+ */
+export async function assumedCas(
+  cluster: KubeCluster,
+  request: UpdateRequest,
+  previous: EtcdSpec,
+  bundle: Trust | undefined,
+): Promise<Planned<Trust | undefined>> {
+  const { spec } = cluster;
+  const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer }));
+  const isSame = isDeepStrictEqual(sourcesOf(previous), sourcesOf(spec));
+  const seen = await unlessHidden(foreseeCas(cluster, request, previous));
+  if (seen?.trust) return { steps, result: seen.trust };
+  if (isSame && bundle) return { steps, result: bundle };
+  const coming = { subject: "the new CA", keepsKey: false };
+  return { steps, notes: bundle ? [ASSUMED] : [], result: { coming } };
+}
+
+function sourcesOf(spec: EtcdSpec): unknown[] {
+  const { ca, secrets, trustedCAs } = spec.tls ?? {};
+  return [issuersOf(spec), ca, secrets, trustedCAs];
+}
+
+/** Undefined if it fails for a Secret that seems to be missing, but may only be hidden from the account. */
+export function unlessHidden<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    if (!(error instanceof Refusal || error instanceof FatalError)) expected(error, "forbidden", "no-answer");
+    return undefined;
+  });
+}

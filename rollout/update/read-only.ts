@@ -1,0 +1,164 @@
+import { isDeepStrictEqual } from "node:util";
+import { classify, type EtcdSpec } from "../../config";
+import type { Action, AnyAction, Planned, State } from "../action";
+import { checkOwnership, checkReplacement } from "../checks";
+import { Cluster, isMigrated, type KubeCluster, refuse } from "../cluster";
+import { defragment } from "../operations/defragment";
+import { joinOld, removeOld } from "../operations/migrate";
+import { move } from "../operations/move";
+import { replace } from "../operations/replace";
+import { scaleBack } from "../operations/resize";
+import { restore } from "../operations/restore";
+import { revive, reviveLearner } from "../operations/revive";
+import type { Lockout } from "../plan";
+import { Failure, type KubePorts } from "../ports";
+import { NO_REQUESTS, type Review } from "../requests";
+import { keepsOldServerCert, learnCas, mustHold } from "../tls";
+import type { Trust } from "../x509";
+import { overriding } from "./anew";
+import { assumedCas, unlessHidden } from "./assumed-cas";
+import { withPlan } from "./findings";
+import { findLockouts } from "./lockout";
+import { afterCertificates, beforeCertificates } from "./order";
+import { Rehearsal } from "./rehearsal";
+import type { Preview, RolloutRequest } from "./rollout";
+
+const NOT_CHECKED =
+  "not checked, because this account may only read: health, leader, certificates, users, one-time requests, and whether new pods can start";
+
+const UNSEEN: Lockout = {
+  kind: "unseen",
+  workloads: [],
+  summary: "this preview cannot tell whether every client keeps its access",
+};
+
+/** Their steps depend on what members answer. */
+const NEED_MEMBERS: AnyAction[] = [
+  restore,
+  joinOld,
+  removeOld,
+  revive,
+  reviveLearner,
+  scaleBack,
+  replace,
+  move,
+  defragment,
+];
+
+/**
+ * For an account that may only read. Nothing is sent that would be refused: no member answers, no dry run is allowed, and no
+ * right counts as missing. Secrets that the account may not read count as absent.
+ */
+export function readOnlyPorts<P extends KubePorts>(ports: P): P {
+  const { kube } = ports;
+  const ifReadable = async <T>(namespace: string | undefined, verb: string, read: () => Promise<T>) => {
+    const missing = await kube.missingRights([{ group: "", resource: "secrets", verb, namespace }]);
+    return missing.length === 0 ? read() : undefined;
+  };
+  const silent = () => Promise.reject(new Failure("no-answer", "this account may not connect to the members"));
+  return {
+    ...ports,
+    etcd: new Proxy(ports.etcd, { get: () => silent }),
+    kube: overriding(kube, {
+      missingRights: async () => [],
+      apply: () => Promise.reject(new Failure("forbidden", "this account may only read")),
+      secretMaterial: (namespace, name) => ifReadable(namespace, "get", () => kube.secretMaterial(namespace, name)),
+      get: (...call) =>
+        call[1] === "Secret" ? ifReadable(call[2], "get", () => kube.get(...call)) : kube.get(...call),
+      list: async (...call) =>
+        call[1] === "Secret"
+          ? ((await ifReadable(call[2], "list", () => kube.list(...call))) ?? [])
+          : kube.list(...call),
+    }),
+  };
+}
+
+/**
+ * Previews both halves of an update with `readOnlyPorts`. It starts from the live workload, pods and trust bundle, and assumes
+ * that the members are healthy. `request.settled` is present if the CAs stay. Throws `Refusal`.
+ */
+export async function previewReadOnly(
+  ports: KubePorts,
+  request: RolloutRequest,
+  previous?: EtcdSpec,
+): Promise<Preview> {
+  const { spec } = request;
+  const { kind } = classify(previous, spec);
+  const reading = new Reading(new Cluster(ports, spec), { ...request, isReadOnly: true }, previous);
+  const { workload } = (await reading.live()).observation;
+  if (workload)
+    refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
+  const isPlannable = workload && previous && isMigrated(workload, spec);
+  const lockouts = isPlannable ? await rehearseAll(reading) : [];
+  const { steps, notes, warnings = [] } = reading.findings;
+  return withPlan({
+    operation: kind === "none" && steps.length > 0 ? "template" : kind,
+    steps,
+    notes: [...notes, NOT_CHECKED],
+    warnings: [...unplannedWarnings(previous, spec), ...warnings],
+    // A summary must not say that nobody else loses access.
+    lockouts: [...lockouts.map((each) => ({ ...each, summary: each.besideOthers ?? each.summary })), UNSEEN],
+    isPartial: true,
+    ...((await keepsOldServerCert(reading)) && { holdsServer: true as const }),
+  });
+}
+
+async function rehearseAll(reading: Reading): Promise<Lockout[]> {
+  const { spec, settled, renewed } = reading.request as RolloutRequest;
+  const cas = spec.tls && (await beforeCertificates(reading));
+  const found = await unlessHidden(findLockouts(reading, cas));
+  await afterCertificates(reading, settled === undefined ? cas : { pem: settled }, renewed);
+  return found?.lockouts ?? [];
+}
+
+/** The keys that can cost data must not pass for harmless because they have no steps. */
+function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
+  const keysOf = ({ backup, rollout, storage, migrate }: EtcdSpec): Record<string, unknown> => ({
+    "backup.restore": backup?.restore,
+    "rollout.recover": rollout.recover,
+    "rollout.replace": rollout.replace,
+    "storage.class": previous && storage.className,
+    migrate,
+  });
+  const before = previous ? keysOf(previous) : {};
+  return Object.entries(keysOf(spec))
+    .filter(([key, value]) => value !== undefined && !isDeepStrictEqual(value, before[key]))
+    .map(
+      ([key]) =>
+        `etcd:${key} can replace members or their data, and an account that may only read cannot plan its steps. Preview it with the account that runs the update`,
+    );
+}
+
+/** A rehearsal that plans as for GitOps, but from the objects that Kubernetes has. */
+class Reading extends Rehearsal {
+  /** The members are not silent: nobody has asked them. */
+  override async live(): Promise<State> {
+    const state = await super.live();
+    const { silence: _, ...observation } = state.observation;
+    return { ...state, observation };
+  }
+
+  override async check(): Promise<void> {}
+
+  override async reviewRequests(): Promise<Review> {
+    return NO_REQUESTS;
+  }
+
+  protected override async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {
+    if (NEED_MEMBERS.includes(action as AnyAction)) return {} as Planned<Out>;
+    if ((action as AnyAction) === learnCas) return (await this.cas()) as Planned<Out>;
+    // Its assumption for GitOps knows no pause.
+    const plan = (action as AnyAction) === mustHold ? action.plan : (action.assume ?? action.plan);
+    const part = await plan(this, input);
+    const observation = part.after?.observation;
+    // An empty list would mean that no member is registered.
+    if (observation?.members?.length === 0) delete observation.members;
+    return part;
+  }
+
+  private async cas(): Promise<Planned<Trust | undefined>> {
+    const { settled } = this.request as RolloutRequest;
+    if (settled !== undefined) return { result: { pem: settled } };
+    return assumedCas(this.cluster as KubeCluster, this.request, this.previous!, (await this.live()).bundle);
+  }
+}

@@ -19,6 +19,7 @@ export {
   demandOwner,
   demandOwnNamespace,
   demandRightContext,
+  demandRights,
   type ExistingObject,
   type ExistingObjects,
   ForeignOwner,
@@ -29,6 +30,7 @@ export {
   issuerWarnings,
   keepForeignFields,
   lastBackup,
+  mayOnlyRead,
   missingPrerequisites,
   nearOutages,
   objectsOf,
@@ -43,7 +45,17 @@ export {
   trustOutputs,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
-export { Cluster, codeOf, DeadlineError, early, markInstance, Refusal, readBundle, type UpdateRecord } from "./cluster";
+export {
+  Cluster,
+  codeOf,
+  DeadlineError,
+  early,
+  markInstance,
+  Refusal,
+  readBundle,
+  runningUpdate,
+  type UpdateRecord,
+} from "./cluster";
 export {
   backupAccountDrift,
   bootstrapDrift,
@@ -93,10 +105,12 @@ export {
   outlineUpdate,
   type Preview,
   previewHosts,
+  previewReadOnly,
   previewRollout,
   previewTrust,
   type RolloutRequest,
   readAhead,
+  readOnlyPorts,
   settledWorkload,
   type TokenWork,
   type TrustRequest,

@@ -43,6 +43,7 @@ export { checkReplacement } from "./replacement";
 export {
   demandRights,
   demandSecretRights,
+  mayOnlyRead,
   missingRightsProblem,
   otherClassProblems,
   volumeRightsProblems,

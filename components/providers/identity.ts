@@ -15,6 +15,7 @@ import {
   early,
   ForeignOwner,
   findExisting,
+  keepForeignFields,
   livenessOf,
   objectsOf,
   reclaimFields,
@@ -104,6 +105,11 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     if (session.isUnrecorded) demandOwner(place, { owner }, await live);
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
     const adopts = step !== undefined;
+    // Not in `apply`: Pulumi also writes objects in updates in which this resource has no difference.
+    if (dryRun === false && news.coming) {
+      await existing;
+      await keepForeignFields(ports, objectsOf(news.coming), news.recorded);
+    }
     const isOpen = defaultVersion !== undefined && (olds.defaultVersion === undefined || adopts);
     const running = isOpen ? await deployedVersion(ports, place) : undefined;
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;

@@ -4,6 +4,7 @@ import {
   deletedObjects,
   findExisting,
   foreignIssuerProblems,
+  keepForeignFields,
   ownIssuerProblems,
   Refusal,
   releaseIssuedSecret,
@@ -73,6 +74,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       isNew || olds.stop ? [] : deletedObjects(ports, objects),
       findExisting(ports, objects, { recorded: news.recorded, before: olds.existing, isNew }),
     ]);
+    if (dryRun === false) await keepForeignFields(ports, objects, news.recorded);
     // An update with a refresh creates them right after this check.
     for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
     return { ...route, existing, ...(drift.length > 0 && { drift }) };

@@ -6,6 +6,7 @@ import { type State, stateIfReadable } from "./own-state";
 interface ObjectOutputs {
   kind: string;
   metadata: { name: string; namespace?: string; uid?: string };
+  __inputs?: { metadata?: { labels?: object; annotations?: object } };
 }
 
 /** The Kubernetes objects that this package's components have in the state; undefined if that cannot be read. */
@@ -21,7 +22,12 @@ export async function recordedObjects(): Promise<RecordedObjects | undefined> {
     names: objects.map(fullName),
     uids: objects.map(({ metadata }) => metadata.uid ?? ""),
     isSpread: kubernetesClusters(state).size > 1,
+    written: Object.fromEntries(objects.map((object) => [fullName(object), writtenKeys(object)])),
   };
+}
+
+function writtenKeys({ __inputs }: ObjectOutputs): string[] {
+  return Object.keys({ ...__inputs?.metadata?.labels, ...__inputs?.metadata?.annotations });
 }
 
 function kubernetesClusters(state: State): Set<string | undefined> {

@@ -43,6 +43,7 @@ export {
   shareFields,
   surroundingsOf,
   trustOutputs,
+  unrenewedNote,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
 export {

@@ -405,7 +405,7 @@ export interface ExtraEnvArgs {
 export interface SettingsArgs {
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
-  /** Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off. */
+  /** Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off; on with `defaults: 2`. */
   autoCompaction?: AutoCompactionArgs | undefined;
   /** Number of writes after which a member writes a snapshot. Default: 10000; in etcd 3.5, 100000. */
   snapshotCount?: pulumi.Input<number> | undefined;

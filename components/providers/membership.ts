@@ -27,6 +27,7 @@ import {
   surroundingsOf,
   tolerate,
   trustOutputs,
+  unrenewedNote,
   verifyFirstStart,
   verifyMembership,
 } from "../../rollout";
@@ -61,7 +62,8 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (verifies) return { drift: [] };
     const cluster = new Cluster(ports, news.spec);
     if (ports.isReadOnly) return { ...(isKept && { caBundle: await readBundle(cluster) }), drift: deleted };
-    const outages = await reportHorizon(ports, news);
+    const issuers = early(deadIssuers(cluster));
+    const outages = await reportHorizon(ports, news, issuers);
     const reasons = await findDrift(cluster);
     // Pulumi cuts long values off. The plan explains a missing workload.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -69,7 +71,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       bootstrapDrift(cluster),
       claimDrift(cluster),
       backupAccountDrift(cluster),
-      deadIssuers(cluster),
+      issuers,
     ]);
     return {
       ...(isKept && { caBundle: await readBundle(cluster) }),
@@ -179,12 +181,18 @@ async function findDrift(cluster: Cluster): Promise<string[]> {
  * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
  * that are near and that no update prevents. They count as drift, so that an update with nothing else to do gets to `findOutages`.
  */
-async function reportHorizon(ports: ProviderPorts, { spec, dryRun }: MembershipInputs): Promise<string[]> {
+async function reportHorizon(
+  ports: ProviderPorts,
+  { spec, dryRun }: MembershipInputs,
+  dead: Promise<string[]>,
+): Promise<string[]> {
   const terms = (await readTerms(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
   const outages = nearOutages(spec, terms, ports.clock.now());
   if (!dryRun) return outages;
   for (const line of outages) ports.report.warn(line);
-  const note = outages.length === 0 ? horizonNote(terms, ports.clock.now()) : undefined;
+  if (outages.length > 0) return outages;
+  const unrenewed = (await dead).length > 0 && unrenewedNote(terms);
+  const note = unrenewed ? { text: unrenewed, urgent: false } : horizonNote(terms, ports.clock.now());
   if (note?.urgent) ports.report.warn(note.text);
   else if (note) ports.report.plan([note.text]);
   return outages;

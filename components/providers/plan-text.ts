@@ -33,7 +33,8 @@ export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: Etc
 }
 
 /** Keys that can cut off clients in ways that a preview does not look for. */
-const UNJUDGED = /^(auth|networkPolicy|service(?!\.stable(Peers|Endpoints))|migrate|extraArgs|tls\..*\.commonName)\b/;
+const UNJUDGED =
+  /^(auth|networkPolicy|service(?!\.(stable(Peers|Endpoints)|labels))|migrate|extraArgs|tls\..*\.commonName)\b/;
 
 /** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
 export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
@@ -106,10 +107,13 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
   ];
 }
 
-/** etcd drops nothing before the first retention has passed, so there is time to take this back. */
-function historyLines(previous: EtcdSpec, { settings }: EtcdSpec): string[] {
-  const { mode, retention = "" } = settings?.autoCompaction ?? {};
-  if (mode !== "periodic" || chosenFlags(previous)["auto-compaction-retention"] !== undefined) return [];
+/** What it means that compaction begins or ends. */
+function historyLines(previous: EtcdSpec, spec: EtcdSpec): string[] {
+  const [before, after] = [previous, spec].map((each) => chosenFlags(each)["auto-compaction-retention"]);
+  if (before !== undefined && after === undefined)
+    return ["etcd keeps its whole history from now on, which fills the quota unless a client compacts it"];
+  const { mode, retention = "" } = spec.settings?.autoCompaction ?? {};
+  if (mode !== "periodic" || before !== undefined) return [];
   const age = /^\d+$/.test(retention) ? `${retention}h` : retention;
   return [`clients can no longer read or watch revisions that are older than ${age}`];
 }

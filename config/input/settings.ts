@@ -69,7 +69,9 @@ export const settings = section({
     ),
   autoCompaction: autoCompaction
     .optional()
-    .describe("Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off."),
+    .describe(
+      "Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off; on with `defaults: 2`.",
+    ),
   snapshotCount: wholeNumber(POSITIVE_NUMBER)
     .optional()
     .describe("Number of writes after which a member writes a snapshot. Default: 10000; in etcd 3.5, 100000."),

@@ -105,6 +105,15 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
   };
 }
 
+/** Takes the place of `horizonNote` while an issuer is down: the renewals that it counts on do not come. */
+export function unrenewedNote(leaves: LeafTerm[]): string | undefined {
+  const [first] = leaves.filter(({ loaded }) => !loaded).sort((a, b) => a.ends - b.ends);
+  return (
+    first &&
+    `unless it is renewed, the ${first.alias} certificate expires on ${moment(first.ends)}. While the issuer is down, an update with nothing else to do fails with ETCD_OUTAGE_NEAR`
+  );
+}
+
 function reason({ alias, cause, from = 0 }: Horizon, { renewal, loaded }: LeafTerm): string {
   if (loaded) return `the certificate that ${loaded.by} has loaded expires then, and only an update restarts it`;
   const label = renewal?.by.label ?? "";

@@ -13,7 +13,7 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export { horizonNote, WARN_MS } from "./horizon";
+export { horizonNote, unrenewedNote, WARN_MS } from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {

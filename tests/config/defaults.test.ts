@@ -60,8 +60,8 @@ test("a key that is undefined, or its empty section, gets the default", () => {
   expect(specOf(empty)).toEqual(specOf({}));
 });
 
-test.each([0, 3, "latest"])("%j is refused", (defaults) => {
-  expect(problemsOf({ defaults })).toMatchObject([{ path: "etcd:defaults", value: defaults }]);
+test.each([0, 3, "latest", true])("%j is refused", (defaults) => {
+  expect(problemsOf({ defaults })).toMatchObject([{ path: "etcd:defaults", value: defaults, rule: "must be 1 or 2" }]);
 });
 
 test.each([
@@ -134,6 +134,16 @@ test("the preview lists what the key changes, and what clients notice", () => {
   expect(page).toContain("clients can no longer read or watch revisions that are older than 1h");
   expect(page).not.toContain("check that your clients");
 });
+
+test.each([{ defaults: 1 }, { settings: { autoCompaction: { retention: 0 } } }])(
+  "%j says that history grows",
+  (more) => {
+    const [old, next] = [specOf({}), specOf(more)];
+    expect(pageLines(pageOf({ steps: [], notes: [] }, old, next), old, next).join()).toContain(
+      "keeps its whole history",
+    );
+  },
+);
 
 describe("YAML for GitOps", () => {
   const podOf = (workload) => workload.spec.template.spec;

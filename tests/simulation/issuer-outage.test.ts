@@ -59,6 +59,11 @@ describe.each(Object.keys(OUTAGES))("an issuer that %s", (how) => {
   test("fails every update that has nothing to do, until it is back", async () => {
     const { operator, stop } = await running();
     const resume = stop(how);
+    const { notes } = await previewOf(operator);
+    expect(notes.filter((line) => /certificate/.test(line))).toEqual([
+      warning,
+      expect.stringMatching(/^unless it is renewed, the \w+ certificate expires on .* ETCD_OUTAGE_NEAR$/),
+    ]);
     for (const _ of [1, 2]) {
       expect((await operator.succeeds()).preview.changed).toEqual(["membership"]);
       expect(outagesOf(operator)).toEqual([warning]);

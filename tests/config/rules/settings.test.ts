@@ -21,7 +21,7 @@ describe("settings of etcd are refused", () => {
       /duration/,
     ],
     ["days", { autoCompaction: { retention: "7d" } }, "autoCompaction.retention", /Go duration/],
-    ["no time", { autoCompaction: { retention: 0 } }, "autoCompaction.retention", /at least 1s/],
+    ["no time", { autoCompaction: { retention: "0s" } }, "autoCompaction.retention", /at least 1s/],
     [
       "time as a number of revisions",
       { autoCompaction: { mode: "revision", retention: "1h" } },

@@ -18,6 +18,7 @@ jest.mock("../../../rollout/adapters/hosts/data-scripts", () =>
 
 /** The access to a simulated host is the connection itself. */
 jest.mock("../../../rollout/adapters/hosts/ssh", () => ({
+  isSimulated: true,
   Ssh: function Ssh(access: unknown) {
     return access;
   },

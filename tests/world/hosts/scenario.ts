@@ -8,6 +8,7 @@ import {
   type HostsRequest,
   previewHosts,
 } from "../../../rollout";
+import * as ssh from "../../../rollout/adapters/hosts/ssh";
 import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
@@ -71,6 +72,9 @@ export class HostsScenario {
     private readonly replicas: number,
     durations: number[],
   ) {
+    // The real adapter would dial the made-up addresses of these hosts.
+    if (!("isSimulated" in ssh))
+      throw new Error("import tests/world/hosts/commands before anything that loads rollout");
     const events = {
       evicting: (name: string) => this.invariants.evicting(name),
       deleting: (kind: string, name: string) => this.invariants.deleting(kind, name),

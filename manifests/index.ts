@@ -51,7 +51,7 @@ export {
 export { CERT_MANAGER } from "./certificate";
 export { DNS_PORTS } from "./egress-policies";
 export * from "./hosts";
-export { labels, memberSelector } from "./labels";
+export { COMPONENT, clusterLabels, labels, memberSelector } from "./labels";
 export { fullName, objectKey, pulumiId } from "./object-names";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";

@@ -19,6 +19,14 @@ export function labels(spec: Pick<EtcdSpec, "name">, component: Component): Labe
   return { ...selectorFor(spec, component), "app.kubernetes.io/managed-by": "pulumi-etcd" };
 }
 
+export const COMPONENT = "app.kubernetes.io/component";
+
+/** The labels that all objects of a cluster share. */
+export function clusterLabels(spec: Pick<EtcdSpec, "name">): Labels {
+  const { [COMPONENT]: _, ...shared } = labels(spec, "member");
+  return shared;
+}
+
 /** Selects the members' pods. It must never change, because Pulumi would replace the workload. */
 export function memberSelector(spec: Pick<EtcdSpec, "name">): Labels {
   return selectorFor(spec, "member");
@@ -33,6 +41,6 @@ function selectorFor({ name }: Pick<EtcdSpec, "name">, component: Component): La
   return {
     "app.kubernetes.io/name": "etcd",
     "app.kubernetes.io/instance": name,
-    "app.kubernetes.io/component": component,
+    [COMPONENT]: component,
   };
 }

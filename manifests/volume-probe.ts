@@ -1,12 +1,11 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type EtcdSpec, METRICS_PORT, quantityValue, volumeProbeName } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
-import { labels } from "./labels";
+import { COMPONENT, labels } from "./labels";
 import { DATA_PATH } from "./place";
 import { claimVolume, DATA_MOUNT } from "./restore";
 import type { KubeObject } from "./types";
 
-const COMPONENT = "app.kubernetes.io/component";
 const PROBE = "volume-probe";
 
 type Amounts = Record<string, string>;

@@ -1,5 +1,5 @@
 import { certificateName, certificateOf, type EtcdSpec, heldSecretName, ownCertificates } from "../../config";
-import { CERT_MANAGER, labels } from "../../manifests";
+import { CERT_MANAGER, COMPONENT, clusterLabels } from "../../manifests";
 import { instanceOf, type KubeCluster, MADE_FOR, type Observation, startedBundles } from "../cluster";
 import { isAccepted } from "../x509";
 import { type CertificateSecret, isForClient } from "./release";
@@ -65,25 +65,23 @@ export async function unusedSecrets(
   if ((await ports.kube.missingRights(rights)).length > 0) return [];
   const used = [spec, previous].flatMap((each) => ownCertificates(each?.tls)).map(({ secretName }) => secretName);
   const components = previous ? (["seed", "certificate"] as const) : (["seed"] as const);
-  const found = await Promise.all(
-    components.map((component) => ports.kube.list("v1", "Secret", namespace, selectorOf(labels(spec, component)))),
+  const all = await ports.kube.list("v1", "Secret", namespace, selectorOf(clusterLabels(spec)));
+  const found = components.flatMap((component) =>
+    all.filter(({ metadata }) => metadata.labels?.[COMPONENT] === component),
   );
-  const isHeld = found.flat().some(({ metadata }) => metadata.name === heldSecretName(spec));
+  const isHeld = found.some(({ metadata }) => metadata.name === heldSecretName(spec));
   const isLeftByPause = async (name: string, secretName: string): Promise<boolean> => {
     if (!isHeld || !isForClient(spec, name)) return false;
     const certificate = await ports.kube.get(CERT_MANAGER, "Certificate", namespace, name);
     return (certificate?.spec as { secretName?: string } | undefined)?.secretName !== secretName;
   };
   // The copy comes last: after a kill, it still tells of the pause.
-  const unused = found
-    .flat()
-    .reverse()
-    .map(async ({ metadata: { name, annotations = {} } }) => {
-      const certificateName = annotations[ISSUED_FOR] || annotations[MADE_FOR];
-      if (used.includes(name) || certificateName === undefined) return [];
-      if (annotations[ISSUED_FOR] && !(await isLeftByPause(certificateName, name))) return [];
-      return [{ namespace, secretName: name, certificateName, ...instanceOf(annotations) }];
-    });
+  const unused = found.reverse().map(async ({ metadata: { name, annotations = {} } }) => {
+    const certificateName = annotations[ISSUED_FOR] || annotations[MADE_FOR];
+    if (used.includes(name) || certificateName === undefined) return [];
+    if (annotations[ISSUED_FOR] && !(await isLeftByPause(certificateName, name))) return [];
+    return [{ namespace, secretName: name, certificateName, ...instanceOf(annotations) }];
+  });
   return (await Promise.all(unused)).flat();
 }
 

@@ -1,5 +1,5 @@
 import { CLIENT_PORT, type EtcdSpec, PEER_PORT } from "../../config";
-import { DNS_PORTS, type KubeObject, labels, renderNetworkPolicy } from "../../manifests";
+import { clusterLabels, DNS_PORTS, type KubeObject, labels, renderNetworkPolicy } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { ANY_FAILURE, tolerate } from "../ports";
 import { type LabelSelector, selects } from "../scheduling";
@@ -40,7 +40,7 @@ export async function deniedConnections(cluster: KubeCluster): Promise<string[]>
   const live = await ports.kube
     .list("networking.k8s.io/v1", "NetworkPolicy", spec.namespace)
     .catch(tolerate(...ANY_FAILURE));
-  const others = (live ?? []).filter((policy) => !isOwn(spec, policy));
+  const others = (live ?? []).filter(({ metadata }) => !selects({ matchLabels: clusterLabels(spec) }, metadata.labels));
   if (others.length === 0) return [];
   const policies = [...others, ...renderNetworkPolicy(spec)];
   const denied = connectionsOf(spec).flatMap((connection) => {
@@ -51,11 +51,6 @@ export async function deniedConnections(cluster: KubeCluster): Promise<string[]>
   if (denied.length === 0) return [];
   const names = [...new Set(denied.flatMap((each) => each.names))].join(", ");
   return [`NetworkPolicy ${names} denies connections ${denied.map(({ what }) => what).join(", ")}. ${fixOf(spec)}`];
-}
-
-function isOwn(spec: EtcdSpec, { metadata }: KubeObject): boolean {
-  const { "app.kubernetes.io/component": _, ...own } = labels(spec, "member");
-  return selects({ matchLabels: own }, metadata.labels);
 }
 
 function fixOf({ networkPolicy, migrate }: EtcdSpec): string {

@@ -9,7 +9,7 @@ import {
   memberHost,
   peerServiceHosts,
 } from "../../config";
-import { type KubeObject, labels } from "../../manifests";
+import { clusterLabels, type KubeObject } from "../../manifests";
 import { checkMaterial, purposesIn, withServedCa } from "../certificates";
 import { FatalError, type KubeCluster, readBundle, readTrustedCas, refuse } from "../cluster";
 import type { LeafSecret, SecretMaterial } from "../ports";
@@ -64,8 +64,7 @@ const OURS: Wrong = [
 ];
 
 function isOurs(secret: KubeObject | undefined, cluster: EtcdSpec): boolean {
-  const { "app.kubernetes.io/component": _, ...common } = labels(cluster, "certificate");
-  return Object.entries(common).every(([label, value]) => secret?.metadata.labels?.[label] === value);
+  return Object.entries(clusterLabels(cluster)).every(([label, value]) => secret?.metadata.labels?.[label] === value);
 }
 
 function wrongWith(

@@ -31,7 +31,8 @@ export async function toleratedOutages(cluster: Cluster, previous?: EtcdSpec): P
   const canStay = async (leaf: LeafSpec): Promise<boolean> =>
     !rotated.includes(leaf) && (await isAsRequested(cluster, leaf, previous)) && isUsable(cluster, leaf);
   const stay = await Promise.all(outages.map(({ ref }) => Promise.all(certificatesFrom(spec, ref).map(canStay))));
-  return outages.filter((_, index) => stay[index]!.every(Boolean));
+  // Without a certificate of the issuer, nothing tells its CA.
+  return outages.filter((_, index) => stay[index]!.length > 0 && stay[index]!.every(Boolean));
 }
 
 /** The problems of the issuers that an update cannot do without. */

@@ -2,16 +2,12 @@ import { BlockList, isIPv6 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import { type EtcdSpec, endpointsOf, memberName, type ServiceSpec } from "../../../config";
 import type { VisibleClient } from "../../applications";
+import { type LabelSelector, selects } from "../../scheduling";
 import { type Cause, cannotTell, isClient } from "./cause";
 
-interface Selector {
-  matchLabels?: Record<string, string>;
-  matchExpressions?: { key: string; operator: string; values?: string[] }[];
-}
-
 interface Peer {
-  podSelector?: Selector;
-  namespaceSelector?: Selector;
+  podSelector?: LabelSelector;
+  namespaceSelector?: LabelSelector;
   ipBlock?: object;
 }
 
@@ -127,13 +123,5 @@ function includes({ podSelector = {}, namespaceSelector, ipBlock }: Peer, other:
 
 /** The labels of the namespace are not read, and an ipBlock is meant for clients outside. */
 function maySelect(peers: Peer[], { labels }: VisibleClient): boolean {
-  return peers.some(({ ipBlock, podSelector: { matchLabels = {}, matchExpressions = [] } = {} }) => {
-    const meets = ({ key, operator, values }: NonNullable<Selector["matchExpressions"]>[number]): boolean =>
-      (values?.length ? values.includes(labels[key]!) : key in labels) === ["In", "Exists"].includes(operator);
-    return (
-      !ipBlock &&
-      Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-      matchExpressions.every(meets)
-    );
-  });
+  return peers.some(({ ipBlock, podSelector = {} }) => !ipBlock && selects(podSelector, labels));
 }

@@ -4,6 +4,9 @@ export type Args = Record<string, unknown>;
 
 export const tlsFrom = (issuer: string): Args => ({ issuerRef: { kind: "Issuer", name: issuer } });
 
+/** TLS as the README adds it. */
+export const ownIssuer = (generation: number): Args => ({ issuer: { generation } });
+
 export function clusterArgs({ namespace, environment, options }: Scenario, tls?: Args): Args {
   return {
     name: CLUSTER,
@@ -16,14 +19,16 @@ export function clusterArgs({ namespace, environment, options }: Scenario, tls?:
   };
 }
 
+const IMPORT = 'import { EtcdCluster } from "pulumi-etcd";';
+const declaration = (args: Args): string => `new EtcdCluster("${args.name}", ${JSON.stringify(args)});`;
+
 export function etcdProgram(...clusters: Args[]): string {
-  const lines = clusters.map((args) => `new EtcdCluster("${args.name}", ${JSON.stringify(args)});`);
-  return ['import { EtcdCluster } from "pulumi-etcd";', ...lines].join("\n");
+  return [IMPORT, ...clusters.map(declaration)].join("\n");
 }
 
 /** One cluster, with the record of its last operation as an output. */
 export function recordingProgram(args: Args): string {
-  return etcdProgram(args).replace("new EtcdCluster", "export const { lastOperation } = new EtcdCluster");
+  return `${IMPORT}\nexport const { lastOperation } = ${declaration(args)}`;
 }
 
 export function floorProgram(namespace: string): string {

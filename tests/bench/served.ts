@@ -1,10 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { makeIssuer } from "../e2e/harness/certificates/issuers";
 import { setDnsCache } from "../e2e/harness/cluster/dns-cache";
 import { restarts } from "../e2e/harness/evidence/timeline";
 import { type Load, underLoad } from "../e2e/harness/operations/under-load";
 import type { Scenario } from "../e2e/harness/scenario";
-import { SECOND_ISSUER } from "./changes";
 import { failedApart, harmOf } from "./harm";
 import type { Lab } from "./lab";
 import { type Args, clusterArgs, etcdProgram } from "./programs";
@@ -12,10 +10,9 @@ import type { Loaded } from "./report/goals";
 import { DNS_CACHE_SECONDS, USERS_ROUND_TRIP_MS } from "./settings";
 import type { Stack } from "./stack";
 
-export const STABLE_ENDPOINTS: Args = { service: { stableEndpoints: true } };
-export const STABLE_PEERS: Args = { service: { stableEndpoints: true, stablePeers: true } };
+export const STABLE_PEERS: Args = { service: { stablePeers: true } };
 
-/** A cluster as users have it: it is updated from afar, behind a DNS cache, while clients use it. */
+/** A cluster with the README's config. It is updated from afar, behind a DNS cache, while clients use it. */
 export class ServedCluster {
   #updates = 0;
 
@@ -24,10 +21,9 @@ export class ServedCluster {
     private readonly args: Args,
   ) {}
 
-  static create(lab: Lab, name: string, more: Args): Promise<ServedCluster> {
+  static create(lab: Lab, name: string, more: Args = {}): Promise<ServedCluster> {
     return alone(lab, name, async (scenario) => {
-      await makeIssuer(scenario.kube, scenario.namespace, SECOND_ISSUER);
-      const args = { ...clusterArgs(scenario), ...more };
+      const args = { ...clusterArgs(scenario), defaults: 2, ...more };
       return new ServedCluster(await lab.deploy(scenario, etcdProgram(args)), args);
     });
   }

@@ -1,28 +1,16 @@
 import { endpointsOf, parseSpec } from "../../../config";
 import { setDnsCache } from "../../e2e/harness/cluster/dns-cache";
 import { OVER_TLS } from "../../e2e/harness/operations/change";
-import {
-  ADD,
-  type Change,
-  FIRST_ISSUER,
-  NEW_ISSUER,
-  REMOVE,
-  ROTATE,
-  SECOND_ISSUER,
-  tlsOf,
-  UNCACHED,
-  WITH_PODS,
-  withPeers,
-} from "../changes";
+import { ADD, type Change, NEW_ISSUER, REMOVE, ROTATE, UNCACHED, WITH_PODS, withPeers } from "../changes";
 import type { Lab } from "../lab";
-import { clusterArgs } from "../programs";
+import { clusterArgs, ownIssuer } from "../programs";
 import { cachedChangeRow, changeRow, type Loaded } from "../report/goals";
-import { ServedCluster, STABLE_ENDPOINTS, STABLE_PEERS } from "../served";
+import { ServedCluster, STABLE_PEERS } from "../served";
 import { rotating } from "./rotate";
 
 /** The four changes of TLS. */
 export async function changes(lab: Lab): Promise<void> {
-  await allChanges(lab, await ServedCluster.create(lab, "changes", STABLE_ENDPOINTS), (title) => title);
+  await allChanges(lab, await ServedCluster.create(lab, "changes"), (title) => title);
   await lab.clear();
 }
 
@@ -41,13 +29,13 @@ export async function peers(lab: Lab): Promise<void> {
   await lab.clear();
 }
 
-/** A change of the CA for clients that also name the pods, as `endpoints` does by default. */
+/** A change of the CA for clients that also name the pods, as `endpoints` does without `service.stableEndpoints`. */
 export async function pods(lab: Lab): Promise<void> {
-  const tls = tlsOf(FIRST_ISSUER);
-  const cluster = await ServedCluster.create(lab, "pods", { tls });
+  const tls = ownIssuer(1);
+  const cluster = await ServedCluster.create(lab, "pods", { tls, service: { stableEndpoints: false } });
   const load = { ...OVER_TLS, urls: endpointsOf(parseSpec(clusterArgs(cluster.stack.scenario, tls)).spec) };
   await lab.series(
-    (run) => cluster.measure(load, { tls: tlsOf(run % 2 ? FIRST_ISSUER : SECOND_ISSUER) }),
+    (run) => cluster.measure(load, { tls: ownIssuer(run + 2) }),
     (samples) => [changeRow(WITH_PODS, samples)],
   );
   await lab.clear();
@@ -69,7 +57,7 @@ async function allChanges(
 }
 
 function measure(cluster: ServedCluster, change: Change, run: number): Promise<Loaded> {
-  const tls = tlsOf(change.after);
+  const tls = change === REMOVE ? undefined : ownIssuer(change === ADD ? 1 : 2);
   if (change !== ROTATE) return cluster.measure(change, { tls });
   return rotating(cluster.stack.scenario, () => cluster.measure(change, { tls: { ...tls, rotate: `run-${run}` } }));
 }

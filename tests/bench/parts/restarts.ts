@@ -1,13 +1,14 @@
 import { OVER_TLS } from "../../e2e/harness/operations/change";
-import { BUSY, FIRST_ISSUER, PLAIN_RESTART, SLOW_PROXY, tlsOf } from "../changes";
+import { BUSY, FIRST_ISSUER, PLAIN_RESTART, SLOW_PROXY } from "../changes";
 import type { Lab } from "../lab";
 import { applyPlainSet, restartPlainSet } from "../plain-set";
+import { ownIssuer } from "../programs";
 import { busyRow, changeRow, type Loaded, loadedRow } from "../report/goals";
 import { alone, cacheExpiry, loaded, ServedCluster, STABLE_PEERS } from "../served";
 import { LONG_SHUTDOWN_SECONDS } from "../settings";
 import { behindSlowProxy } from "../slow-proxy";
 
-const ARGS = { ...STABLE_PEERS, tls: tlsOf(FIRST_ISSUER) };
+const ARGS = { ...STABLE_PEERS, tls: ownIssuer(1) };
 
 /** What the other parts are compared with: Kubernetes restarts the same pods, under the usual load and the busy one. */
 export async function restart(lab: Lab): Promise<void> {

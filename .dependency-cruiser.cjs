@@ -100,11 +100,11 @@ const MAY_USE = {
     "components/certificates",
     "components/issuer",
   ],
-  command: ["config"],
+  "commands/shared": ["config"],
   // Of components, only the types of the arguments.
   construct: ["config", "manifests", "rollout", "components"],
-  synth: ["config", "manifests", "rollout", "construct", "command"],
-  timeline: ["components", "command"],
+  "commands/synth": ["config", "manifests", "rollout", "construct", "commands/shared"],
+  "commands/timeline": ["components", "commands/shared"],
 };
 
 /** Folders that others enter by their index.ts alone. */
@@ -126,10 +126,10 @@ const DOORS = [
   ),
   ...["", "/etcd", "/hosts", "/kubernetes"].map((folder) => `rollout/adapters${folder}`),
   "components/providers",
-  "command",
+  "commands/shared",
 ];
 
-const ROOMS = "^(config|manifests|rollout|components|construct|command|synth|timeline|index[.]ts)";
+const ROOMS = "^(config|manifests|rollout|components|construct|commands|index[.]ts)";
 
 /** `rollout/ports` is what every room of the engine speaks to the world by, and `rollout/plan` what it says. */
 function direction([room, uses]) {
@@ -164,7 +164,7 @@ module.exports = {
     {
       name: "what decides knows neither Pulumi nor the network",
       severity: "error",
-      from: { path: "^(config|manifests|rollout|construct|command|synth|timeline)/", pathNot: "^rollout/adapters/" },
+      from: { path: "^(config|manifests|rollout|construct|commands)/", pathNot: "^rollout/adapters/" },
       to: {
         path: "node_modules/(@pulumi|@kubernetes|@grpc|etcd3|ssh2)|^(node:)?(https?|tls|dgram|child_process)$",
         // Types load nothing at run time.

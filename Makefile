@@ -38,7 +38,7 @@ export PULUMI_ETCD_E2E_ROWS := $(ROWS)
 test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, network, zones or large; or FILE=PATH.
 	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
-test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/host-faults/NAME.test.ts.
+test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/hosts/faults/NAME.test.ts.
 	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,hosts)) $(FILE)
 
 test-release: build ## Every test that has not passed on this code yet; a part with SUITE=A,B or FILE=PATH.
@@ -113,7 +113,7 @@ schema: build ## Generate the JSON schema of the stack config, the types of the 
 	node dist/config/generate/write.js .
 
 # The states of a release are never overwritten: use another folder for the next release.
-STATES ?= tests/components/states
+STATES ?= tests/unit/components/states
 
 record-states: build ## Record stack states of this release as test fixtures; STATES=FOLDER.
 	@PULUMI_ETCD_E2E_STATES=$(abspath $(STATES)) node tools/test.ts states

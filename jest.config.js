@@ -3,44 +3,28 @@ const common = require("./tests/jest-common");
 
 /**
  * Patterns for paths below tests/. A file belongs to the first project that matches it. `npm test` runs `unit`, and
- * tools/test.ts gives the others what they need. tests/e2e and tests/host-faults have configs of their own.
+ * tools/test.ts gives the others what they need. tests/e2e and tests/hosts/faults have configs of their own.
  */
 const PROJECTS = {
-  // Machines whose process 1 is systemd, and a kube-apiserver on them.
-  systemd: ["systemd/"],
-  apiserver: ["apiserver/"],
-  // A real Prometheus.
-  monitoring: ["monitoring/"],
-  // SSH servers, and members as processes.
-  "hosts-full": ["rollout/adapters/hosts/.*-full\\.test"],
-  hosts: ["rollout/adapters/hosts/"],
-  // Real etcd and sockets. Some measure time, so they run one by one.
-  adapters: ["rollout/adapters/"],
-  // Installs the package with several package managers.
-  install: ["install/"],
-  // Downloads the sources of all tools.
-  fetch: ["tools/empty-machine"],
-  // Linux, the end-to-end harness, or programs such as OpenSSL, etcd, rclone and systemd-analyze.
-  programs: [
-    "bench/",
-    "components/outage",
-    "config/pem/",
-    "e2e-unit/",
-    "examples/application",
-    "manifests/(backup|hosts|rclone)\\.test",
-    "rollout/x509/temporary-ca",
-    "tools/(test-run|release-results)",
-  ],
-  // The rest needs only Node.
+  systemd: ["hosts/systemd/"],
+  apiserver: ["hosts/apiserver/"],
+  "hosts-full": ["hosts/ssh/.*-full\\.test"],
+  hosts: ["hosts/"],
+  monitoring: ["integration/monitoring/"],
+  // Some of these measure time, so they run one by one.
+  adapters: ["integration/adapters/"],
+  install: ["integration/install/"],
+  fetch: ["integration/fetch/"],
+  programs: ["integration/"],
   simulation: ["simulation/"],
   slow: [
-    "components/(engine-log|outputs/every-key)",
-    "package/second-copies",
-    "rollout/checks/replacement",
-    "rollout/members/links",
-    "rollout/operations/restore/restore-phases",
-    "rollout/requests/(annotations|ledger)",
-    "rollout/update/(clock|failed-reads|hiccups|out-of-time)",
+    "unit/components/(engine-log|outputs/every-key)",
+    "unit/package/second-copies",
+    "unit/rollout/checks/replacement",
+    "unit/rollout/members/links",
+    "unit/rollout/operations/restore/restore-phases",
+    "unit/rollout/requests/(annotations|ledger)",
+    "unit/rollout/update/(clock|failed-reads|hiccups|out-of-time)",
   ],
   unit: [""],
 };
@@ -54,7 +38,7 @@ module.exports = {
   // Jest would leave one of two cores idle.
   maxWorkers: Math.min(availableParallelism(), 8),
   projects: Object.keys(PROJECTS).map((displayName, index) => {
-    const others = ["e2e/", "host-faults/", ...patterns.slice(0, index).flat(), `(?!${patterns[index].join("|")})`];
+    const others = ["e2e/", "hosts/faults/", ...patterns.slice(0, index).flat(), `(?!${patterns[index].join("|")})`];
     return { ...common, displayName, testPathIgnorePatterns: others.map((path) => tests + path) };
   }),
 };

@@ -20,7 +20,7 @@ interface Room {
   uses: Set<string>;
 }
 
-const FOLDERS = ["config", "manifests", "rollout", "components", "command", "synth", "timeline"];
+const FOLDERS = ["config", "manifests", "rollout", "components", "commands"];
 const DOCUMENT = join(repository, "docs/internals/architecture.md");
 
 function roomsOf(folder: string): Room[] {

@@ -17,13 +17,13 @@ const LEAST_BRANCHES = 95;
 /** In each of the files that search; with the updates that are killed at every step, more than ten thousand in all. */
 const SCHEDULES = 1800;
 
-/** What a search has counted; see tests/world/tally.ts. */
+/** What a search has counted; see tests/simulation/world/tally.ts. */
 type Count = "schedules" | "updates" | "checks" | "evictions" | "kills" | "faults" | "refusals";
 
 type Branches = CoverageSummary["branches"];
 
-const HOSTS = /tests\/rollout\/adapters\/hosts\//;
-const WORLD = /tests\/(simulation\/|rollout\/(?!adapters)|components\/(border|instances)\.test|synth\/walk\.test)/;
+const HOSTS = /tests\/hosts\/ssh\//;
+const WORLD = /tests\/(simulation\/|\w+\/rollout\/|unit\/(components\/(border|instances)|commands\/synth\/walk)\.test)/;
 
 const all = globSync("tests/**/*.test.ts", { cwd: repository }).filter((file) => HOSTS.test(file) || WORLD.test(file));
 
@@ -102,7 +102,7 @@ function document({ pct }: Branches): string {
 
 \`make simulate\` runs the real providers and engine in virtual time, under random schedules of faults. Updates are killed, pods
 and volumes are lost, answers go missing, and issuers fail. Kubernetes, cert-manager, etcd, the hosts with their scripts, and
-Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/world\`. \`make test\` runs a smaller sample.
+Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/simulation/world\`. \`make test\` runs a smaller sample.
 
 These figures are from ${commits.length > 1 ? "the commits" : "commit"} ${commits.join(", ")}.
 

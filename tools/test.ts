@@ -24,7 +24,9 @@ const suiteOf = (file: string): string | undefined =>
   [...names, ...Object.keys(known)].find((name) => known[name]?.files?.includes(file));
 const stray = files.find((file) => !suiteOf(file));
 if (stray !== undefined) {
-  report(`"${stray}" is not a test file below tests/e2e or tests/host-faults. Run others with npm run jest -- PATTERN`);
+  report(
+    `"${stray}" is not a test file below tests/e2e or tests/hosts/faults. Run others with npm run jest -- PATTERN`,
+  );
   process.exit(2);
 }
 

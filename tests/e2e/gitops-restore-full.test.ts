@@ -37,7 +37,7 @@ function describeRestore() {
   async function shell(script) {
     const { folder, environment } = current();
     // The package is not installed in that folder.
-    const npx = `npx() { [ "$1" = pulumi-etcd-synth ] && node ${repository}/dist/synth/cli.js "\${@:2}"; }`;
+    const npx = `npx() { [ "$1" = pulumi-etcd-synth ] && node ${repository}/dist/commands/synth/cli.js "\${@:2}"; }`;
     const options = { cwd: join(folder, "work"), env: environment.variables, timeoutMs: STEP_MS };
     const { code, stdout, stderr } = await runCommand(["bash", "-euo", "pipefail", "-c", `${npx}\n${script}`], options);
     if (code !== 0) throw new Error(`the commands ended with code ${code}:\n${tail(stdout)}\n${tail(stderr)}`);

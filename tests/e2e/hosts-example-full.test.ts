@@ -1,6 +1,6 @@
 import { renameSync } from "node:fs";
-import { HostsCluster } from "../rollout/adapters/hosts/cluster";
-import { describeWithHosts, type TestHost, testHosts } from "../rollout/adapters/hosts/test-host";
+import { HostsCluster } from "../hosts/ssh/cluster";
+import { describeWithHosts, type TestHost, testHosts } from "../hosts/ssh/test-host";
 import { describeOnCluster, steps } from "./harness";
 import { Project } from "./harness/program/project";
 

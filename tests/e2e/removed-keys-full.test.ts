@@ -9,7 +9,7 @@ import { backupAccountDrift, removeBackupAccount } from "../../rollout/data/back
 import { writeClaimMetadata } from "../../rollout/data/claim-metadata";
 import { detectEdits } from "../../rollout/restarts";
 import { renderStage } from "../../rollout/restarts/render";
-import { CA_A } from "../manifests/pem";
+import { CA_A } from "../unit/manifests/pem";
 import { describeOnCluster } from "./harness";
 import { everyRemoval } from "./harness/cases/removals";
 import { environment } from "./harness/cluster/environment";

@@ -1,6 +1,6 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import { HostsScenario } from "../world/hosts/scenario";
+import "./world/hosts/commands";
+import "./world/quick";
+import { HostsScenario } from "./world/hosts/scenario";
 
 describe.each([
   ["a rolling restart", { ca: "a", snapshotCount: 7 }],

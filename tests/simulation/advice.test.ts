@@ -1,7 +1,7 @@
-import "../world/quick";
-import { THINNING } from "../world/search";
+import "./world/quick";
 import { STORIES } from "./advice";
 import { Operator } from "./advice/operator";
+import { THINNING } from "./world/search";
 
 /** A release tries each story on both kinds of cluster. `make test` takes one, and mostly that which is quicker. */
 const kindsOf = (index: number): boolean[] => (THINNING === 1 ? [false, true] : [index % THINNING === 0]);

@@ -1,11 +1,11 @@
-import "../world/quick";
+import "./world/quick";
 import { certificateOf } from "../../config";
 import { certificatesOf } from "../../rollout/x509";
-import { EngineKilled } from "../world";
-import { CA_A, CLIENT_CHANGES, type ClientSchedule, ClientStory } from "../world/client-story";
-import type { Fault } from "../world/faults";
-import { accepts } from "../world/leaves";
-import { preview } from "../world/program";
+import { EngineKilled } from "./world";
+import { CA_A, CLIENT_CHANGES, type ClientSchedule, ClientStory } from "./world/client-story";
+import type { Fault } from "./world/faults";
+import { accepts } from "./world/leaves";
+import { preview } from "./world/program";
 
 const NEW_CA = "another issuer";
 const OWN_CA = "next generation of tls.ca";

@@ -1,7 +1,7 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { EngineKilled } from "../world";
-import { ClientStory } from "../world/client-story";
+import { EngineKilled } from "./world";
+import { ClientStory } from "./world/client-story";
 
 const permissions = [{ access: "readwrite", prefix: "/orders/" }];
 const RESTART = "restart the application deployment/app0";

@@ -1,10 +1,10 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { EngineKilled, Tally } from "../world";
-import { SHAPES } from "../world/application";
-import { CLIENT_CHANGES, ClientStory, clientSchedule } from "../world/client-story";
-import { refresh } from "../world/program";
-import { report, searchParameters } from "../world/search";
+import { EngineKilled, Tally } from "./world";
+import { SHAPES } from "./world/application";
+import { CLIENT_CHANGES, ClientStory, clientSchedule } from "./world/client-story";
+import { refresh } from "./world/program";
+import { report, searchParameters } from "./world/search";
 
 const NEW_CA = "another issuer";
 const begin = (change = NEW_CA): Promise<ClientStory> => ClientStory.begin({ change, shapes: ["Deployment"] });

@@ -1,10 +1,10 @@
-import "../world/hosts/commands";
-import "../world/quick";
+import "./world/hosts/commands";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { type HostsRequest, previewHosts, previewTrust } from "../../rollout";
-import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
-import { HostsScenario } from "../world/hosts/scenario";
-import { preview } from "../world/program";
+import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
+import { HostsScenario } from "./world/hosts/scenario";
+import { preview } from "./world/program";
 
 const MIB = 1024 ** 2;
 const quota = (value: string) => ({ settings: { quota: value } });

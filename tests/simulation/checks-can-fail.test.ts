@@ -1,4 +1,4 @@
-import "../world/quick";
+import "./world/quick";
 import { trustBundleName } from "../../config";
 import {
   BRIDGE,
@@ -16,10 +16,10 @@ import { observe } from "../../rollout/cluster/observe";
 import type { Ports } from "../../rollout/ports";
 import * as plans from "../../rollout/restarts/plan";
 import { RollingRestarter } from "../../rollout/restarts/rolling-restart";
-import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
+import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 
-import { authority } from "../world/leaves";
-import { override } from "../world/override";
+import { authority } from "./world/leaves";
+import { override } from "./world/override";
 
 /** Each promise is broken on purpose once: a check that cannot fail shows nothing. */
 

@@ -1,7 +1,7 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import { HostsScenario } from "../world/hosts/scenario";
-import { crashFaulty } from "../world/mistakes";
+import "./world/hosts/commands";
+import "./world/quick";
+import { HostsScenario } from "./world/hosts/scenario";
+import { crashFaulty } from "./world/mistakes";
 
 const serving = ({ world }) => world.raft.members.filter((member) => world.available(member)).length;
 

@@ -1,10 +1,10 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
 import { Cluster } from "../../rollout/cluster";
 import { refuseUnhealthy } from "../../rollout/restarts";
-import { killEverywhere, plainSpec, Scenario, tlsSpec } from "../world";
-import { crashFaulty, MISTAKES, needMemory } from "../world/mistakes";
-import { searchParameters } from "../world/search";
+import { killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";
+import { crashFaulty, MISTAKES, needMemory } from "./world/mistakes";
+import { searchParameters } from "./world/search";
 
 const memory = (limit) => ({ resources: { limits: { memory: limit } } });
 const [SMALL, LARGE] = [memory("1Gi"), memory("4Gi")];

@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import { ledgerName } from "../../config";
 import { Proof } from "../../rollout/operations/restore/proof";
 import { DataRestore } from "../../rollout/operations/restore/restore";
-import { NO_REQUEST, Stack } from "../world/data";
+import { NO_REQUEST, Stack } from "./world/data";
 
 /** Each promise about data is broken once, by taking a precaution out of the engine. */
 

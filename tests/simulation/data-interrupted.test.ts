@@ -1,6 +1,6 @@
-import "../world/quick";
-import { Stack } from "../world/data";
-import { followAdvice } from "../world/data/advice";
+import "./world/quick";
+import { Stack } from "./world/data";
+import { followAdvice } from "./world/data/advice";
 
 const CHANGES = {
   "growing from one member": [1, { replicas: 3 }],

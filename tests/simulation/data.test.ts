@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { Tally } from "../world";
-import { liveStory, story } from "../world/data/story";
-import { report, searchParameters } from "../world/search";
+import { Tally } from "./world";
+import { liveStory, story } from "./world/data/story";
+import { report, searchParameters } from "./world/search";
 
 test("whatever people ask for and whatever breaks, no update destroys data, and the messages lead out", async () => {
   const tally = new Tally("data");

@@ -1,5 +1,5 @@
-import "../world/quick";
-import { type Move, search } from "../world";
+import "./world/quick";
+import { type Move, search } from "./world";
 
 test("every move from one source of certificates to another under faults", async () => {
   const moves: Move[] = [

@@ -1,6 +1,6 @@
-import "../world/quick";
-import { Scenario, search } from "../world";
-import { ownIssuerChanges } from "../world/own-issuer";
+import "./world/quick";
+import { Scenario, search } from "./world";
+import { ownIssuerChanges } from "./world/own-issuer";
 
 const CHANGES = ownIssuerChanges(3);
 

@@ -1,5 +1,5 @@
-import "../world/quick";
-import { search } from "../world";
+import "./world/quick";
+import { search } from "./world";
 
 test("another issuer, rotation and another template under faults", async () => {
   await search("faults-reissue", ["reissue", "rotate", "template"]);

@@ -1,5 +1,5 @@
-import "../world/quick";
-import { search } from "../world";
+import "./world/quick";
+import { search } from "./world";
 
 test("changes of an own CA and of given Secrets under faults", async () => {
   await search("faults-sources", [

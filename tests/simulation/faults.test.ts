@@ -1,4 +1,4 @@
-import "../world/quick";
-import { search } from "../world";
+import "./world/quick";
+import { search } from "./world";
 
 test("adding and removing TLS under faults", () => search("faults", ["add", "remove"]), 3_600_000);

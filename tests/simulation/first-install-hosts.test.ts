@@ -1,6 +1,6 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import { HostsScenario } from "../world/hosts/scenario";
+import "./world/hosts/commands";
+import "./world/quick";
+import { HostsScenario } from "./world/hosts/scenario";
 
 /** A first install under another name, whose members run but do not reach each other. */
 async function failed(goal) {

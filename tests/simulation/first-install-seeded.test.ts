@@ -1,10 +1,10 @@
-import "../world/quick";
+import "./world/quick";
 import { findCorrections } from "../../components/providers/corrections";
 import { clearLeftPlace } from "../../rollout";
-import { OWNER, plainSpec, Scenario, tlsSpec } from "../world";
-import { MigratingStack } from "../world/migrating-stack";
-import { FIRST_MISTAKES } from "../world/mistakes";
-import { up } from "../world/program";
+import { OWNER, plainSpec, Scenario, tlsSpec } from "./world";
+import { MigratingStack } from "./world/migrating-stack";
+import { FIRST_MISTAKES } from "./world/mistakes";
+import { up } from "./world/program";
 
 const rollout = { stepTimeout: "1m" };
 const SNAPSHOT = "db-20260101T030000Z.db";

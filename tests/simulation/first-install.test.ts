@@ -1,10 +1,10 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
 import { Cluster, Failure } from "../../rollout";
-import { killEverywhere, plainSpec, Scenario } from "../world";
-import { FIRST_MISTAKES, MISTAKES } from "../world/mistakes";
-import { preview as previewOnly } from "../world/program";
-import { searchParameters } from "../world/search";
+import { killEverywhere, plainSpec, Scenario } from "./world";
+import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
+import { preview as previewOnly } from "./world/program";
+import { searchParameters } from "./world/search";
 
 const ALL = { ...MISTAKES, ...FIRST_MISTAKES };
 const CLAIMS = "data-db-0, data-db-1, data-db-2";

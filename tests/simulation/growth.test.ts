@@ -1,11 +1,11 @@
 import { Failure } from "../../rollout/ports";
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { Cluster, observe } from "../../rollout/cluster";
-import { EngineKilled, type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
-import { QUICK_STRIDE } from "../world/killed";
-import { override } from "../world/override";
-import { searchVolumes } from "../world/search";
+import { EngineKilled, type Fault, killEverywhere, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
+import { QUICK_STRIDE } from "./world/killed";
+import { override } from "./world/override";
+import { searchVolumes } from "./world/search";
 
 const withVolumes = (spec: EtcdSpec, size: string): EtcdSpec => ({ ...spec, storage: { ...spec.storage, size } });
 

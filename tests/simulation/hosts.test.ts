@@ -1,10 +1,10 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import type { HostFault, HostFaultKind } from "../world/hosts/faults";
-import { HostsScenario } from "../world/hosts/scenario";
-import { type HostSchedule, liveOnHosts } from "../world/hosts/schedule";
-import { liveThroughOnHosts, searchOnHosts } from "../world/hosts/search";
-import { killEverywhere, QUICK_STRIDE } from "../world/killed";
+import "./world/hosts/commands";
+import "./world/quick";
+import type { HostFault, HostFaultKind } from "./world/hosts/faults";
+import { HostsScenario } from "./world/hosts/scenario";
+import { type HostSchedule, liveOnHosts } from "./world/hosts/schedule";
+import { liveThroughOnHosts, searchOnHosts } from "./world/hosts/search";
+import { killEverywhere, QUICK_STRIDE } from "./world/killed";
 
 test("changes of hosts under faults", () => searchOnHosts(), 3_600_000);
 

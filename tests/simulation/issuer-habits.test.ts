@@ -1,10 +1,10 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { FatalError } from "../../rollout/cluster/wait";
-import { plainSpec, Scenario, tlsSpec } from "../world";
-import type { Habits } from "../world/habits";
-import { authority, type LeafWish } from "../world/leaves";
-import { BEGINNING } from "../world/timeline";
+import { plainSpec, Scenario, tlsSpec } from "./world";
+import type { Habits } from "./world/habits";
+import { authority, type LeafWish } from "./world/leaves";
+import { BEGINNING } from "./world/timeline";
 
 const issuerRef = { name: "ca-a", kind: "Issuer" };
 const other = { name: "ca-b", kind: "Issuer" };

@@ -1,7 +1,7 @@
-import "../world/quick";
-import { needMemory } from "../world/mistakes";
-import { preview } from "../world/program";
+import "./world/quick";
 import { ALL, issuer, memory, Operator, RESTART } from "./advice/operator";
+import { needMemory } from "./world/mistakes";
+import { preview } from "./world/program";
 
 const OUTAGES = {
   "is not Ready": (issuers, name) => {

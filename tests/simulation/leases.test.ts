@@ -1,5 +1,5 @@
-import "../world/quick";
-import { plainSpec, Scenario, tlsSpec } from "../world";
+import "./world/quick";
+import { plainSpec, Scenario, tlsSpec } from "./world";
 
 const restarted = (replicas, more = {}) => tlsSpec(replicas, { rollout: { restart: "a" }, ...more });
 

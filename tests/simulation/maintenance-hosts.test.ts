@@ -1,8 +1,8 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import type { HostFault } from "../world/hosts/faults";
-import { HostsScenario } from "../world/hosts/scenario";
-import { killEverywhere, QUICK_STRIDE } from "../world/killed";
+import "./world/hosts/commands";
+import "./world/quick";
+import type { HostFault } from "./world/hosts/faults";
+import { HostsScenario } from "./world/hosts/scenario";
+import { killEverywhere, QUICK_STRIDE } from "./world/killed";
 
 /** Defragments three members on hosts, with these faults. */
 async function defragment(faults: HostFault[], isFull: boolean): Promise<HostsScenario> {

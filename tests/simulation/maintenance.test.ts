@@ -1,6 +1,6 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { durations, killEverywhere, type MaintenanceSchedule, maintain, maintenanceSchedule } from "../world";
+import { durations, killEverywhere, type MaintenanceSchedule, maintain, maintenanceSchedule } from "./world";
 
 const numRuns = 5;
 

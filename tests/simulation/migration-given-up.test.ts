@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import { configureAccess } from "../../components/providers/access";
 import type { EtcdSpec } from "../../config";
-import { killEverywhere, plainSpec, tlsSpec } from "../world";
-import { MigratingStack } from "../world/migrating-stack";
+import { killEverywhere, plainSpec, tlsSpec } from "./world";
+import { MigratingStack } from "./world/migrating-stack";
 
 const moving = (replicas = 3, removeOld = false, specOf = plainSpec): EtcdSpec =>
   specOf(replicas, { migrate: { statefulSet: "old", removeOld } });

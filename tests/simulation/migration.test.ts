@@ -1,7 +1,7 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { type Fault, killEverywhere, plainSpec, Scenario, tlsSpec } from "../world";
-import { searchVolumes } from "../world/search";
+import { type Fault, killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";
+import { searchVolumes } from "./world/search";
 
 const moving = (removeOld?: true, replicas = 3, more = {}): EtcdSpec =>
   plainSpec(replicas, { migrate: { statefulSet: "old", ...(removeOld && { removeOld }) }, ...more });

@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { Scenario } from "../world";
-import { ClientStory } from "../world/client-story";
-import { givenSpec } from "../world/specs";
+import { Scenario } from "./world";
+import { ClientStory } from "./world/client-story";
+import { givenSpec } from "./world/specs";
 
 /** What the program fails with after this update. */
 async function job(scenario: Scenario, spec: EtcdSpec): Promise<string[]> {

@@ -1,10 +1,10 @@
-import "../world/hosts/commands";
-import "../world/quick";
+import "./world/hosts/commands";
+import "./world/quick";
 import { certificatesOf, chainsTo } from "../../rollout/x509";
-import { type HostGoal, HostsScenario } from "../world/hosts/scenario";
-import { killEverywhere, QUICK_STRIDE } from "../world/killed";
-import { authority } from "../world/leaves";
-import { BEGINNING } from "../world/timeline";
+import { type HostGoal, HostsScenario } from "./world/hosts/scenario";
+import { killEverywhere, QUICK_STRIDE } from "./world/killed";
+import { authority } from "./world/leaves";
+import { BEGINNING } from "./world/timeline";
 
 const PAUSED: HostGoal = { ca: "b", pause: true };
 const OWN: HostGoal = { ...PAUSED, formerCa: "a" };

@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import { heldSecretName } from "../../config";
 import { releaseTrustBundle } from "../../rollout";
-import { plainSpec } from "../world";
-import { CLIENT_CHANGES, ClientStory } from "../world/client-story";
+import { plainSpec } from "./world";
+import { CLIENT_CHANGES, ClientStory } from "./world/client-story";
 
 const PAUSE = { pauseCAChange: true };
 

@@ -1,4 +1,4 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
 import * as certificates from "../../rollout/certificates/issued";
 import * as placeholders from "../../rollout/certificates/placeholders";
@@ -9,7 +9,7 @@ import * as links from "../../rollout/members/links";
 import * as stages from "../../rollout/restarts/stages";
 import * as turns from "../../rollout/restarts/turns";
 import * as bundles from "../../rollout/x509/trust";
-import { type Change, live, type Schedule, schedule } from "../world";
+import { type Change, live, type Schedule, schedule } from "./world";
 
 // As plain objects, so that one function of them can be taken out.
 jest.mock("../../rollout/restarts/stages", () => ({

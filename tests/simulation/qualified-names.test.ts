@@ -1,9 +1,9 @@
-import "../world/quick";
+import "./world/quick";
 import { type EtcdSpec, ownCertificates } from "../../config";
-import { plainSpec, Scenario, tlsSpec } from "../world";
-import type { Habits } from "../world/habits";
-import { Authority } from "../world/pki";
-import { preview } from "../world/program";
+import { plainSpec, Scenario, tlsSpec } from "./world";
+import type { Habits } from "./world/habits";
+import { Authority } from "./world/pki";
+import { preview } from "./world/program";
 
 const DOMAIN = ".data.svc.cluster.local";
 const ON = { qualifiedNamesOnly: true };

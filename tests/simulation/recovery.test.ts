@@ -1,9 +1,9 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { carryOut, previewRollout } from "../../rollout";
-import { type Fault, killEverywhere, OWNER, plainSpec, Scenario, tlsSpec } from "../world";
-import { QUICK_STRIDE } from "../world/killed";
-import { searchVolumes } from "../world/search";
+import { type Fault, killEverywhere, OWNER, plainSpec, Scenario, tlsSpec } from "./world";
+import { QUICK_STRIDE } from "./world/killed";
+import { searchVolumes } from "./world/search";
 
 const recovering = (spec: EtcdSpec, recover: string): EtcdSpec => ({ ...spec, rollout: { ...spec.rollout, recover } });
 

@@ -1,6 +1,6 @@
-import "../world/quick";
-import { EngineKilled, live, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
+import "./world/quick";
 import { REGRESSIONS } from "./regressions";
+import { EngineKilled, live, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
 
 test.each(Object.entries(REGRESSIONS))("%s", async (_, { ending, failures, ...schedule }) => {
   const scenario = await live(schedule);

@@ -1,6 +1,6 @@
-import type { Schedule } from "../world";
-import type { Ending } from "../world/tally";
 import { BY_PEOPLE } from "./regressions-people";
+import type { Schedule } from "./world";
+import type { Ending } from "./world/tally";
 
 /**
  * A schedule, and how it must end, or how many updates may fail, if that is what was wrong: the update itself broke no

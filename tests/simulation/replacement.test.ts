@@ -1,7 +1,7 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { killEverywhere, type ReplacementSchedule, replaceMember, replacementSchedule } from "../world";
-import { QUICK_STRIDE } from "../world/killed";
+import { killEverywhere, type ReplacementSchedule, replaceMember, replacementSchedule } from "./world";
+import { QUICK_STRIDE } from "./world/killed";
 
 const BASE: ReplacementSchedule = { replicas: 3, specs: "tls", ordinal: 1, lost: true, faults: [], durations: [20] };
 

@@ -1,9 +1,9 @@
-import "../world/hosts/commands";
-import "../world/quick";
-import { BACKED_UP } from "../world/hosts/restoring";
-import { HostsScenario } from "../world/hosts/scenario";
-import { liveOnHosts } from "../world/hosts/schedule";
-import { killEverywhere } from "../world/killed";
+import "./world/hosts/commands";
+import "./world/quick";
+import { BACKED_UP } from "./world/hosts/restoring";
+import { HostsScenario } from "./world/hosts/scenario";
+import { liveOnHosts } from "./world/hosts/schedule";
+import { killEverywhere } from "./world/killed";
 
 /** The long search kills at every step. */
 const STRIDE = process.env.ROLLOUT_SCHEDULES ? 1 : 6;

@@ -1,9 +1,9 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec } from "../../config";
 import { previewRollout } from "../../rollout";
-import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
-import { QUICK_STRIDE } from "../world/killed";
-import { searchVolumes } from "../world/search";
+import { type Fault, killEverywhere, OWNER, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
+import { QUICK_STRIDE } from "./world/killed";
+import { searchVolumes } from "./world/search";
 
 const SNAPSHOT = "db-20260101T030000Z.db";
 

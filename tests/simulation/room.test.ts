@@ -1,5 +1,5 @@
-import "../world/quick";
-import { plainSpec, Scenario, tlsSpec } from "../world";
+import "./world/quick";
+import { plainSpec, Scenario, tlsSpec } from "./world";
 
 const rollout = { stepTimeout: "60s" };
 const [plain, tls] = [plainSpec(3, { rollout }), tlsSpec(3, { rollout })];

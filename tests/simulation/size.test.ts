@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { givenSpec, killEverywhere, ownCaSpec, plainSpec, resize, Scenario, sizeSchedule, tlsSpec } from "../world";
-import { QUICK_STRIDE } from "../world/killed";
-import { durations } from "../world/schedule";
+import { givenSpec, killEverywhere, ownCaSpec, plainSpec, resize, Scenario, sizeSchedule, tlsSpec } from "./world";
+import { QUICK_STRIDE } from "./world/killed";
+import { durations } from "./world/schedule";
 
 const numRuns = 5;
 

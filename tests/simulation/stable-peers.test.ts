@@ -1,7 +1,7 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
-import { givenSpec, killEverywhere, plainSpec, Scenario, SIZE_FAULTS, schedule, tlsSpec } from "../world";
-import { searchParameters } from "../world/search";
+import { givenSpec, killEverywhere, plainSpec, Scenario, SIZE_FAULTS, schedule, tlsSpec } from "./world";
+import { searchParameters } from "./world/search";
 
 const service = { stablePeers: true, stableEndpoints: true };
 const plain = (replicas = 3) => plainSpec(replicas, { service });

@@ -1,7 +1,7 @@
-import "../world/quick";
+import "./world/quick";
 import { trustBundleName } from "../../config";
-import { givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
-import { refresh } from "../world/program";
+import { givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
+import { refresh } from "./world/program";
 
 const SOURCES = { "no TLS": plainSpec(), "an issuer": tlsSpec(), "tls.ca": ownCaSpec(), "tls.secrets": givenSpec() };
 const IDENTITY = "identity ";

@@ -1,11 +1,11 @@
-import "../world/quick";
+import "./world/quick";
 import { previewRollout } from "../../rollout";
-import { killEverywhere, plainSpec } from "../world";
-import { CA_B } from "../world/client-story";
-import { Stack } from "../world/data";
-import { QUICK_STRIDE } from "../world/killed";
-import { APP, JOB, JWT, PasswordStory, USERS, WEB } from "../world/password-story";
-import { OWNER, preview } from "../world/program";
+import { killEverywhere, plainSpec } from "./world";
+import { CA_B } from "./world/client-story";
+import { Stack } from "./world/data";
+import { QUICK_STRIDE } from "./world/killed";
+import { APP, JOB, JWT, PasswordStory, USERS, WEB } from "./world/password-story";
+import { OWNER, preview } from "./world/program";
 
 const RESTART = { rollout: { restart: "once" } };
 const WITH_JWT = { auth: { jwt: JWT } };

@@ -1,8 +1,8 @@
-import "../world/quick";
+import "./world/quick";
 import fc from "fast-check";
 import type { EtcdSpec } from "../../config";
-import { durations, givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "../world";
-import { Authority } from "../world/pki";
+import { durations, givenSpec, ownCaSpec, plainSpec, Scenario, tlsSpec } from "./world";
+import { Authority } from "./world/pki";
 
 const FURTHER = Authority.root("further").certificate;
 /** `make simulate` sets the variable. */

@@ -1,6 +1,6 @@
-import "../world/quick";
+import "./world/quick";
 import type { EtcdSpec, UserSpec } from "../../config";
-import { killEverywhere, Scenario, tlsSpec } from "../world";
+import { killEverywhere, Scenario, tlsSpec } from "./world";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 

@@ -53,11 +53,11 @@ export const SUITES: Record<string, Suite> = {
   hosts: { run: hosts },
   systemd: { run: () => onMachines("systemd", ["--runInBand", ...projects("systemd")]) },
   "host-faults": {
-    files: filesOf("host-faults/*"),
+    files: filesOf("hosts/faults/*"),
     run: (files) =>
       onMachines(
         "faults on hosts",
-        ["--config", "tests/host-faults/jest.config.js", ...files, filesAtOnce],
+        ["--config", "tests/hosts/faults/jest.config.js", ...files, filesAtOnce],
         ["etcd-3.6"],
       ),
   },

@@ -1,6 +1,6 @@
 import { appendFileSync, copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { describeWithHosts, testHosts } from "../../rollout/adapters/hosts/test-host";
+import { describeWithHosts, testHosts } from "../../hosts/ssh/test-host";
 import { Project } from "../harness/program/project";
 import { demandNew, recordState } from "../harness/program/recorded-state";
 

@@ -1,5 +1,5 @@
-import { MISTAKES, needMemory } from "../../world/mistakes";
-import { givenSpec } from "../../world/specs";
+import { MISTAKES, needMemory } from "../world/mistakes";
+import { givenSpec } from "../world/specs";
 import { quota, raiseAlarm } from "./data";
 import { ALL, type Edit, issuer, memory, type Operator, RESTART, type Stories } from "./operator";
 

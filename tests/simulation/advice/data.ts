@@ -1,4 +1,4 @@
-import { needMemory } from "../../world/mistakes";
+import { needMemory } from "../world/mistakes";
 import { ALL, type Edit, issuer, MIB, memory, type Operator, RESTART, type Stories } from "./operator";
 
 export const quota = (value: string): Edit => ({ settings: { quota: value } });

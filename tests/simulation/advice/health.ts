@@ -1,4 +1,4 @@
-import { MISTAKES, needMemory } from "../../world/mistakes";
+import { MISTAKES, needMemory } from "../world/mistakes";
 import { ALL, type Edit, issuer, memory, type Operator, RESTART, type Stories } from "./operator";
 
 const V36 = { version: "3.6.17" };

@@ -1,5 +1,5 @@
 import { Failure } from "../../../rollout/ports";
-import { needMemory } from "../../world/mistakes";
+import { needMemory } from "../world/mistakes";
 import { quota } from "./data";
 import { issuer, memory, type Operator, RESTART, type Stories } from "./operator";
 

@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
-import { EngineKilled, type Fault, plainSpec, Scenario, type World, type WorldOptions } from "../../world";
-import { printed } from "../../world/failures";
-import type { UpdateResult } from "../../world/program";
+import { EngineKilled, type Fault, plainSpec, Scenario, type World, type WorldOptions } from "../world";
+import { printed } from "../world/failures";
+import type { UpdateResult } from "../world/program";
 
 /** Keys that are set. `undefined` removes one. */
 export type Edit = Record<string, unknown>;

@@ -1,4 +1,4 @@
-import { foreignContent } from "../../world/data/content";
+import { foreignContent } from "../world/data/content";
 import { BACKUP, lose, quota, restore, store } from "./data";
 import { ALL, MIB, memory, type Operator, type Stories } from "./operator";
 

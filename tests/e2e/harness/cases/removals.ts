@@ -1,7 +1,7 @@
 import { ConfigError, parseSpec } from "../../../../config";
-import { CLUSTERS } from "../../../components/outputs/samples";
-import { valueKeys } from "../../../docs/effects/keys";
-import { configsFor, SAMPLES } from "../../../docs/effects/samples";
+import { CLUSTERS } from "../../../unit/components/outputs/samples";
+import { valueKeys } from "../../../unit/docs/effects/keys";
+import { configsFor, SAMPLES } from "../../../unit/docs/effects/samples";
 
 type Config = Record<string, unknown>;
 
@@ -41,7 +41,7 @@ export function everyRemoval(samples: Record<string, Config>): Removal[] {
   return valueKeys().map((key) => {
     const has = (config) => removed(config, key.replaceAll("[]", ".[]").split("."));
     const config = samples[key] ?? (key in SAMPLES ? configsFor(key).with : CLUSTERS.find(has));
-    if (!config) throw new Error(`no sample has the key ${key}: add it to tests/docs/effects/samples.ts`);
+    if (!config) throw new Error(`no sample has the key ${key}: add it to tests/unit/docs/effects/samples.ts`);
     return removalOf(key, config);
   });
 }

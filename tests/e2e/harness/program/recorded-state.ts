@@ -9,7 +9,7 @@ import {
   SCRUBBED,
   SECRET_KEY,
   SECRET_MARK,
-} from "../../../components/recorded-state";
+} from "../../../unit/components/recorded-state";
 import { repository } from "../cluster/environment";
 import type { Kube } from "../cluster/kube";
 import { findSecrets, type SecretValue } from "../evidence/secret-scan";

@@ -1,7 +1,7 @@
 import { displayText, recordedText } from "../../../../rollout/plan";
 import { recordedWords } from "../../../../rollout/plan/recorded";
 import { prefixRange } from "../../../../rollout/ports";
-import { STEPS } from "../../../rollout/plan/examples";
+import { STEPS } from "../../../unit/rollout/plan/examples";
 
 /*
  * Pulumi prints only text. The product's renderer makes a pattern of each step here, so that tests can compare what was printed

@@ -1,0 +1,57 @@
+import { readFileSync } from "node:fs";
+import { type ParseArgsConfig, parseArgs } from "node:util";
+import { ConfigError } from "../../config";
+
+/** What the user has to correct. The command prints the message without a stack trace. */
+export class UserError extends Error {
+  override readonly name = "UserError";
+}
+
+/** Where a command writes. */
+export interface Streams {
+  out(text: string): void;
+  error(text: string): void;
+}
+
+export const STANDARD_STREAMS: Streams = {
+  out: (text) => void process.stdout.write(text),
+  error: (text) => void process.stderr.write(text),
+};
+
+/** Runs a command, and returns its exit code. Errors that the user can correct are printed. */
+export async function exitCodeOf(command: Promise<void>, { error: print }: Streams): Promise<number> {
+  try {
+    await command;
+    return 0;
+  } catch (error) {
+    if (!(error instanceof ConfigError || error instanceof UserError)) throw error;
+    print(`${error.message}\n`);
+    return 1;
+  }
+}
+
+/** Reads options and other arguments. Throws `UserError` with the usage if there is an unknown option. */
+export function readOptions<T extends NonNullable<ParseArgsConfig["options"]>>(
+  args: string[],
+  usage: string,
+  options: T,
+) {
+  try {
+    return parseArgs({ args, allowPositionals: true, options });
+  } catch (error) {
+    throw new UserError(`${(error as Error).message}\n\n${usage}`);
+  }
+}
+
+/** By byte order mark. Windows PowerShell writes UTF-16, and Pulumi reads it. */
+const ENCODINGS: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
+
+/** Reads a file that the user has named. */
+export function readText(path: string): string {
+  try {
+    const bytes = readFileSync(path);
+    return new TextDecoder(ENCODINGS[bytes.toString("hex", 0, 2)]).decode(bytes);
+  } catch (error) {
+    throw new UserError(`${path}: cannot be read: ${(error as Error).message}`);
+  }
+}

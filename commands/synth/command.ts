@@ -1,0 +1,167 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { App, Chart } from "cdk8s";
+import { bootstrapName, classify, type EtcdSpec, usesPeerServices } from "../../config";
+import { validateKubernetesFields } from "../../construct/kubernetes-fields";
+import { foreignDataKey, missingObjects } from "../../construct/objects";
+import { SettledCluster } from "../../construct/settled-cluster";
+import type { KubeObject } from "../../manifests";
+import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
+import { stageText, walkText } from "./instructions";
+import { restoreObjects, withoutMembers } from "./restore";
+import { readFormerStackFile, readStackFile } from "./stack-file";
+import { furtherCas, trustedCas } from "./trusted-cas";
+import { planRestarts, type Walk } from "./walk";
+import { describeMissing, toYaml, writeYaml } from "./yaml";
+
+const USAGE = `Usage:
+  pulumi-etcd-synth STACK.yaml [--new | --stopped] [--ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth STACK.yaml --restore SNAPSHOT
+  pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o FOLDER]
+
+Writes the Kubernetes objects of a stack config as YAML, to the standard output or into FOLDER.
+
+  --new      for a cluster that does not exist yet: its members form it
+  --stopped  the same objects, but the workload runs no member
+  --restore  only the pods that write a snapshot to the volumes of stopped members
+  --walk     the stages from one config to another, with the steps between them
+  --ca       CA certificates that members and clients trust, PEM
+  --old-ca   with --walk: those that they trust now. Default: --ca
+  -o         folder for one file per object; with --walk, for one folder per stage
+  --no-validate
+             do not check sidecars, affinities and the like against the schema of Kubernetes
+`;
+
+/** Runs the command, and returns its exit code. */
+export function run(args: string[], streams: Streams): Promise<number> {
+  return exitCodeOf(synthesize(args, streams), streams);
+}
+
+async function synthesize(args: string[], streams: Streams): Promise<void> {
+  const { values, positionals } = readOptions(args, USAGE, OPTIONS);
+  if (values.help) return streams.out(USAGE);
+  const { ca, output } = values;
+  const [first, second] = positionals;
+  demandOneMode(values);
+  if (values.walk) {
+    if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
+    if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
+    const to = readStackFile(second);
+    const { spec: from, unreadable } = readFormerStackFile(first, second);
+    note(
+      streams,
+      unreadable.map(
+        (key) => `${first}: the value of etcd:${key} is not valid any more, so the steps restart every member.`,
+      ),
+    );
+    if (!values["no-validate"]) validateKubernetesFields(to);
+    // Another issuer may have another CA.
+    const oldCa = values["old-ca"] ?? (classify(from, to).issuerChanged ? undefined : ca);
+    const cas = { from: trustedCas(from, oldCa), to: trustedCas(to, ca) };
+    return writeWalk(await planRestarts(from, to, cas), output, streams);
+  }
+  if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
+  if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
+  const spec = readStackFile(first);
+  if (!values["no-validate"]) validateKubernetesFields(spec);
+  if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
+  if (values.new) demandOwnData(spec);
+  const trusted = trustedCas(spec, ca);
+  writeSettled(
+    spec,
+    trusted,
+    { isNew: values.new === true, isStopped: values.stopped === true, folder: output },
+    streams,
+  );
+}
+
+function demandOneMode(values: Partial<Record<keyof typeof OPTIONS, unknown>>): void {
+  const [mode, other] = (["restore", "stopped", "new", "walk"] as const).filter((name) => values[name] !== undefined);
+  if (other && mode !== "new") throw new UserError(`--${mode} does not go with --${other}\n\n${USAGE}`);
+  if (mode === "restore" && values.output !== undefined)
+    throw new UserError(
+      "--restore does not go with -o: these objects must not be committed, because pruning them would delete the members' volumes. Apply them directly, as docs/backups.md says (Restore with GitOps)",
+    );
+}
+
+function demandOwnData(spec: EtcdSpec): void {
+  const key = foreignDataKey(spec);
+  if (key)
+    throw new UserError(
+      `--new does not go with etcd:${key}: only \`pulumi up\` brings the data to the new members. Leave the key out to begin without data`,
+    );
+}
+
+const OPTIONS = {
+  help: { type: "boolean", short: "h" },
+  new: { type: "boolean" },
+  "no-validate": { type: "boolean" },
+  stopped: { type: "boolean" },
+  restore: { type: "string" },
+  walk: { type: "boolean" },
+  ca: { type: "string" },
+  "old-ca": { type: "string" },
+  output: { type: "string", short: "o" },
+} as const;
+
+const UNREGISTERED =
+  "Members use the Services of etcd:service.stablePeers only after you have registered them: see docs/peers.md#with-gitops.";
+
+function writeSettled(
+  spec: EtcdSpec,
+  trusted: string | undefined,
+  { isNew, isStopped, folder }: { isNew: boolean; isStopped: boolean; folder: string | undefined },
+  streams: Streams,
+): void {
+  const chart = new Chart(new App(), "etcd");
+  const { missing } = new SettledCluster(chart, "cluster", { spec, trusted, isNew });
+  const running = chart.toJson() as KubeObject[];
+  const objects = isStopped ? withoutMembers(running, spec) : running;
+  if (folder === undefined) streams.out(toYaml(objects, missing));
+  else noteLeftovers(writeYaml(folder, objects, missing), streams);
+  const bootstrap = `ConfigMap ${bootstrapName(spec)}`;
+  const start = isNew
+    ? `${bootstrap} lets members without data form a new cluster. When all members run, render again without --new`
+    : `${bootstrap} lets no member without data start. For a cluster that does not exist yet, render with --new first`;
+  const next = isStopped ? "The workload runs no member. To start them, render again without --stopped" : start;
+  const peers = isNew && usesPeerServices(spec) ? [UNREGISTERED] : [];
+  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${next}.`, ...peers]);
+}
+
+function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {
+  const { to, stages, cas } = walk;
+  const trusted = cas.to ?? cas.from;
+  const missing = missingObjects(to.tls ? to : walk.from, trusted);
+  if (folder === undefined) {
+    streams.out(commented(walkText(walk)));
+    for (const stage of stages) streams.out(`---\n${commented(stageText(stage))}${toYaml(stage.objects, missing)}`);
+  } else {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, "README.md"), walkText(walk));
+    for (const stage of stages) {
+      noteLeftovers(writeYaml(join(folder, stage.folder), stage.objects, missing), streams);
+      writeFileSync(join(folder, stage.folder, "README.md"), stageText(stage));
+    }
+  }
+  note(streams, [...missing.map(describeMissing), ...casToAdd(to, trusted)]);
+}
+
+function commented(text: string): string {
+  return text.replace(/^(?=.)/gm, "# ").replace(/^$(?=\n)/gm, "#");
+}
+
+function casToAdd(spec: EtcdSpec, trusted: string | undefined): string[] {
+  const further = trusted === undefined ? [] : furtherCas(spec);
+  return further.length === 0 ? [] : [`The file of --ca must also have the certificates of ${further.join(", ")}.`];
+}
+
+function noteLeftovers(files: string[], streams: Streams): void {
+  note(
+    streams,
+    files.map((file) => `${file} is not part of the cluster. If it is from an earlier run, delete it.`),
+  );
+}
+
+function note(streams: Streams, lines: string[]): void {
+  for (const line of lines) streams.error(`${line}\n`);
+}

@@ -1,0 +1,67 @@
+import { LineCounter, parse, YAMLError } from "yaml";
+import { ConfigError, type EtcdSpec, parseFormerSpec, parseSpec, secretKeyProblems } from "../../config";
+import { readText, UserError } from "../shared";
+
+const PREFIX = "etcd:";
+
+/** The validated config of a stack file, as `pulumi up` reads it. Throws `ConfigError` or `UserError`. */
+export function readStackFile(path: string): EtcdSpec {
+  return parseSpec(rawConfig(path)).spec;
+}
+
+/** The config that a cluster runs with, which need not be valid any more. `nextPath`: the file of the one that follows. */
+export function readFormerStackFile(path: string, nextPath: string): ReturnType<typeof parseFormerSpec> {
+  return parseFormerSpec(rawConfig(path), rawConfig(nextPath));
+}
+
+function rawConfig(path: string): Record<string, unknown> {
+  const config = configOf(path);
+  const keys = Object.keys(config).filter((key) => key.startsWith(PREFIX));
+  const secrets = secretKeyProblems(keys.filter((key) => hasSecret(config[key])));
+  if (secrets.length > 0) throw new UserError(secrets.join("\n"));
+  const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
+  if (raw.hosts !== undefined) throw new ConfigError([ON_HOSTS]);
+  return raw;
+}
+
+const ON_HOSTS = {
+  path: "etcd:hosts",
+  rule: "names hosts without Kubernetes, for which there are no Kubernetes objects",
+  fix: "Declare these members with EtcdHosts in a Pulumi program (docs/hosts.md)",
+};
+
+function configOf(path: string): Record<string, unknown> {
+  const file = parsed(path);
+  const config = isMap(file) ? file.config : undefined;
+  if (isMap(config) && Object.keys(config).some((key) => key.startsWith(PREFIX))) return config;
+  throw new UserError(
+    `${path}: has no key that begins with ${PREFIX} under \`config:\`. Name the config file of a stack, such as stacks/Pulumi.production.yaml`,
+  );
+}
+
+function parsed(path: string): unknown {
+  // YAML allows CR alone as the end of a line, and Pulumi reads it, but this parser does not.
+  const text = readText(path).replace(/\r\n?/g, "\n");
+  const lineCounter = new LineCounter();
+  try {
+    // The parser would quote the file in its errors and warnings, and a line may hold a credential.
+    return parse(text, { lineCounter, prettyErrors: false, logLevel: "error" });
+  } catch (error) {
+    const [cause] = (error as Error).message.replace(/ !\S*/g, "").split(/: |(?<=^Invalid escape sequence)/);
+    const place = error instanceof YAMLError ? lineCounter.linePos(error.pos[0]) : undefined;
+    throw new UserError(
+      `${path}: is not valid YAML: ${cause}${place ? ` at line ${place.line}, column ${place.col}` : ""}`,
+    );
+  }
+}
+
+/** Pulumi writes a secret as a map with the key `secure`, at any depth. */
+function hasSecret(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasSecret);
+  if (!isMap(value)) return false;
+  return (typeof value.secure === "string" && Object.keys(value).length === 1) || Object.values(value).some(hasSecret);
+}
+
+function isMap(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,69 @@
+import { ConfigError, classify, type EtcdSpec } from "../../config";
+import { allObjects, settledObjects } from "../../construct/objects";
+import { type KubeObject, objectKey, withResets } from "../../manifests";
+import { outlineUpdate, type PlanStep } from "../../rollout";
+
+/** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
+export interface WalkStage {
+  /** Such as `2-bridge`. */
+  folder: string;
+  before: PlanStep[];
+  objects: KubeObject[];
+  after: PlanStep[];
+}
+
+/** The CAs that members trust, PEM; absent if they are not known. */
+export interface Cas {
+  from: string | undefined;
+  to: string | undefined;
+}
+
+/** The way from one config to another. */
+export interface Walk {
+  from: EtcdSpec;
+  to: EtcdSpec;
+  cas: Cas;
+  stages: WalkStage[];
+  /** What the preview says of the consequences. */
+  notes: string[];
+}
+
+/**
+ * Plans the update of a running cluster. The last stage has the same objects as a cluster that is rendered from the new
+ * config alone, apart from `withResets`. Throws `ConfigError` for changes that `pulumi preview` refuses, too.
+ */
+export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Promise<Walk> {
+  const first = allObjects(from, settledObjects(from, cas.from));
+  const settled = allObjects(to, settledObjects(to, cas.to));
+  demandCas(from, to, cas);
+  const outline = await outlineUpdate({ from, to, cas });
+  const stages = outline.stages.map(({ objects, ...stage }) => ({
+    ...stage,
+    objects: allObjects(to, objects, false, to.tls ? to : from),
+  }));
+  const last = stages.at(-1)?.objects ?? first;
+  if (JSON.stringify(last) !== JSON.stringify(settled))
+    stages.push({ name: "settled", before: [], objects: settled, after: [] });
+  const formerOf = (object: KubeObject) => first.find((each) => objectKey(each) === objectKey(object));
+  const numbered = stages.map(({ name, objects, ...stage }, index) => ({
+    folder: `${index + 1}-${name}`,
+    objects: objects.map((object) => withResets(object, formerOf(object))),
+    ...stage,
+  }));
+  return { from, to, cas, stages: numbered, notes: outline.notes };
+}
+
+/** Whether members restart depends on the CAs, as long as they use TLS before and after. */
+function demandCas(from: EtcdSpec, to: EtcdSpec, cas: Cas): void {
+  const { issuerChanged } = classify(from, to);
+  if (!from.tls || !to.tls || (cas.from !== undefined && cas.to !== undefined)) return;
+  throw new ConfigError([
+    {
+      path: "etcd:tls",
+      rule: "the steps depend on the CAs that members trust, which the config does not contain",
+      fix: issuerChanged
+        ? "Pass the CA of the new issuer with --ca, and that of the present one with --old-ca. If both are the same, pass it twice"
+        : "Pass the issuer's CA with --ca",
+    },
+  ]);
+}

@@ -1,0 +1,92 @@
+import { z } from "zod";
+import type { LastOperation } from "../../components/state/outputs";
+import { UserError } from "../shared";
+
+const restart = z.object({ member: z.string(), pass: z.string(), durationMs: z.number(), wasLeader: z.boolean() });
+
+const time = z.iso.datetime();
+
+const operation: z.ZodType<LastOperation> = z.object({
+  operation: z.enum([
+    "create",
+    "none",
+    "add",
+    "remove",
+    "reissue",
+    "rotate",
+    "scale",
+    "template",
+    "expand",
+    "defragment",
+    "replace",
+    "restore",
+  ]),
+  steps: z.array(z.string()),
+  durationMs: z.number(),
+  completedAt: time,
+  restarts: z.array(restart),
+  __timeline: z
+    .object({
+      steps: z.array(
+        z.object({
+          step: z.string(),
+          startedAt: time,
+          durationMs: z.number(),
+          pass: z.string().optional(),
+          restart: restart.optional(),
+          result: z.string().optional(),
+        }),
+      ),
+      leaders: z.array(z.object({ member: z.string(), since: time })),
+    })
+    .optional(),
+});
+
+const members = z.object({ members: z.array(z.object({ name: z.string() })) });
+
+/** The operation of one cluster in the outputs of a stack. */
+export interface Found {
+  /** Its output, such as `orders.lastOperation`; empty if the input is the operation itself. */
+  path: string;
+  operation: LastOperation;
+  /** The members that the output next to it names, including those that did not restart. */
+  members: string[];
+}
+
+/**
+ * Finds the operation in the outputs of a stack, which a program may export by any name.
+ *
+ * @param path The output to take. Required if there are operations of several clusters.
+ */
+export function findOperation(text: string, path?: string): Found {
+  const outputs = parse(text);
+  const found = search(outputs, []);
+  const chosen = path === undefined ? found : found.filter((each) => each.path === path);
+  if (chosen.length === 1) return chosen[0]!;
+  const paths = found.map((each) => each.path).join(", ");
+  if (path !== undefined && found.length > 0) {
+    throw new UserError(`--operation: no operation is in the output ${path}, but in ${paths}`);
+  }
+  if (found.length > 0) throw new UserError(`there are several operations: choose one with --operation: ${paths}`);
+  throw new UserError(
+    "the input has no operation of an etcd cluster. Export it from the program, and run `pulumi up`: export const lastOperation = cluster.lastOperation",
+  );
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    const what = text.trim() === "" ? "empty" : "not JSON";
+    throw new UserError(`the input is ${what}. It must be the output of \`pulumi stack output --json\``);
+  }
+}
+
+function search(value: unknown, path: string[], parent?: unknown): Found[] {
+  if (typeof value !== "object" || value === null) return [];
+  const parsed = operation.safeParse(value);
+  if (!parsed.success) return Object.entries(value).flatMap(([key, each]) => search(each, [...path, key], value));
+  const beside = members.safeParse(parent);
+  const names = beside.success ? beside.data.members.map(({ name }) => name) : [];
+  return [{ path: path.join("."), operation: parsed.data, members: names }];
+}

@@ -1,0 +1,115 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { join } from "node:path";
+import type { HostsAccess } from "../../../../config/types";
+import type { EarlierHosts, HostsRequest } from "../../../../rollout";
+
+/** What the process of an update reads. */
+export interface UpdateJob {
+  access: HostsAccess;
+  request: HostsRequest;
+  earlier?: EarlierHosts;
+}
+
+/** What it prints. */
+interface Message {
+  planned?: string[];
+  /** A step that is complete. */
+  done?: string;
+  /** What the update does now, such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
+  activity?: string;
+  failed?: string;
+}
+
+const MOMENT_DEADLINE_MS = 240_000;
+
+/** A running update of hosts, and ways to wait for a moment in it. */
+export class HostUpdate {
+  readonly #child: ChildProcess;
+  readonly #ended: Promise<void>;
+  #output = "";
+  #over = false;
+
+  constructor(readonly job: UpdateJob) {
+    const child = spawn(process.execPath, [join(__dirname, "update-process.js")], {
+      stdio: ["pipe", "pipe", "pipe"],
+    });
+    this.#child = child;
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on("data", (chunk: Buffer) => {
+        this.#output += chunk;
+      });
+    }
+    this.#ended = new Promise((resolve) => {
+      child.on("close", () => {
+        this.#over = true;
+        resolve();
+      });
+    });
+    child.stdin.end(JSON.stringify(job));
+  }
+
+  get succeeded(): boolean {
+    return this.#over && this.#child.exitCode === 0;
+  }
+
+  get planned(): string[] {
+    return this.#messages().flatMap(({ planned }) => planned ?? []);
+  }
+
+  get done(): string[] {
+    return this.#messages().flatMap(({ done }) => done ?? []);
+  }
+
+  /** Waits until a step is complete, or an activity begins. Returns what the expression captures. */
+  async reaches(what: RegExp): Promise<string> {
+    for (const end = Date.now() + MOMENT_DEADLINE_MS; ; ) {
+      const lines = this.#messages().map(({ done, activity }) => done ?? activity ?? "");
+      const [found] = lines.flatMap((line) => what.exec(line) ?? []).slice(-1);
+      if (found !== undefined) return found;
+      if (this.#over || Date.now() > end) throw new Error(`the update did not reach ${what}:\n${this.#output}`);
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+  }
+
+  /** Waits until a member restarts. `which`: the first, second or third of its pass. */
+  async restarts(which: 1 | 2 | 3): Promise<string> {
+    return this.reaches(new RegExp(`restarting (\\S+) \\(${which} of 3\\)`));
+  }
+
+  /** The first complete step for which `isNew` holds; undefined if the update ends without one. */
+  async step(isNew: (step: string) => boolean): Promise<string | undefined> {
+    for (;;) {
+      const over = this.#over;
+      const found = this.done.find(isNew);
+      if (found !== undefined || over) return found;
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
+  }
+
+  async kill(): Promise<void> {
+    this.#child.kill("SIGKILL");
+    await this.#ended;
+  }
+
+  async end(): Promise<void> {
+    await this.#ended;
+  }
+
+  async succeed(): Promise<void> {
+    await this.#ended;
+    if (!this.succeeded) throw new Error(`the update failed:\n${this.#output}`);
+  }
+
+  /** Waits for the end, and returns the error. */
+  async fail(): Promise<string> {
+    await this.#ended;
+    if (this.succeeded) throw new Error(`the update was expected to fail, but succeeded:\n${this.#output}`);
+    return this.#messages().find(({ failed }) => failed !== undefined)?.failed ?? this.#output;
+  }
+
+  /** A line that is not complete yet, or that no message printed, is left out. */
+  #messages(): Message[] {
+    const lines = this.#output.split("\n").slice(0, -1);
+    return lines.filter((line) => line.startsWith("{")).map((line) => JSON.parse(line) as Message);
+  }
+}

@@ -1,0 +1,203 @@
+import { parseHosts } from "../../../../config";
+import { readRunning, takeoverOf } from "../../../../rollout/adapters/hosts/adoption";
+import { handMadeUnit } from "../hand-made";
+
+const machine = (name: string, address: string) => ({ name, address, inside: () => "" });
+const hosts = [machine("controller-0", "10.240.0.10"), machine("controller-1", "10.240.0.11")];
+const [host] = hosts as [(typeof hosts)[0]];
+const tls = { authority: {} as never, leaf: {} as never };
+
+interface Setup {
+  arguments?: string[];
+  environment?: string[];
+  unit?: string;
+  dropIns?: string;
+  program?: string;
+}
+
+/** What the script prints on a host with the usual service file. */
+function printed(
+  text: string,
+  { environment = [], unit = text, dropIns = "", program = "/usr/local/bin/etcd", ...more }: Setup = {},
+) {
+  const command = /^ExecStart=((.*\\\n)*.*)/m.exec(text)![1]!.replaceAll("\\\n", " ").split(/\s+/);
+  const sections = {
+    pid: "321",
+    command: [...command, ...(more.arguments ?? [])].join("\n"),
+    environment: ["PATH=/usr/bin", "LANG=C.UTF-8", ...environment].join("\n"),
+    program,
+    path: "/etc/systemd/system/etcd.service",
+    unit,
+    "drop-ins": dropIns,
+  };
+  return Object.entries(sections)
+    .map(([name, body]) => `pulumi-etcd-section ${name}\n${body}\n`)
+    .join("");
+}
+
+function takeover(raw: Record<string, unknown>, setup?: Setup, text = handMadeUnit([host], host, tls)) {
+  const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }], tls: {}, ...raw }, ["server"]);
+  return takeoverOf(spec, [{ etcd: readRunning(printed(text, setup)), isOwn: false }]);
+}
+
+const problemsIn = (...given: Parameters<typeof takeover>) =>
+  takeover(...given).problems.map(({ path, rule, fix }) => `${path}: ${rule}. ${fix}`);
+
+test("the flags of the command line and of the environment are read, and the command line wins", () => {
+  const text = handMadeUnit([host], host, tls);
+  const environment = ["ETCD_NAME=other", "ETCD_SNAPSHOT_COUNT=5000", "GOGC=50", "EMPTY="];
+  const found = readRunning(printed(text, { environment, arguments: ["--quota-backend-bytes", "-1", "-debug"] }));
+  expect(found).toMatchObject({ pid: "321", unitPath: "/etc/systemd/system/etcd.service" });
+  expect(found!.flags).toMatchObject({
+    name: "controller-0",
+    "cert-file": "/etc/etcd/kubernetes.pem",
+    "client-cert-auth": "true",
+    "peer-client-cert-auth": "true",
+    "initial-advertise-peer-urls": "https://10.240.0.10:2380",
+    "snapshot-count": "5000",
+    "quota-backend-bytes": "-1",
+    debug: "true",
+  });
+  expect(found!.variables).toEqual({ PATH: "/usr/bin", LANG: "C.UTF-8", GOGC: "50", EMPTY: "" });
+});
+
+test("a member of this program, and a service that is no etcd, are not found", () => {
+  const text = handMadeUnit([host], host);
+  expect(readRunning(printed(text, { environment: ["PULUMI_ETCD_TEMPLATE_HASH=abc"] }))).toBeUndefined();
+  expect(readRunning(printed(text, { program: "/usr/bin/podman" }))).toBeUndefined();
+});
+
+test("the usual service file can be taken over; the notes say what stays and which flags change", () => {
+  expect(takeover({})).toMatchInlineSnapshot(`
+{
+  "notes": [
+    "takes over controller-0: the data, the cluster's ID, and the members' IDs and names stay. The former service file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
+    "--cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
+    "--initial-cluster: controller-0=https://10.240.0.10:2380 => (none)",
+    "--initial-cluster-state: new => (none)",
+    "--initial-cluster-token: etcd-cluster-0 => hosts/etcd",
+    "--key-file: /etc/etcd/kubernetes-key.pem => /etc/etcd/tls/server/tls.key",
+    "--listen-client-urls: https://10.240.0.10:2379 => https://10.240.0.10:2379,https://127.0.0.1:2379",
+    "--listen-metrics-urls: (none) => http://127.0.0.1:2381",
+    "--peer-cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
+    "--peer-key-file: /etc/etcd/kubernetes-key.pem => /etc/etcd/tls/server/tls.key",
+    "--peer-trusted-ca-file: /etc/etcd/ca.pem => /etc/etcd/tls/ca/ca.crt",
+    "--trusted-ca-file: /etc/etcd/ca.pem => /etc/etcd/tls/ca/ca.crt",
+  ],
+  "problems": [],
+}
+`);
+});
+
+test("members with the same change share a line", () => {
+  const { spec } = parseHosts({ hosts: hosts.map(({ name, address }) => ({ name, address })) });
+  const found = hosts.map((each) => ({ etcd: readRunning(printed(handMadeUnit(hosts, each))), isOwn: false }));
+  const { problems, notes } = takeoverOf(spec, found);
+  expect(problems).toEqual([]);
+  expect(notes).toContain("controller-0, controller-1: --initial-cluster-state: new => (none)");
+});
+
+test.each<[string, Record<string, unknown>, Setup, string]>([
+  [
+    "another name",
+    { hosts: [{ name: "etcd-0", address: host.address }] },
+    {},
+    "etcd:hosts[etcd-0].name: the member that runs on this host is called controller-0, and a member keeps its name. Set the name to controller-0",
+  ],
+  [
+    "another data directory",
+    {},
+    { arguments: ["--data-dir=/var/lib/etcd/default"] },
+    "etcd:dataDir: the data of controller-0 is in /var/lib/etcd/default. Set dataDir to /var/lib/etcd/default",
+  ],
+  [
+    "a setting that would be lost",
+    {},
+    { arguments: ["--quota-backend-bytes=8589934592"] },
+    'etcd:extraArgs.quota-backend-bytes: controller-0 runs with --quota-backend-bytes=8589934592, and would lose this setting. Set it to "8589934592", or set the key of `settings` for it',
+  ],
+  [
+    "a TLS setting that would be lost",
+    {},
+    { arguments: ["--tls-min-version=TLS1.3"] },
+    "etcd:tls.minVersion: controller-0 runs with --tls-min-version=TLS1.3, and would lose this setting. Set it to TLS1.3",
+  ],
+  [
+    "a variable that would be lost",
+    {},
+    { environment: ["GOMAXPROCS=2"] },
+    'etcd:extraEnv: controller-0 runs with GOMAXPROCS=2, and would lose this variable. Add { name: "GOMAXPROCS", value: "2" }',
+  ],
+  [
+    "a config file",
+    {},
+    { arguments: ["--config-file=/etc/etcd/etcd.yaml"] },
+    "etcd:adopt: controller-0 runs with --config-file=/etc/etcd/etcd.yaml, which cannot be taken over.",
+  ],
+  [
+    "a folder for the log",
+    {},
+    { arguments: ["--wal-dir=/fast/wal"] },
+    "etcd:adopt: controller-0 runs with --wal-dir=/fast/wal, which cannot be taken over.",
+  ],
+  [
+    "another port",
+    {},
+    { arguments: ["--listen-client-urls=https://10.240.0.10:2379,https://10.240.0.10:4001"] },
+    "etcd:adopt: controller-0 listens on https://10.240.0.10:4001, but members of pulumi-etcd use port 2379.",
+  ],
+  [
+    "an address that clients would lose",
+    {},
+    { arguments: ["--listen-client-urls=https://0.0.0.0:2379"] },
+    "etcd:hosts[controller-0].listenAddress: clients can reach controller-0 at 0.0.0.0 now, and could not any more. Set listenAddress to 0.0.0.0",
+  ],
+  [
+    "clients without TLS",
+    {},
+    { arguments: ["--listen-client-urls=https://10.240.0.10:2379,http://127.0.0.1:2379"] },
+    "etcd:tls.client.alsoPlaintext: must be true, because controller-0 serves some clients without TLS.",
+  ],
+  ["a cluster that would lose TLS", { tls: null }, {}, "etcd:tls: is required, because controller-0 uses TLS."],
+  [
+    "settings of the service file that would be lost",
+    {},
+    { unit: "[Unit]\nAfter=network.target data.mount\n[Service]\nExecStart=/x\nNice=-5\nLimitNOFILE=40000\n" },
+    "etcd:service: the service file on controller-0 has settings that the new one does not have: [Unit] After=network.target data.mount; [Service] Nice=-5. Write them into a drop-in, which stays in force: `systemctl edit etcd`",
+  ],
+  [
+    "a drop-in that would break the new service file",
+    {},
+    { dropIns: "[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd\nMemoryMax=2G\n" },
+    "etcd:service: a drop-in of the service on controller-0 would also change the new service file: ExecStart=/usr/local/bin/etcd.",
+  ],
+])("refuses %s, and says what to do", (_what, raw, setup, problem) => {
+  expect(problemsIn(raw, setup)).toEqual([expect.stringContaining(problem)]);
+});
+
+test.each<[string, Record<string, unknown>, Setup]>([
+  ["a setting in extraArgs", { extraArgs: { "quota-backend-bytes": "1" } }, { arguments: ["--quota-backend-bytes=2"] }],
+  ["a setting in settings", { settings: { quota: "8Gi" } }, { arguments: ["--quota-backend-bytes=8589934592"] }],
+  ["a variable in extraEnv", { extraEnv: [{ name: "GOGC", value: "50" }] }, { environment: ["GOGC=50"] }],
+  ["drop-ins that stay in force", {}, { unit: "[Service]\nNice=-5\n", dropIns: "[Service]\nNice=-5\n" }],
+  ["every address", { hosts: [{ name: host.name, address: host.address, listenAddress: "0.0.0.0" }] }, {}],
+  ["unknown variables of containers", {}, { environment: ["ETCD_VERSION=v3.7.3"] }],
+])("accepts %s", (_what, raw, setup) => {
+  expect(problemsIn(raw, setup)).toEqual([]);
+});
+
+test("a host without etcd is refused, but not one that an interrupted takeover has finished", () => {
+  const { spec } = parseHosts({ hosts: hosts.map(({ name, address }) => ({ name, address })) });
+  const { problems } = takeoverOf(spec, [{ isOwn: true }, { isOwn: false }]);
+  expect(problems.map(({ rule }) => rule)).toEqual(["controller-1 runs no etcd as the service etcd"]);
+});
+
+test("with several members, each must keep the address that the others know", () => {
+  const moved = hosts.map(({ name }, i) => ({ name, address: `192.168.0.1${i}`, listenAddress: "0.0.0.0" }));
+  const { spec } = parseHosts({ hosts: moved });
+  const found = hosts.map((each) => ({ etcd: readRunning(printed(handMadeUnit(hosts, each))), isOwn: false }));
+  expect(takeoverOf(spec, found).problems.map(({ path, fix }) => `${path}: ${fix}`)).toEqual([
+    "etcd:hosts[controller-0].address: Set the address to 10.240.0.10",
+    "etcd:hosts[controller-1].address: Set the address to 10.240.0.11",
+  ]);
+});

@@ -1,0 +1,125 @@
+import { Cluster, destroyHosts, type HostsPorts, verifyMembership } from "../../../rollout";
+import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
+import { HostsCluster } from "./cluster";
+import { handMadeUnit, setUpByHand } from "./hand-made";
+import { answering } from "./identities";
+import { describeWithHosts, type TestHost, testHosts } from "./test-host";
+import { expectUndisturbed, overTls, Writer } from "./writer";
+
+jest.setTimeout(300_000);
+
+/** What an update must not touch before the first restart: service, process, data and certificates. */
+function stateOf(host: TestHost): string {
+  return host.inside(
+    "pgrep -x etcd; cat /etc/systemd/system/etcd.service; stat -c '%n %a %U' /etc/etcd /etc/etcd/*.pem /var/lib/etcd || true",
+  );
+}
+
+/** Ports whose update is killed around the eviction with this number. `restarts`: whether that one still happens. */
+function dying(ports: HostsPorts, number: number, restarts: boolean): HostsPorts {
+  let evictions = 0;
+  const killed = () => Object.assign(new Error("killed"), { name: "FatalError" });
+  const members = new Proxy(ports.members, {
+    get(target, name) {
+      const own = Reflect.get(target, name);
+      if (name !== "restart") return typeof own === "function" ? own.bind(target) : own;
+      return async (...args: Parameters<typeof target.restart>) => {
+        evictions += 1;
+        if (evictions < number) return target.restart(...args);
+        if (restarts) await target.restart(...args);
+        throw killed();
+      };
+    },
+  });
+  const sleep = (ms: number) =>
+    evictions >= number ? Promise.reject(killed()) : new Promise<void>((resolve) => setTimeout(resolve, ms));
+  const clock = { now: () => Date.now(), machine: () => Date.now(), monotonic: () => performance.now(), sleep };
+  return { ...ports, members, clock };
+}
+
+describeWithHosts("three hosts with an etcd that was set up by hand; a small supervisor instead of systemd", () => {
+  const addresses = ["127.0.0.31", "127.0.0.32", "127.0.0.33"];
+  const cluster = new HostsCluster(testHosts(...addresses), { adopt: true });
+  /** The same hosts, if the config does not ask for a takeover. */
+  const careful = new HostsCluster(cluster.hosts);
+  const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
+  /** People often issue certificates for addresses only. */
+  const former = old.issue(
+    "kubernetes",
+    [...addresses, "127.0.0.1"].map((address) => `IP:${address}`),
+  );
+  const server = cluster.leaf(next, "server");
+  let before: string[];
+
+  beforeAll(async () => {
+    await cluster.start();
+    setUpByHand(cluster.hosts, { authority: old, leaf: former });
+    before = await answering(addresses[0]!, old, former);
+  });
+  afterEach(async () => {
+    await cluster.close();
+    await careful.close();
+  });
+  afterAll(async () => {
+    await cluster.remove();
+    for (const authority of [old, next]) authority.remove();
+  });
+
+  const wanted = () => cluster.request({ tls: {} }, [next], { server });
+
+  test("is refused, unless the config asks for a takeover", async () => {
+    await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(
+      /etcd-0 has a service of this name that was not created by this program: .*\. To take over the etcd that it runs, set adopt/,
+    );
+    await expect(cluster.plan(cluster.request({}))).rejects.toThrow("etcd:tls: is required, because etcd-0 uses TLS");
+  });
+
+  test("the preview says what stays and what changes, and changes nothing", async () => {
+    const found = cluster.hosts.map(stateOf);
+    const { plan, notes } = await cluster.preview(wanted());
+    expect(plan.filter((step) => /restart/.test(step))).toHaveLength(6);
+    expect(plan.indexOf("trust bundle: add CN=new-ca")).toBe(0);
+    expect(notes).toContainEqual(expect.stringMatching(/^takes over etcd-0, etcd-1, etcd-2: the data, .* stay/));
+    expect(notes).toContain(
+      "etcd-0, etcd-1, etcd-2: --cert-file: /etc/etcd/kubernetes.pem => /etc/etcd/tls/server/tls.crt",
+    );
+    expect(cluster.hosts.map(stateOf)).toEqual(found);
+    expect(cluster.hosts[0]!.inside("ls /etc/etcd")).toBe("ca.pem\nkubernetes-key.pem\nkubernetes.pem\n");
+  });
+
+  test("if the update is killed before the first restart, the hosts run on as they were", async () => {
+    const found = cluster.hosts.map(stateOf);
+    await expect(cluster.up(wanted(), (ports) => dying(ports, 1, false))).rejects.toThrow("killed");
+    expect(cluster.hosts.map(stateOf)).toEqual(found);
+    await expect(careful.plan(careful.request({ tls: {} }, [next], { server }))).rejects.toThrow(/set adopt/);
+    const { spec } = wanted();
+    await destroyHosts(careful.ports(spec), spec, wanted(), "test/removal");
+    expect(cluster.hosts.map(stateOf)).toEqual(found);
+    expect(cluster.hosts[0]!.inside("ls /etc/etcd")).toBe("ca.pem\nkubernetes-key.pem\nkubernetes.pem\n");
+  });
+
+  test("a killed takeover is completed by the next update, without a failed write", async () => {
+    const writer = new Writer(addresses, [overTls(old, former), overTls(next, server)], "takeover/");
+    writer.ways = writer.ways.map((way) => ({ ...way, ca: old.ca + next.ca }));
+    writer.start();
+    await expect(cluster.up(wanted(), (ports) => dying(ports, 2, true))).rejects.toThrow("killed");
+    const { outcome } = await cluster.up({ ...wanted(), holder: "test/second" });
+    expectUndisturbed(await writer.stop());
+    expect(outcome.restarts).toHaveLength(4);
+    const { spec } = wanted();
+    await verifyMembership(new Cluster(cluster.ports(spec), spec));
+    expect(await answering(addresses[0]!, next, server)).toEqual(before);
+  });
+
+  test("afterwards the config need not ask for a takeover any more, and nothing of the former setup is lost", async () => {
+    expect(await cluster.plan(wanted())).toEqual([]);
+    careful.earlier = cluster.earlier;
+    expect(await careful.plan(careful.request({ tls: {} }, [next], { server }))).toEqual([]);
+    for (const host of cluster.hosts) {
+      const kept = host.inside("cat /etc/systemd/system/etcd.service.replaced");
+      expect(kept).toBe(handMadeUnit(cluster.hosts, host, { authority: old, leaf: former }));
+      expect(host.inside("ls /etc/etcd")).toContain("kubernetes-key.pem");
+      expect(host.inside("ps -o user= -C etcd").trim()).toBe("etcd");
+    }
+  });
+});

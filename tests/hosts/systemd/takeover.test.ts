@@ -1,0 +1,57 @@
+import { copyFileSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { Cluster, verifyMembership } from "../../../rollout";
+import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
+import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
+import { HostsCluster } from "../ssh/cluster";
+import { setUpByHand, write } from "../ssh/hand-made";
+import { expectUndisturbed, overTls, Writer } from "../ssh/writer";
+import { describeWithMachines, machines } from "./machine";
+
+jest.setTimeout(600_000);
+
+describeWithMachines("a machine whose etcd was set up by hand", () => {
+  const cluster = new HostsCluster(machines(1), { adopt: true });
+  const machine = cluster.hosts[0]!;
+  const [old, next] = [new TestAuthority("old-ca"), new TestAuthority("new-ca")];
+  const former = cluster.leaf(old, "kubernetes");
+  const server = cluster.leaf(next, "server");
+  const request = () => cluster.request({ tls: {} }, [next], { server });
+
+  beforeAll(async () => {
+    const folder = join(machine.folder, "written/usr/local/bin");
+    mkdirSync(folder, { recursive: true });
+    copyFileSync(findEtcd()!, join(folder, "etcd"));
+    await cluster.start();
+    machine.inside("mkdir -p /etc/systemd/system/etcd.service.d");
+    write(machine, "/etc/systemd/system/etcd.service.d/override.conf", "[Service]\nNice=-5");
+    setUpByHand([machine], { authority: old, leaf: former, clientsOnly: true });
+  });
+  afterEach(() => cluster.close());
+  afterAll(async () => {
+    await cluster.remove();
+    for (const authority of [old, next]) authority.remove();
+  });
+
+  function property(name: string): string {
+    return machine.inside(`systemctl show etcd.service --value --property=${name}`).trim();
+  }
+
+  test("is taken over, and its drop-in stays in force", async () => {
+    const writer = new Writer([machine.address], [overTls(old, former), overTls(next, server)], "takeover/");
+    writer.ways = writer.ways.map((way) => ({ ...way, ca: old.ca + next.ca }));
+    writer.start();
+    const { preview, outcome } = await cluster.up(request());
+    expectUndisturbed(await writer.stop());
+    expect(outcome.steps).toEqual(preview.plan);
+    expect(await cluster.plan(request())).toEqual([]);
+    expect([property("User"), property("Nice"), property("NRestarts")]).toEqual(["etcd", "-5", "0"]);
+    expect(property("UnitFileState")).toBe("enabled");
+  });
+
+  test("serves again after its machine has rebooted", async () => {
+    await machine.reboot();
+    const { spec } = request();
+    await verifyMembership(new Cluster(cluster.ports(spec), spec));
+  });
+});

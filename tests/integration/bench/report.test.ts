@@ -1,0 +1,133 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { BUSY, SLOW_PROXY, UNCACHED, withPeers } from "../../bench/changes";
+import { failedApart, harmOf } from "../../bench/harm";
+import {
+  busyRow,
+  cachedChangeRow,
+  changeRow,
+  farChangeRow,
+  fiftyRow,
+  nearChangeRow,
+  nodesRow,
+  previewRow,
+  rotateRow,
+  safeWritesRow,
+  tenRow,
+} from "../../bench/report/goals";
+import { FILES, page, publish, withFigures } from "../../bench/report/page";
+import { median, missedGoals } from "../../bench/report/results";
+import { readSettings } from "../../bench/settings";
+
+const read = (file, root = join(__dirname, "../../..")) => readFileSync(join(root, file), "utf8");
+const kept = { lostLeases: 0, lostLeaderships: 0, missedEvents: 0 };
+const quiet = {
+  ...kept,
+  failedApart: 0,
+  ms: 60_000,
+  restarts: 6,
+  writes: 1000,
+  failedOnce: 0,
+  failedRetrying: 0,
+  longestMs: 40,
+  lost: 0,
+};
+const took = (ms, more = {}) => ({ ms, connections: 15, falseDiff: false, ...kept, ...more });
+const second = took(1000);
+const preview = (roundTripMs, ours) => previewRow(roundTripMs, [{ ours, floor: second }]);
+
+test("median", () => {
+  expect([median([100, 9, 20]), median([4, 1, 2, 30])]).toEqual([20, 3]);
+});
+
+test.each([
+  ["a near preview", 2000, (ours) => preview(0, ours)],
+  ["a far preview", 3000, (ours) => preview(100, ours)],
+  ["a near change", 2800, (ours) => nearChangeRow("add", [ours], { passes: 2, passMs: 1000, floorMs: 300 })],
+  ["a far change", 1500, (ours) => farChangeRow("add", [ours], [second])],
+  ["a change behind a cache", 1100, (ours) => cachedChangeRow("add", [{ ...quiet, ...ours }], [second])],
+  ["a rotation", 3000, (ours) => rotateRow([{ ours, idle: second }], 0)],
+  ["ten clusters", 3000, (ours) => tenRow([{ ours, one: second }])],
+  ["many nodes", 1500, (ours) => nodesRow([ours], [second])],
+  ["fifty clusters", 5000, (ours) => fiftyRow([ours], [second], 1023)],
+])("%s may take %d ms if the reference takes a second", (_, limit, row) => {
+  expect(missedGoals(row(took(limit)))).toEqual([]);
+  expect(missedGoals(row(took(limit + 1)))).toEqual([expect.stringContaining("goal for time")]);
+});
+
+test.each([
+  ["connections", preview(300, took(1, { connections: 16 }))],
+  ["false diffs", preview(300, took(1, { falseDiff: true }))],
+  ["restarted members", rotateRow([{ ours: second, idle: second }], 1)],
+  ["lost writes", safeWritesRow("add", second, 1, 0)],
+  ["failed writes", safeWritesRow("add", second, 0, 1)],
+  ["lost writes", changeRow("add", [quiet, { ...quiet, lost: 1 }, quiet])],
+  ["failed writes", changeRow("add", [quiet, { ...quiet, failedRetrying: 1 }, quiet])],
+  ["lost leases", changeRow("add", [quiet, { ...quiet, lostLeases: 1 }])],
+  ["lost leaderships", changeRow("add", [quiet, { ...quiet, lostLeaderships: 1 }])],
+  ["missed watch events", busyRow("restart", [quiet, { ...quiet, missedEvents: 1 }])],
+  ["failed writes apart", busyRow("restart", [{ ...quiet, failedOnce: 9, failedApart: 1, longestMs: 5000 }])],
+  ["memory in MiB", fiftyRow([second], [second], 1024)],
+])("a fast run misses its goal by %s", (name, row) => {
+  expect(missedGoals(row)).toEqual([expect.stringContaining(`goal for ${name}`)]);
+});
+
+test("a run replaces only its own rows, and the README gets the median time and the writes of all runs", () => {
+  const root = mkdtempSync(join(tmpdir(), "pulumi-etcd-speed-"));
+  mkdirSync(join(root, "docs/reports"), { recursive: true });
+  writeFileSync(join(root, FILES.data), "[]");
+  writeFileSync(join(root, FILES.readme), read(FILES.readme));
+  const runs = [{ ...quiet, ms: 90_000, failedOnce: 1, longestMs: 5000 }, quiet, { ...quiet, ms: 62_000 }];
+  for (const row of [preview(0, took(7700)), preview(100, took(8800)), changeRow("add TLS", runs)])
+    publish(root, { ...row, commit: "old", machine: "a laptop" });
+  publish(root, { ...preview(0, took(1900)), commit: "new", machine: "a laptop" });
+  const [speed, readme] = [read(FILES.page, root), read(FILES.readme, root)];
+  rmSync(root, { recursive: true });
+  expect(speed.match(/^(\| preview|The row).*/gm)).toEqual([
+    expect.stringMatching(/, 0 ms \| 1.9 s .* new \|$/),
+    expect.stringMatching(/, 100 ms \| 8.8 s .* old \|$/),
+    'The row "add TLS" misses the goal for longest request in ms, with 5000 instead of at most 250.',
+    'The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
+  ]);
+  expect(readme).toContain("| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |");
+  expect(readme).toContain("takes 8.8 s from there, and 1.9 s beside the cluster");
+  expect(readme).toContain("medians of 1 or 3 runs");
+});
+
+test("a failure belongs to a handover within 250 ms, and the first leader is no handover", () => {
+  const failures = [0, 749, 750, 1250, 1251].map((at) => ({ at }));
+  expect(failedApart({ writers: [{ failures }], leaderships: [{ at: 0 }, { at: 1000 }] })).toBe(3);
+});
+
+test("the report shows what every client has lost", () => {
+  const writers = ["go", "node", "bursts"].map((name) => ({ name, acknowledged: 6, failed: 4, longestMs: 9 }));
+  const watches = [{ missed: [1], repeated: [2], isComplete: false }];
+  const harm = harmOf({ writers, application: { lostLeases: [{}, {}], lostLeaderships: [{}], watches } });
+  const uncached = [{ ...quiet, ms: 50_000 }];
+  const text = page([
+    busyRow(BUSY.ours, [{ ...quiet, ...harm, failedApart: 5 }]),
+    changeRow(SLOW_PROXY.longer, [{ ...quiet, lostLeases: 7 }]),
+    changeRow(UNCACHED, uncached),
+    cachedChangeRow(withPeers("add TLS"), [quiet], uncached),
+  ]);
+  expect(text).toContain(`| ${BUSY.ours} | 60 s | 6 | 2 | 1 | 3 | 30 | 8 | 4 | 9 ms | 0 | 5 |`);
+  expect(text).toContain(`| ${SLOW_PROXY.longer} | 60 s | 6 | 7 |`);
+  expect(text).toContain("takes 1.20 times as long");
+});
+
+test("the README and the report show the recorded results", () => {
+  const results = JSON.parse(read(FILES.data));
+  expect(read(FILES.page)).toBe(page(results));
+  expect(read(FILES.readme)).toBe(withFigures(read(FILES.readme), results));
+});
+
+test("parts are selected by name, and there is a default", () => {
+  expect(readSettings({})).toEqual({
+    parts: ["preview", "changes", "peers", "restart", "busy", "proxy", "pods"],
+    runs: 3,
+  });
+  expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);
+  expect(() => readSettings({ PULUMI_ETCD_BENCH_PARTS: "previews" })).toThrow('no part "previews"');
+  expect(() => readSettings({ PULUMI_ETCD_BENCH_RUNS: "0" })).toThrow("RUNS");
+});

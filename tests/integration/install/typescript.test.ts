@@ -1,0 +1,50 @@
+import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { repository } from "../../e2e/harness/cluster/environment";
+import { installStep, pack } from "../../e2e/harness/program/archive";
+import { readmeBlock } from "../../e2e/harness/program/readme";
+
+jest.setTimeout(600_000);
+
+// Earlier releases brought typescript, ts-node and @types/node. These are their projects after an upgrade, in which npm removes them.
+let project: string;
+const run = (...command: string[]) => installStep(command, project, process.env);
+const install = (...names: string[]) => run("npm", "install", "--ignore-scripts", "--prefer-offline", ...names);
+
+const programs = globSync(join(repository, "tests/unit/releases/*/program.ts"));
+const nameOf = (program: string): string => `release-${basename(dirname(program))}.ts`;
+
+beforeAll(async () => {
+  project = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
+  writeFileSync(join(project, "package.json"), '{"name": "shop"}');
+  writeFileSync(join(project, "readme.ts"), readmeBlock("### In your own Pulumi program", "ts"));
+  cpSync(join(repository, "index.ts"), join(project, "index.ts"));
+  cpSync(join(__dirname, "compile.js"), join(project, "compile.js"));
+  for (const program of programs) cpSync(program, join(project, nameOf(program)));
+  await install(await pack(project, process.env));
+});
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+test("without TypeScript, Pulumi's own compiles the programs of the README and of a clone", async () => {
+  expect(await run("node", "compile.js", "readme.ts", "index.ts")).toMatch(/^3\.8\./);
+});
+
+describe.each(["5.4", "5"])("with TypeScript %s, but neither ts-node nor @types/node", (version) => {
+  beforeAll(() => install(`typescript@${version}`));
+
+  test("Pulumi compiles the programs of earlier releases", async () => {
+    expect(programs.length).toBeGreaterThanOrEqual(3);
+    expect(await run("node", "compile.js", ...programs.map(nameOf))).toMatch(/^5\./);
+  });
+});
+
+test("the types of every entry point compile with what the package brings", async () => {
+  const entries = ["", "/cdk8s", "/providers", "/config", "/manifests"];
+  writeFileSync(
+    join(project, "all.ts"),
+    entries.map((entry, index) => `export * as e${index} from "pulumi-etcd${entry}";\n`).join(""),
+  );
+  const options = ["--noEmit", "--strict", "--target", "es2022", "--module", "node16"];
+  expect(await run("node", "node_modules/typescript/bin/tsc", ...options, "all.ts", ...programs.map(nameOf))).toBe("");
+});

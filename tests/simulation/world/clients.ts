@@ -1,0 +1,76 @@
+import { certificateOf, type EtcdSpec, trustBundleName } from "../../../config";
+import type { KubeObject } from "../../../manifests";
+import { Application, type ClientFiles, type ClientPod, kindOf, type Shape } from "./application";
+import { accepts } from "./leaves";
+import { bundleOf } from "./pods";
+import type { World } from "./world";
+
+/** The programs that connect to the members, and whether they can. */
+export class Clients {
+  applications: Application[] = [];
+  /** A client that no update can restart. */
+  outside: ClientFiles | undefined;
+  private judged: unknown[] = [];
+
+  constructor(private readonly world: World) {}
+
+  deploy(name: string, shape: Shape, secretName: string, replicas?: number, readsCaFile?: boolean): Application {
+    const application = new Application(this.world, name, shape, secretName, replicas, readsCaFile);
+    this.applications.push(application);
+    return application;
+  }
+
+  /** Somebody gives the outside client the present trust bundle and client certificate. */
+  reloadOutside(spec: EtcdSpec): void {
+    const { certManager, configMaps } = this.world;
+    const leaf = certManager.secrets.get(certificateOf(spec.tls, "client")!.secretName)!.certificate;
+    this.outside = { leaf, bundle: bundleOf(configMaps.get(trustBundleName(spec))) };
+  }
+
+  find(kind: string, name: string): Application | undefined {
+    return this.applications.find((each) => each.name === name && kindOf(each.shape) === kind);
+  }
+
+  get pods(): { application: Application; pod: ClientPod }[] {
+    return this.applications.flatMap((application) => application.pods.map((pod) => ({ application, pod })));
+  }
+
+  podObjects(): KubeObject[] {
+    return this.pods.map(({ application, pod }) => application.podObject(pod));
+  }
+
+  /** Something happens to one of the pods. */
+  hit(what: "crash" | "evict", choice: number): void {
+    const found = this.pods[choice % this.pods.length];
+    found?.application[what](found.pod);
+  }
+
+  breakOne(choice: number, ms: number): void {
+    const application = this.applications[choice % this.applications.length];
+    if (!application) return;
+    application.isBroken = true;
+    this.world.timeline.after(ms, () => application.mend());
+  }
+
+  /** The handshakes that would fail now; none if nothing has changed since the last call. */
+  newRefusals(): string[] {
+    if (this.applications.length === 0 && !this.outside) return [];
+    const { raft } = this.world;
+    const now = this.world.now();
+    // No update can see what a kubelet has given to a new pod.
+    const pods = this.pods.flatMap(({ pod }) => (pod.isMisled ? [] : [{ name: pod.name, files: pod.process }]));
+    const clients = [...pods, { name: "the outside client", files: this.outside }];
+    const state = [raft.topology, ...clients.map(({ files }) => files)];
+    if (state.every((part, index) => part === this.judged[index])) return [];
+    this.judged = state;
+    return raft.members.flatMap((member) =>
+      clients.flatMap(({ name, files }) => {
+        const { process } = member;
+        if (!files || !process) return [];
+        if (!accepts(process.trust, files.leaf, now)) return `${member.name} refuses the certificate of ${name}`;
+        const isTrusted = accepts(files.bundle, process.serverLeaf(), now);
+        return isTrusted ? [] : `${name} refuses the certificate of ${member.name}`;
+      }),
+    );
+  }
+}

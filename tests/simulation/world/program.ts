@@ -1,0 +1,204 @@
+import { UNKNOWN } from "../../../components/providers/base";
+import { declaredSpec, mountedSpec } from "../../../components/state/walked-spec";
+import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../../config";
+import {
+  finalStage,
+  fingerprint,
+  type KubeObject,
+  ownerText,
+  renderCertificates,
+  renderWorkload,
+} from "../../../manifests";
+import type { Ports, RestartRecord } from "../../../rollout";
+import type { Cost } from "../../../rollout/plan/cost";
+import { OwnCa } from "./own-ca";
+import { declareIssuer, dropIssuers } from "./own-issuer";
+import { Deployment, DynamicState } from "./pulumi";
+
+const STACK = "organization/etcd/test";
+const OWNER_ID = "00000000-0000-4000-8000-000000000000";
+
+export const OWNER = ownerText(STACK, OWNER_ID);
+
+/** Stands for an object whose creation Pulumi has begun. */
+const CREATING: KubeObject = { apiVersion: "", kind: "", metadata: { name: "" } };
+
+/** What Pulumi remembers between updates. */
+export class State {
+  readonly dynamic = new DynamicState();
+  readonly ownCa = new OwnCa();
+  /** Pulumi keeps the claim template with which it has created the workload. */
+  storage: EtcdSpec["storage"] | undefined;
+  /** Whether Pulumi leaves the workload alone, as it does if its inputs are unchanged. */
+  skipsWorkload = false;
+  /** Whether the program can tell that it lacks the workload. */
+  isReadable = false;
+  /** The Certificates, by name, as Pulumi applied them last. */
+  readonly certificates = new Map<string, KubeObject>();
+
+  /** The issuers of `tls.issuer`, by name, and how far Pulumi has come with each. */
+  readonly issuers = new Map<string, string>();
+
+  /** The owner's ID is known to the tests. */
+  constructor() {
+    const fields = { __stack: STACK, __ownerId: OWNER_ID };
+    this.dynamic.record("identity ", { kind: "identity", id: OWNER_ID, inputs: fields, outputs: fields });
+  }
+
+  /** The spec of the last rollout that succeeded. */
+  get spec(): EtcdSpec | undefined {
+    const { spec } = this.dynamic.outputs("rollout") ?? {};
+    return spec && declaredSpec(spec);
+  }
+
+  /** During a pause, the program goes on declaring the CA of these settings. */
+  formerTls({ tls }: EtcdSpec): EtcdSpec["tls"] {
+    const { spec } = this.dynamic.outputs("rollout") ?? {};
+    return tls?.pauseCAChange ? (spec?.pausedFrom ?? spec?.tls) : undefined;
+  }
+
+  get trust(): { settled: string } | undefined {
+    return this.dynamic.outputs("trustBundle") as { settled: string } | undefined;
+  }
+}
+
+export interface PreviewResult {
+  /** The plan of the whole update. */
+  planned: string[];
+  /** Everything that the preview printed. */
+  notes: string[];
+  warnings: string[];
+  /** Absent if the rollout has no changes. */
+  cost?: Cost;
+  /** The dynamic resources that have changes. */
+  changed: string[];
+}
+
+export interface UpdateResult {
+  planned: string[];
+  preview: PreviewResult;
+  /** Of the update itself. */
+  warnings: string[];
+  /** The steps that were recorded, of the trust bundle and of the rollout. */
+  recorded: string[];
+  outcome: { restarts: RestartRecord[] };
+}
+
+/** One `pulumi up`: a preview, and then the update. */
+export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<UpdateResult> {
+  const shown = await preview(ports, spec, state);
+  const update = new Deployment(ports, state.dynamic, false);
+  const former = state.formerTls(spec);
+  await declareCluster(update, ports, spec, state);
+  await dropCertificates(ports, spec, state);
+  await dropIssuers(ports, spec, state.issuers, former);
+  await update.deleteOthers();
+  state.ownCa.forget(spec.tls, former);
+  const { steps: recorded = [], restarts = [] } =
+    update.changed.get("rollout") ?? update.changed.get("trustBundle") ?? {};
+  const outcome = { restarts };
+  return { planned: shown.planned, preview: shown, warnings: update.warnings, recorded, outcome };
+}
+
+/** One `pulumi preview`. */
+export async function preview(ports: Ports, spec: EtcdSpec, state: State): Promise<PreviewResult> {
+  const run = new Deployment(ports, state.dynamic, true);
+  await declareCluster(run, ports, spec, state);
+  const { wholePlan = [], cost } = run.changed.get("rollout") ?? {};
+  return { planned: wholePlan, cost, warnings: run.warnings, notes: run.lines, changed: [...run.changed.keys()] };
+}
+
+/** One `pulumi refresh`. */
+export async function refresh(ports: Ports, state: State): Promise<void> {
+  await new Deployment(ports, state.dynamic, false).refresh();
+}
+
+/** The resources of an EtcdCluster, in the order of their dependencies. */
+async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, state: State): Promise<void> {
+  const { name, namespace, workload, tls } = spec;
+  const recorded = state.storage
+    ? { recorded: { names: [`${workload.kind} ${namespace}/${name}`], uids: ["workload"] } }
+    : state.isReadable && { recorded: { names: [], uids: [] } };
+  const { stack, ownerId } = await run.declare("identity", {
+    stack: STACK,
+    place: { name, namespace, workload },
+    ...recorded,
+  });
+  const owner = ownerText(stack, ownerId);
+  const ca = tls?.ca && (run.dryRun ? (state.ownCa.known(tls) ?? UNKNOWN) : state.ownCa.makeCa(tls));
+  const caKey = run.dryRun && tls?.ca ? (state.ownCa.knownKey(tls) ?? UNKNOWN) : undefined;
+  await declareIssuer(run, ports, spec, state.issuers);
+  const former = state.formerTls(spec);
+  if (former?.issuer && former.issuerRef!.name !== tls!.issuerRef?.name)
+    await declareIssuer(run, ports, { ...spec, tls: former }, state.issuers);
+  const paused = former?.ca &&
+    former.ca.generation !== tls!.ca?.generation && {
+      formerLeaf: state.ownCa.formerLeaf(former, tls!, run.dryRun) ?? UNKNOWN,
+    };
+  const bundle = tls && (await run.declare("trustBundle", { spec, owner, ca, caKey }));
+  const leaves = tls && (await declareCertificates(run, ports, spec, state));
+  const rollout = await run.declare("rollout", { spec, owner, settled: bundle?.settled, ca, caKey, leaves, ...paused });
+  const { trustRevision, completedAt } = rollout;
+  if (!run.dryRun && !state.skipsWorkload) {
+    const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
+    if (rollout.replacedWorkload && JSON.stringify(state.storage) !== JSON.stringify(spec.storage)) {
+      // Pulumi creates the replacement without waiting for the deletion.
+      if (await ports.kube.workload(spec)) throw new Error(`object is being deleted: "${name}" already exists`);
+      state.storage = undefined;
+    }
+    state.storage ??= spec.storage;
+    await ports.kube.apply(
+      renderWorkload({ ...mountedSpec(spec, rollout.spec), storage: state.storage }, template, { owner }),
+    );
+  }
+  await run.declare("membership", { spec, rolloutCompletedAt: completedAt });
+  if (maintainsUsers(spec)) await run.declare("authentication", { spec });
+}
+
+/** Returns the fingerprints of the leaves that cert-manager does not issue. */
+async function declareCertificates(
+  run: Deployment,
+  ports: Ports,
+  spec: EtcdSpec,
+  { ownCa, certificates }: State,
+): Promise<Record<string, string> | undefined> {
+  const tls = spec.tls!;
+  const source = certificateSource(tls);
+  const made = source === "ca" ? (run.dryRun ? ownCa.knownLeaves(tls) : ownCa.makeLeaves(tls)) : undefined;
+  const fingerprints: Record<string, string> = {};
+  for (const { alias, secretName } of ownCertificates(tls)) {
+    const secret = { namespace: spec.namespace, secretName, certificateName: certificateName(spec, alias) };
+    if (source === "issuer") await run.declare("certificateSecret", secret, alias);
+    else if (source === "secrets")
+      ({ fingerprint: fingerprints[alias] } = await run.declare("copiedSecret", { ...secret, spec, alias }, alias));
+    else {
+      const leaf = made?.get(alias) ?? { certificate: UNKNOWN, key: UNKNOWN, ca: UNKNOWN };
+      await run.declare("leafSecret", { ...secret, cluster: spec.name, ...leaf }, alias);
+      fingerprints[alias] = made ? fingerprint(leaf.certificate) : UNKNOWN;
+    }
+  }
+  if (source !== "issuer") return fingerprints;
+  for (const certificate of run.dryRun ? [] : renderCertificates(spec)) {
+    const { name } = certificate.metadata;
+    const known = certificates.get(name);
+    // Pulumi does not look whether anybody has changed or deleted an object since.
+    if (JSON.stringify(known) === JSON.stringify(certificate)) {
+      ports.report.step({ step: `Certificate ${name} is unchanged` });
+      continue;
+    }
+    // If the update is killed now, Pulumi knows that the Certificate may exist.
+    if (!known) certificates.set(name, CREATING);
+    await ports.kube.apply(certificate);
+    certificates.set(name, certificate);
+  }
+  return undefined;
+}
+
+/** Certificates go before their Secrets: cert-manager would make these again. */
+async function dropCertificates(ports: Ports, spec: EtcdSpec, { certificates }: State): Promise<void> {
+  const kept = new Set(renderCertificates(spec).map(({ metadata }) => metadata.name));
+  for (const name of [...certificates.keys()].filter((each) => !kept.has(each))) {
+    await ports.kube.delete("cert-manager.io/v1", "Certificate", spec.namespace, name);
+    certificates.delete(name);
+  }
+}

@@ -1,0 +1,213 @@
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseAllDocuments } from "yaml";
+import { run } from "../../../../commands/synth/command";
+import { readStackFile } from "../../../../commands/synth/stack-file";
+import { finalStage, type KubeObject, podDefaultsFor, renderWorkload, trustRevision } from "../../../../manifests";
+import { CA_A, CA_B } from "../../manifests/pem";
+import { captured } from "../captured";
+
+const STACKS = join(__dirname, "../../../../stacks");
+const stacks = readdirSync(STACKS).filter((file) => /^Pulumi\..*\.yaml$/.test(file));
+
+let folder: string;
+const inFolder = (file: string) => join(folder, file);
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "synth-"));
+  writeFileSync(inFolder("a.pem"), CA_A);
+  writeFileSync(inFolder("b.pem"), CA_B);
+});
+
+const synth = (...args: string[]) => captured((streams) => run(args, streams));
+
+function stackFile(name: string, config: Record<string, unknown>): string {
+  const keys = Object.entries(config).map(([key, value]) => [`etcd:${key}`, value]);
+  // JSON is YAML.
+  writeFileSync(inFolder(name), JSON.stringify({ config: Object.fromEntries(keys) }));
+  return inFolder(name);
+}
+
+const objectsIn = (yaml: string) =>
+  parseAllDocuments(yaml).flatMap((document) => (document.toJSON() ? [document.toJSON() as KubeObject] : []));
+const named = (objects: KubeObject[]) => objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+
+describe.each(stacks)("%s", (file) => {
+  const path = join(STACKS, file);
+  const spec = readStackFile(path);
+
+  test("has the workload that Pulumi applies, with the same hash", async () => {
+    const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
+    expect(code).toBe(0);
+    const template = {
+      stage: finalStage(spec),
+      ...(spec.tls && { trustRevision: trustRevision(CA_A) }),
+      ...(spec.defaults && { defaults: podDefaultsFor(34) }),
+    };
+    const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
+    expect(workload.spec).toEqual(JSON.parse(JSON.stringify(renderWorkload(spec, template).spec)));
+    expect(workload.metadata.annotations).toBeUndefined();
+    expect(out).not.toContain("pulumi.com/");
+  });
+
+  test("has the same objects in one stream and in one file each", async () => {
+    const { out } = await synth(path, "--ca", inFolder("a.pem"));
+    const target = inFolder(file);
+    await synth(path, "--ca", inFolder("a.pem"), "-o", target);
+    const files = readdirSync(target).map((name) => readFileSync(join(target, name), "utf8"));
+    const sorted = (objects: KubeObject[]) => [...objects].sort((a, b) => (named([a])[0]! < named([b])[0]! ? -1 : 1));
+    expect(sorted(files.flatMap(objectsIn))).toEqual(sorted(objectsIn(out)));
+  });
+
+  test("without a CA, says in the object's place and on stderr what is missing", async () => {
+    const { code, out, error } = await synth(path);
+    expect(code).toBe(0);
+    const missing = "Not included: ConfigMap etcd-trust-bundle. It needs the key ca.crt";
+    // With tls.issuer the members read the CA from their own Secrets.
+    const needed = !!spec.tls && !spec.tls.issuer;
+    expect([out.includes(`# ${missing}`), error.includes(missing)]).toEqual([needed, needed]);
+    expect(named(objectsIn(out))).not.toContain("ConfigMap etcd-trust-bundle");
+  });
+});
+
+test("a cluster's own CA is only in the Pulumi state: the Secrets are named", async () => {
+  const { error } = await synth(join(STACKS, "Pulumi.hard-way.yaml"), "--ca", inFolder("a.pem"));
+  expect(error).toContain("Not included: Secret etcd-server-own-cert. It needs tls.crt, tls.key and ca.crt");
+  expect(error).not.toContain("etcd-trust-bundle");
+});
+
+test("only with --new, members without data form a cluster", async () => {
+  const state = async (...more: string[]) => {
+    const { out } = await synth(join(STACKS, "Pulumi.dev.yaml"), ...more);
+    return objectsIn(out).find(({ metadata }) => metadata.name === "etcd-bootstrap")?.data;
+  };
+  expect(await state()).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "existing" });
+  expect(await state("--new")).toMatchObject({ ETCD_INITIAL_CLUSTER_STATE: "new" });
+});
+
+test.each([
+  ["migrate", { migrate: { statefulSet: "old" } }],
+  ["backup.restore", { backup: { schedule: "@daily", restore: { snapshot: "etcd-20260101T030000Z.db" } } }],
+])("--new is refused with %s, because the members would begin without the data", async (key, config) => {
+  const { code, error } = await synth(stackFile("elsewhere", { ...BASE, ...config }), "--new");
+  expect(code).not.toBe(0);
+  expect(error).toContain(`--new does not go with etcd:${key}`);
+});
+
+test("has the Services, the NetworkPolicy, the PodMonitor and the CronJob that the config asks for", async () => {
+  const monitoring = { podMonitor: {}, rules: {} };
+  const config = { service: { perMember: true }, networkPolicy: {}, monitoring, backup: { schedule: "@daily" } };
+  const { out } = await synth(stackFile("around", { ...BASE, ...config }));
+  expect(named(objectsIn(out))).toEqual(
+    expect.arrayContaining(["Service db-0", "Service db-2", "NetworkPolicy db", "PodMonitor db", "CronJob db"]),
+  );
+});
+
+test("names the files of an earlier run that nothing replaces", async () => {
+  const target = inFolder("again");
+  await synth(join(STACKS, "Pulumi.local.yaml"), "-o", target);
+  const { error } = await synth(join(STACKS, "Pulumi.dev.yaml"), "-o", target);
+  expect(error).toContain(`${join(target, "Certificate.etcd-server-cert.k8s.yaml")} is not part of the cluster`);
+});
+
+const BASE = { name: "db", namespace: "data", replicas: 3 };
+
+test.each<[string, () => string[], string]>([
+  ["an invalid key", () => [stackFile("x", { ...BASE, replicas: "many" })], 'etcd:replicas = "many": must be'],
+  ["hosts", () => [stackFile("x", { hosts: [{ name: "a", address: "10.0.0.1" }] })], "etcd:hosts: names hosts without"],
+  [
+    "a secret",
+    () => [stackFile("x", { ...BASE, extraEnv: [{ name: "A", value: { secure: "v1:abc" } }] })],
+    "etcd:extraEnv = [secret]: must not be a secret",
+  ],
+  ["a missing file", () => ["nowhere.yaml"], "nowhere.yaml: cannot be read: ENOENT"],
+  ["another file", () => [inFolder("a.pem")], "a.pem: has no key that begins with etcd:"],
+  ["a file without a certificate", () => [join(STACKS, "Pulumi.local.yaml"), "--ca", __filename], "in PEM"],
+  ["no file", () => [], "one stack file is needed"],
+  ["an unknown option", () => ["--walks"], "Unknown option '--walks'"],
+  [
+    "a change that a preview refuses",
+    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, name: "other" })],
+    "cannot be changed once the cluster runs",
+  ],
+  [
+    "another number of members, which needs more than YAML",
+    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, replicas: 5 })],
+    "etcd:replicas = 5: cannot be changed from 3 by applying YAML",
+  ],
+  [
+    "other volumes, which a StatefulSet cannot get",
+    () => ["--walk", stackFile("x", BASE), stackFile("y", { ...BASE, storage: { size: "16Gi", class: "fast" } })],
+    'etcd:storage.class = "fast": cannot be changed by applying YAML',
+  ],
+  [
+    "another issuer without the present CA",
+    () => [
+      ...["--ca", inFolder("b.pem")],
+      "--walk",
+      stackFile("x", { ...BASE, tls: { issuerRef: { name: "a" } } }),
+      stackFile("y", { ...BASE, tls: { issuerRef: { name: "b" } } }),
+    ],
+    "Pass the CA of the new issuer with --ca, and that of the present one with --old-ca",
+  ],
+])("refuses %s", async (_, args, message) => {
+  const { code, out, error } = await synth(...args());
+  expect([code, out]).toEqual([1, ""]);
+  expect(error).toContain(message);
+});
+
+test("--walk writes a folder for each stage, and the steps between them", async () => {
+  const target = inFolder("walk");
+  const tls = { issuerRef: { name: "a" } };
+  const files = [stackFile("plain", BASE), stackFile("tls", { ...BASE, tls })];
+  expect(await synth("--walk", ...files, "--ca", inFolder("a.pem"), "-o", target)).toMatchObject({
+    code: 0,
+    error: "",
+  });
+  expect(readdirSync(target)).toEqual(["1-certificates", "2-bridge", "3-tls", "README.md"]);
+  expect(readFileSync(join(target, "3-tls/README.md"), "utf8").split("\n").slice(0, 5)).toEqual([
+    "# 3-tls",
+    "",
+    "1. pass 2/2: register the peer URLs of db-1: http and https",
+    "2. apply the objects in this folder",
+    "3. pass 2/2: restart db-1",
+  ]);
+  const { out } = await synth(files[1]!, "--ca", inFolder("a.pem"));
+  const last = readdirSync(join(target, "3-tls")).filter((file) => file.endsWith(".yaml"));
+  expect(named(last.flatMap((file) => objectsIn(readFileSync(join(target, "3-tls", file), "utf8")))).sort()).toEqual(
+    named(objectsIn(out)).sort(),
+  );
+});
+
+test("what Kubernetes would refuse is not written, but a walk may lead away from it", async () => {
+  const bad = stackFile("bad.yaml", { pod: { tolerations: [{ operator: "exists" }] } });
+  const good = stackFile("good.yaml", { pod: { tolerations: [{ operator: "Exists" }] } });
+  const refused = { code: 1, out: "", error: expect.stringContaining('etcd:pod.tolerations[0].operator = "exists"') };
+  expect(await synth(bad)).toEqual(refused);
+  expect(await synth("--walk", good, bad)).toEqual(refused);
+  expect((await synth("--walk", bad, good)).code).toBe(0);
+  expect((await synth(bad, "--no-validate")).out).toContain("operator: exists");
+});
+
+describe("a wrong value in the former config", () => {
+  const walk = (from, to) =>
+    synth("--walk", stackFile("from.yaml", { replicas: 3, ...from }), stackFile("to.yaml", { replicas: 3, ...to }));
+
+  test.each([
+    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { extraArgs: { "quota-backend-bytes": 8_000_000_000 } }],
+    [{ extraArgs: { "quota-backend-bytes": "8GB" } }, { settings: { quota: "1Gi" } }],
+    [{ extraEnv: [{ name: "GOMEMLIMIT", value: "1GB" }] }, {}],
+    [{ resources: { limits: { memory: "512m" } } }, { resources: { limits: { memory: "512Mi" } } }],
+    [{ resources: { limits: { memory: "much" } } }, {}],
+    [{ settings: { logLevel: "loud" } }, {}],
+  ])("%j does not block the way to %j, and is refused as a goal", async (wrong, right) => {
+    const { code, out } = await walk(wrong, right);
+    expect([code, out.match(/^# \d+\. .*restart etcd-\d$/gm)?.length]).toEqual([0, 3]);
+    expect((await walk(right, wrong)).code).not.toBe(0);
+  });
+
+  test("an unknown key is still an error", async () => {
+    expect((await walk({ replica: 3 }, {})).code).not.toBe(0);
+  });
+});

@@ -1,0 +1,46 @@
+import fc from "fast-check";
+import { placed } from "../../../../commands/timeline/labels";
+import { modelOf } from "../../../../commands/timeline/model";
+import { page } from "../../../../commands/timeline/page";
+import { type Outputs, recorded, untimed } from "./fixtures";
+
+const draw = ({ lastOperation, members }: Outputs, path = ""): string =>
+  page(modelOf({ path, operation: lastOperation, members: members.map(({ name }) => name) }));
+
+test("the page loads nothing, and runs no script", () => {
+  expect(draw(recorded())).not.toMatch(/<script|<link|<img|\b(src|href)=|url\(|@import|:\/\//i);
+});
+
+test("names and steps are escaped", () => {
+  const hostile = `<script>"x" & 'y'</script>-1`;
+  const text = JSON.stringify(recorded()).replaceAll("etcd-1", JSON.stringify(hostile).slice(1, -1));
+  const html = draw(JSON.parse(text), hostile);
+  expect(html).not.toMatch(/<script|"x"|'y'/);
+  expect(html).toContain("restart &lt;script&gt;&quot;x&quot; &amp; &#39;y&#39;&lt;/script&gt;-1");
+});
+
+test("estimated times are called so", () => {
+  expect(draw(untimed())).toContain("all other times are estimates");
+  expect(draw(untimed())).toMatch(/<td>≈ [\d:]+<\/td><td><\/td>.*widen: set the member template to tls/);
+  expect(draw(recorded())).not.toContain("estimates");
+});
+
+test("an operation without restarts says so", () => {
+  const { lastOperation, members } = untimed();
+  const html = draw({ lastOperation: { ...lastOperation, operation: "create", steps: [], restarts: [] }, members });
+  expect(html).toContain("<dt>Restarts</dt><dd>none</dd>");
+  expect(html).toContain("No member was restarted, and no other steps were necessary.");
+  expect(html).not.toMatch(/NaN|undefined|Infinity/);
+});
+
+test("labels do not overlap, and stay within the picture", () => {
+  const label = fc.record({ text: fc.string({ maxLength: 60 }), x: fc.integer({ min: 100, max: 1100 }) });
+  fc.assert(
+    fc.property(fc.array(label), (labels) => {
+      const shown = placed(labels, 100, 1100).map(({ text, x }) => ({ from: x, to: x + text.length * 6.2 }));
+      for (const { from, to } of shown) expect(from >= 100 && to <= 1100.1).toBe(true);
+      for (const one of shown)
+        for (const other of shown) if (one !== other) expect(one.to <= other.from || other.to <= one.from).toBe(true);
+    }),
+  );
+});

@@ -1,0 +1,79 @@
+import { accessAfter, parseSpec } from "../../../../config";
+
+const specOf = (tls, more = {}) => parseSpec({ tls, ...more }).spec;
+const plain = specOf(undefined);
+const shared = { issuerRef: { kind: "ClusterIssuer", name: "company" } };
+const peer = { membersOnly: true };
+const auth = { secretName: "root", enabled: true };
+
+test.each([
+  [{ issuer: {} }, "every certificate of Issuer etcd-issuer-ca-1", "only members"],
+  [shared, "every certificate of ClusterIssuer company", "every certificate of ClusterIssuer company"],
+  [{ issuer: shared }, "every certificate of the root of ClusterIssuer company", "only members"],
+  [{ ca: {}, peer, client: { auth: "none" } }, "anyone", "only members"],
+  [
+    { ...shared, peer, client: { allowedNames: ["a.example"] } },
+    "the cluster's own certificates and those for a.example",
+    "only members",
+  ],
+  [
+    { ca: {}, trustedCAs: [{ secret: { name: "a" } }] },
+    "every certificate of own CA etcd CA or tls.trustedCAs",
+    "every certificate of own CA etcd CA or tls.trustedCAs",
+  ],
+])("adding %j says who can connect", (tls, clients, peers) => {
+  expect(accessAfter(plain, specOf(tls)).notes).toEqual([
+    `afterwards, port 2379 admits ${clients}`,
+    `afterwards, port 2380 admits ${peers}`,
+  ]);
+});
+
+test.each([
+  [shared, {}, "set etcd:tls.client.allowedNames and etcd:tls.peer.membersOnly."],
+  [{ ...shared, peer }, {}, "set etcd:tls.client.allowedNames."],
+  [shared, { auth }, "set etcd:tls.peer.membersOnly."],
+  [{ issuer: shared }, {}, "set etcd:tls.client.allowedNames."],
+  [{ ...shared, peer, client: { allowedNames: [] } }, {}, undefined],
+  [{ issuer: {} }, {}, undefined],
+])("a change to %j with %j warns of a ClusterIssuer: %s", (tls, more, fix) => {
+  const { warnings } = accessAfter(specOf({ issuerRef: { name: "old" } }, more), specOf(tls, more));
+  expect(warnings.filter((line) => line.includes("any namespace"))).toEqual(fix ? [expect.stringContaining(fix)] : []);
+});
+
+test("authentication warns of the HTTP gateway, unless there is a certificate without a common name", () => {
+  const warnings = (tls) => accessAfter(specOf(tls), specOf(tls, { auth })).warnings;
+  expect(warnings({ issuer: {} })).toEqual([expect.stringMatching(/HTTP gateway.*commonName: ""/)]);
+  expect(warnings({ issuer: {}, clients: [{ name: "apisix", commonName: "" }] })).toEqual([]);
+});
+
+test("an application without its user is named once", () => {
+  const users = { auth: { ...auth, users: [{ name: "orders", permissions: [{ prefix: "/" }] }] } };
+  const [before, after] = [["orders"], ["orders", "biling"]].map((names) =>
+    specOf({ issuer: {}, clients: names.map((name) => ({ name })) }, users),
+  );
+  expect(accessAfter(before, after).warnings).toEqual([expect.stringMatching(/^etcd:tls.clients\[biling\]: /)]);
+  expect(accessAfter(after, after).warnings).toEqual([]);
+});
+
+test("other updates of an open cluster stay quiet", () => {
+  const next = specOf({ ...shared, rotate: "1" }, { auth });
+  expect(accessAfter(specOf(shared, { auth }), next)).toEqual({ notes: [], warnings: [] });
+});
+
+test("a move from tls.issuer warns of applications' renamed Secrets, and of the peer port's limit", () => {
+  const clients = [{ name: "orders" }];
+  const warnings = (tls) => accessAfter(specOf({ issuer: {}, clients }), specOf({ ...tls, clients })).warnings;
+  expect(warnings({ ca: {} })).toEqual([
+    expect.stringContaining("deletes Secret etcd-client-orders-cert, and pods must mount etcd-client-orders-own-cert"),
+    expect.stringContaining("set etcd:tls.peer.membersOnly to true"),
+  ]);
+  expect(warnings({ issuerRef: { name: "a" }, peer })).toEqual([]);
+  expect(warnings({ issuer: {}, peer: { membersOnly: false } })).toEqual([]);
+});
+
+test("allowed names together with metrics over TLS get a warning, once", () => {
+  const tls = { issuer: {}, client: { allowedNames: [] }, certificates: [{ alias: "metrics-exporter" }] };
+  const both = specOf(tls, { monitoring: { tls: true } });
+  expect(accessAfter(specOf(tls), both).warnings).toEqual([expect.stringContaining("refuses the metrics exporter")]);
+  expect(accessAfter(both, both).warnings).toEqual([]);
+});

@@ -1,0 +1,50 @@
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { hostsKeysTable } from "../../../config/generate/keys";
+
+const ROOT = join(__dirname, "../../..");
+const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
+const files = (pattern: string) => globSync(pattern, { cwd: ROOT });
+const found = (text: string, pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, it]) => it!))].sort();
+
+const README = read("README.md");
+const SOURCES = files("{config,manifests,rollout,components,construct,commands}/**/*.ts").map(read).join("\n");
+
+describe("README.md", () => {
+  test("shows lines of a recorded plan", () => {
+    // Who leads differs from one recording to the next.
+    const lines = (text: string) => text.replace(/etcd-\d/g, "member").split(/\n */);
+    const shown = lines(/^```text\n(.*?)\n```$/ms.exec(README)![1]!).filter((line) => line !== "...");
+    expect(shown.length).toBeGreaterThan(2);
+    expect(lines(read("docs/previews/add-tls.txt"))).toEqual(expect.arrayContaining(shown));
+  });
+
+  test("links to every guide and reference", () => {
+    expect(files("docs/{,reference/}*.md").filter((page) => !README.includes(`](${page})`))).toEqual([]);
+  });
+});
+
+test("the pages name only targets that the Makefile has", () => {
+  const pages = [...files("*.md"), ...files("docs/**/*.md")].map(read).join("\n");
+  const named = found(pages, /`make ([a-z][a-z0-9 -]*)/g).flatMap((targets) => targets.trim().split(" "));
+  expect(named).toContain("demo");
+  expect(named.filter((target) => !read("Makefile").includes(`\n${target}:`))).toEqual([]);
+});
+
+test("the pages and headings that messages name exist", () => {
+  const named = [...SOURCES.matchAll(/(docs\/[\w/-]+\.md)(?:(?:(?: says)? \(|, )([A-Z][\w ]+)\))?/g)];
+  const missing = named.filter(
+    ([, page, heading]) => !existsSync(join(ROOT, page!)) || (heading && !read(page!).includes(`# ${heading}\n`)),
+  );
+  expect(named.some(([, , heading]) => heading)).toBe(true);
+  expect(missing.map(([text]) => text)).toEqual([]);
+});
+
+test("docs/reference/metadata.md has the labels, annotations and finalizers of the code", () => {
+  const listed = found(read("docs/reference/metadata.md"), /`(pulumi-etcd\/[\w-]+)`/g);
+  expect(listed).toEqual(found(SOURCES, /= "(pulumi-etcd\/[\w-]+)"/g));
+});
+
+test("docs/reference/hosts-keys.md matches the schema (`make schema` writes it)", () => {
+  expect(read("docs/reference/hosts-keys.md")).toBe(hostsKeysTable());
+});

@@ -1,0 +1,116 @@
+import "../../../simulation/world/quick";
+import type { EtcdSpec } from "../../../../config";
+import type { KubeObject } from "../../../../manifests";
+import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
+import { ClientStory } from "../../../simulation/world/client-story";
+import { authority } from "../../../simulation/world/leaves";
+import { type PreviewResult, preview } from "../../../simulation/world/program";
+
+const clients = [{ name: "orders" }, { name: "modern", reloads: true }];
+const tls = (more = {}, name = "ca-a"): EtcdSpec =>
+  tlsSpec(3, { tls: { issuerRef: { name, kind: "Issuer" }, clients, ...more } });
+const client = (settings: object): EtcdSpec => tls({ client: settings });
+const ownCa = (more = {}): EtcdSpec => tlsSpec(3, { tls: { ca: {}, clients, ...more } });
+
+const BUNDLE = { name: "trust", configMap: { name: "db-trust-bundle" } };
+const files = (name: string): object[] => [BUNDLE, { name: "leaf", secret: { secretName: `db-client-${name}-cert` } }];
+
+function pod(name: string, volumes: object[], container = {}, creationTimestamp = "2020-01-01T00:00:00Z"): KubeObject {
+  const metadata = { name, namespace: "data", creationTimestamp };
+  return { apiVersion: "v1", kind: "Pod", metadata, spec: { volumes, containers: [container] } };
+}
+
+const PODS = [
+  pod("orders", files("orders")),
+  pod("modern", files("modern")),
+  pod("pinned", files("modern"), { volumeMounts: [{ name: "trust", subPath: "ca.crt" }] }),
+  pod("foreign", [BUNDLE]),
+  pod("plain", [], { env: [{ name: "ETCD", value: "http://db.data.svc:2379" }] }),
+  pod("unrelated", [], { args: ["http://db.elsewhere.svc:2379"] }),
+];
+
+function shown({ faults, state, world }: Scenario, spec: EtcdSpec, pods = PODS): Promise<PreviewResult> {
+  world.otherPods.push(...pods);
+  return faults.run((ports) => preview(ports, spec, state));
+}
+
+test.each<[string, EtcdSpec, EtcdSpec, string, string]>([
+  ["adding TLS", plainSpec(), tls(), "plain", "alsoPlaintext: true"],
+  ["full names only", tls(), tls({ qualifiedNamesOnly: true }), "plain", "https://db.data.svc.cluster.local:2379"],
+  ["ending alsoPlaintext", client({ alsoPlaintext: true }), tls(), "plain", "alsoPlaintext: true"],
+  ["removing TLS", tls(), plainSpec(), "foreign modern orders pinned", "alsoPlaintext: true"],
+  ["another CA", tls(), tls({}, "ca-b"), "foreign orders pinned", "clients[].restart"],
+  ["another source", tls(), ownCa(), "foreign modern orders pinned", "pauseCAChange: true"],
+  ["a CA that leaves", tls({ trustedCAs: [{ pem: authority("x").certificate }] }), tls(), "foreign", "trustedCAs"],
+  ["required certificates", client({ auth: "none" }), tls(), "foreign", "auth: none"],
+  ["a list of names", tls(), client({ allowedNames: [] }), "foreign", "allowedNames"],
+  ["fewer names", client({ allowedNames: ["a", "b"] }), client({ allowedNames: ["a"] }), "foreign", "admitting b"],
+  ["a removed entry", tls(), tls({ clients: [clients[1]] }), "orders", "keep `etcd:tls.clients[orders]`"],
+])("the preview of %s begins with who loses access", async (_, from, to, names, fix) => {
+  const { cost, notes, warnings } = await shown(await Scenario.settled(from), to);
+  const workloads = names.split(" ").map((name) => `pod/${name}`);
+  expect(cost?.cutsOff).toEqual({ workloads, unseenClients: true });
+  expect(notes[0]).toBe(warnings[0]);
+  expect(warnings[0]).toMatch(new RegExp(`^${workloads.join(", ")} (will|may) lose access`));
+  expect(warnings[0]).toContain(fix);
+  expect(notes.join()).not.toMatch(/writes go on(?! for clients)/);
+});
+
+test.each<[string, EtcdSpec | undefined, EtcdSpec]>([
+  ["a new cluster", undefined, tls()],
+  ["a settled stack", tls(), tls()],
+  ["adding TLS beside plaintext", plainSpec(), client({ alsoPlaintext: true })],
+  ["a rotation", tls(), tls({ rotate: "1" })],
+  ["more names", client({ allowedNames: [] }), client({ allowedNames: ["a"] })],
+  ["a paused change", tls(), tls({ pauseCAChange: true }, "ca-b")],
+])("%s cuts nobody off", async (_, from, to) => {
+  const { warnings } = await shown(from ? await Scenario.settled(from) : new Scenario(to), to);
+  expect(warnings.join()).not.toContain("lose access");
+});
+
+test("without known workloads the warning is mild, and an update repeats it once", async () => {
+  const scenario = await Scenario.settled(tls());
+  const { preview, warnings } = await scenario.once(tls({}, "ca-b"));
+  expect(preview.cost?.cutsOff).toEqual({ workloads: [], unseenClients: true });
+  expect(preview.warnings).toEqual([expect.stringMatching(/^the CA changes, .* would lose access.*If you have any/)]);
+  expect(warnings).toEqual(preview.warnings);
+});
+
+test("the end of a pause names only pods that are older than the new files", async () => {
+  const scenario = await Scenario.settled(tls());
+  await scenario.once(tls({ pauseCAChange: true }, "ca-b"));
+  const pods = [PODS[0]!, pod("fresh", files("orders"), {}, "2099-01-01T00:00:00Z")];
+  const { warnings } = await shown(scenario, tls({}, "ca-b"), pods);
+  expect(warnings[0]).toMatch(/^pod\/orders will lose access: this update completes the change of the CA/);
+});
+
+test("a CA that is renewed with its key cuts nobody off", async () => {
+  const scenario = await Scenario.settled(ownCa());
+  scenario.state.ownCa.renewCa(ownCa().tls);
+  expect((await shown(scenario, ownCa())).cost?.cutsOff).toEqual({ workloads: [], unseenClients: false });
+});
+
+test("the end of a pause names pods that have not moved to the Secret of the new source", async () => {
+  const scenario = await Scenario.settled(tls());
+  await scenario.once(ownCa({ pauseCAChange: true }));
+  const { cost } = await shown(scenario, ownCa(), [pod("fresh", files("orders"), {}, "2099-01-01T00:00:00Z")]);
+  expect(cost?.cutsOff.workloads).toEqual(["pod/fresh"]);
+});
+
+test("a new CA behind the same issuer names a workload unless the update restarts it", async () => {
+  const story = await ClientStory.begin({ change: "another CA behind the issuer", shapes: ["Deployment"] });
+  const listed = story.spec("to");
+  const unlisted = { ...listed, tls: { ...listed.tls, applications: undefined } };
+  expect((await shown(story, listed, [])).cost?.cutsOff.workloads).toEqual([]);
+  expect((await shown(story, unlisted, [])).cost?.cutsOff.workloads).toEqual(["deployment/app0"]);
+});
+
+test("an issuer that hides its CA is a reason to warn of the move to it, but not of a rotation", async () => {
+  const scenario = await Scenario.settled(tls());
+  scenario.world.certManager.addIssuer("Issuer", "vault", { type: "vault" });
+  expect((await scenario.once(tls({}, "vault"))).preview.warnings.join()).toContain("the CA may change");
+  const { notes, cost } = await shown(scenario, tls({ rotate: "1" }, "vault"), []);
+  expect(notes.join()).not.toContain("the CA may change");
+  expect(notes).toContain("  no client loses access, unless the issuer now signs with another CA");
+  expect(cost).toMatchObject({ mayBeMore: true, cutsOff: { unseenClients: true } });
+});

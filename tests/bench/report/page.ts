@@ -20,7 +20,7 @@ export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/spee
 
 const FIGURES = /(?<=<!-- written by make bench -->\n).*(?=<!-- end of figures -->)/s;
 const TITLES = [ADD, REMOVE, NEW_ISSUER, ROTATE].map(({ title }) => title);
-const HEADLINES = [...TITLES, ...TITLES.map(withPeers), WITH_PODS, PLAIN_RESTART];
+const ALL_CHANGES = [...TITLES, ...TITLES.map(withPeers), WITH_PODS, PLAIN_RESTART];
 const LOSSES = ["lost leases", "lost leaderships", "missed watch events"];
 const HARM = [...LOSSES, "writes", "failed without retries", "failed with retries", "longest request"];
 const LOADED = ["change", "time", "pod restarts", ...HARM, "lost writes"];
@@ -41,59 +41,88 @@ export function withFigures(readme: string, results: Result[]): string {
 
 export function page(results: Result[]): string {
   const times = results.filter((row) => "samplesMs" in row);
-  const timeCells = times.map(({ what, samplesMs, reference, commit }) => [
-    what,
-    seconds(median(samplesMs)),
-    samplesMs.map((ms) => (ms / 1000).toFixed(1)).join(", "),
-    reference ? `${reference.name}: ${seconds(reference.ms)}` : "-",
-    commit,
-  ]);
+  const timeCells = times
+    .filter(({ load }) => !load)
+    .map(({ what, samplesMs, reference }) => [
+      what,
+      seconds(median(samplesMs)),
+      String(samplesMs.length),
+      reference ? `${reference.name}: ${seconds(reference.ms)}` : "-",
+    ]);
+  const missed = times.flatMap(missedGoals).map((sentence) => `- ${sentence}`);
   const rolled = results
     .filter((row) => "outcome" in row)
-    .map(({ what, outcome, harm, commit }) => [what, outcome, ...harmCells(harm), commit]);
+    .map(({ what, outcome, harm }) => [what, outcome, ...harmCells(harm)]);
   return paragraphs(
     "# Speed",
-    headlines(results),
+    origin(results),
+    tlsChanges(results),
     cacheCost(results),
     busyClients(results),
     slowProxy(results),
-    times.length > 0 && "## All times",
-    table(["what", "median", "seconds of each run", "compared with", "commit"], timeCells),
-    times.flatMap(missedGoals).join("\n"),
-    [...new Set(results.map(({ commit, machine }) => `Commit ${commit} was measured on ${machine}.`))].join("\n"),
+    timeCells.length > 0 &&
+      "## Previews, and other times\n\nThe milliseconds in a row's name are Pulumi's distance from the cluster.",
+    table(["what", "median", "runs", "compared with"], timeCells),
+    missed.length > 0 && "## Missed goals",
+    missed.join("\n"),
     rolled.length > 0 &&
       "## Changing TLS without this package\n\nHere Kubernetes rolls out the final manifests by itself. Each row is one run.",
-    table(["what", "outcome", ...HARM, "commit"], rolled),
+    table(["what", "outcome", ...HARM], rolled),
     readFileSync(join(__dirname, "method.txt"), "utf8"),
   );
 }
 
+function origin(results: Result[]): string {
+  return [...Map.groupBy(results, ({ machine }) => machine)]
+    .map(([machine, rows]) => {
+      const commits = [...new Set(rows.map(({ commit }) => commit))].join(" and ");
+      return `The code of ${commits} was measured on ${machine}. [The data](speed.json) has the commit and the runs of each row.`;
+    })
+    .join("\n");
+}
+
+function conditions(rows: TimeRow[]): string {
+  const runs = [...new Set(rows.map(({ samplesMs }) => samplesMs.length))].sort().join(" or ");
+  const repeated = `Times are medians of ${runs} runs, and the other figures cover all runs.`;
+  return `Three members have \`defaults: 2\` and \`tls.issuer\`. DNS caches answers for ${DNS_CACHE_SECONDS} s, and Pulumi is a simulated ${USERS_ROUND_TRIP_MS} ms away. The clients write, hold leases of 5 s
+and watch a key. They load new certificates and switch between http and https by themselves. ${runs === "1" ? "Each row is a single run." : repeated}`;
+}
+
 /** What the README shows. */
 function headlines(results: Result[]): string {
-  const changes = named(results, ...HEADLINES);
-  const previews = [0, USERS_ROUND_TRIP_MS].flatMap((ms) => named(results, `preview, ${ms} ms`));
-  const runs = [...new Set([...changes, ...previews].map(({ samplesMs }) => samplesMs.length))].sort().join(" or ");
-  if (runs === "") return "This release has not been measured yet.";
-  const [near, far] = previews.map(({ samplesMs }) => seconds(median(samplesMs)));
+  const rows = named(results, ...TITLES, PLAIN_RESTART);
+  if (rows.length === 0) return "This release has not been measured yet.";
+  const cells = rows.map(({ what, samplesMs, load }) => [
+    what === PLAIN_RESTART ? "for comparison: `kubectl rollout restart`" : what,
+    wholeSeconds(samplesMs),
+    count(load!.restarts),
+    `${count(load!.failedOnce + load!.failedRetrying)} of ${count(load!.writes)}`,
+    `${count(load!.longestMs)} ms`,
+    ...[load!.lost, load!.lostLeases, load!.missedEvents].map(count),
+  ]);
+  const losses = ["Lost writes", "Lost leases", "Missed watch events"];
   return paragraphs(
-    `Clients write, hold leases of 5 s, lead an election and watch a key. The three members have \`service.stableEndpoints\`
-and are behind a DNS cache of ${DNS_CACHE_SECONDS} s. Pulumi is ${USERS_ROUND_TRIP_MS} ms away.
-${runs === "1" ? "Each row is a single run." : `Times are medians of ${runs} runs, and the other figures cover all runs.`}`,
-    table(LOADED, changes.map(loadedCells)),
-    far && `A \`pulumi preview\` without changes takes ${far} from there, and ${near} beside the cluster.`,
+    `${conditions(rows)} [Speed](${FILES.page}) has the method and the machine.`,
+    table(["Change", "Time", "Pod restarts", "Failed writes", "Longest request", ...losses], cells),
   );
+}
+
+function tlsChanges(results: Result[]): string | undefined {
+  const rows = named(results, ...ALL_CHANGES);
+  if (rows.length === 0) return undefined;
+  return paragraphs("## Changes of TLS", conditions(rows), table(LOADED, rows.map(loadedCells)));
 }
 
 function cacheCost(results: Result[]): string | undefined {
   const rows = named(results, withPeers(ADD.title), UNCACHED);
   // Only the reference is known to be of the same run.
-  const [cached] = rows;
+  const [cached, ...uncached] = rows;
   if (!cached?.reference) return undefined;
   const factor = (median(cached.samplesMs) / cached.reference.ms).toFixed(2);
   return paragraphs(
     "## The cost of a DNS cache",
     `With \`service.stablePeers\`, adding TLS behind the cache takes ${factor} times as long as without one.`,
-    table(LOADED, rows.map(loadedCells)),
+    table(LOADED, uncached.map(loadedCells)),
   );
 }
 
@@ -125,13 +154,17 @@ function named(results: Result[], ...names: string[]): TimeRow[] {
 
 function loadedCells({ what, samplesMs, load }: TimeRow): string[] {
   const figures = load ? [count(load.restarts), ...harmCells(load), count(load.lost)] : [];
-  return [what, `${Math.round(median(samplesMs) / 1000)} s`, ...figures];
+  return [what, wholeSeconds(samplesMs), ...figures];
 }
 
 function harmCells(harm: Harm): string[] {
   const { lostLeases, lostLeaderships, missedEvents, writes, failedOnce, failedRetrying, longestMs } = harm;
   const counts = [lostLeases, lostLeaderships, missedEvents, writes, failedOnce, failedRetrying];
   return [...counts.map(count), `${count(longestMs)} ms`];
+}
+
+function wholeSeconds(samplesMs: number[]): string {
+  return `${Math.round(median(samplesMs) / 1000)} s`;
 }
 
 function count(value: number | undefined): string {

@@ -84,15 +84,16 @@ test("a run replaces only its own rows, and the README gets the median time and 
   publish(root, { ...preview(0, took(1900)), commit: "new", machine: "a laptop" });
   const [speed, readme] = [read(FILES.page, root), read(FILES.readme, root)];
   rmSync(root, { recursive: true });
-  expect(speed.match(/^(\| preview|The row).*/gm)).toEqual([
-    expect.stringMatching(/, 0 ms \| 1.9 s .* new \|$/),
-    expect.stringMatching(/, 100 ms \| 8.8 s .* old \|$/),
-    'The row "add TLS" misses the goal for longest request in ms, with 5000 instead of at most 250.',
-    'The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
+  expect(speed.match(/^(\| preview|- The row).*/gm)).toEqual([
+    expect.stringMatching(/, 0 ms \| 1.9 s /),
+    expect.stringMatching(/, 100 ms \| 8.8 s /),
+    '- The row "add TLS" misses the goal for longest request in ms, with 5000 instead of at most 250.',
+    '- The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
   ]);
-  expect(readme).toContain("| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |");
-  expect(readme).toContain("takes 8.8 s from there, and 1.9 s beside the cluster");
-  expect(readme).toContain("medians of 1 or 3 runs");
+  expect(speed).toContain("The code of old and new was measured on a laptop.");
+  expect(speed.match(/^\| add TLS.*/gm)).toEqual(["| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |"]);
+  expect(readme).toContain("| add TLS | 62 s | 6 | 1 of 3,000 | 5,000 ms | 0 | 0 | 0 |");
+  expect(readme).toContain("medians of 3 runs");
 });
 
 test("a failure belongs to a handover within 250 ms, and the first leader is no handover", () => {
@@ -120,6 +121,10 @@ test("the README and the report show the recorded results", () => {
   const results = JSON.parse(read(FILES.data));
   expect(read(FILES.page)).toBe(page(results));
   expect(read(FILES.readme)).toBe(withFigures(read(FILES.readme), results));
+});
+
+test("all recorded results are from one machine", () => {
+  expect(new Set(JSON.parse(read(FILES.data)).map(({ machine }) => machine)).size).toBe(1);
 });
 
 test("parts are selected by name, and there is a default", () => {

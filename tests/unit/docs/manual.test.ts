@@ -19,8 +19,11 @@ describe("README.md", () => {
     expect(lines(read("docs/previews/add-tls.txt"))).toEqual(expect.arrayContaining(shown));
   });
 
-  test("links to every guide and reference", () => {
-    expect(files("docs/{,reference/}*.md").filter((page) => !README.includes(`](${page})`))).toEqual([]);
+  test("is short, and begins with the demo, the tests and the tutorial", () => {
+    const lines = README.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(130);
+    for (const start of ["`make demo`", "`make test`", "npm test`", "](docs/tutorial.md)"])
+      expect(lines.slice(0, 20).join("\n")).toContain(start);
   });
 });
 

@@ -5,11 +5,11 @@ import { repository } from "../cluster/environment";
 import { installStep } from "./archive";
 import { readmeBlock } from "./readme";
 
-/** The words of the README before each block of commands. */
+/** The commands of the README, and of the guide that it links to. */
 export const README_COMMANDS = {
-  git: "### In your own Pulumi program",
-  pack: "pack an archive",
-  pnpm: "With pnpm",
+  git: () => readmeBlock("### In your own Pulumi program", ""),
+  pack: () => readmeBlock("pack an archive", "", "docs/install.md"),
+  pnpm: () => readmeBlock("With pnpm", "", "docs/install.md"),
 };
 
 /**
@@ -31,7 +31,7 @@ export async function installAsReadmeSays(
       folder,
       env,
     );
-    const commands = blocks.map((block) => readmeBlock(README_COMMANDS[block], "")).join("");
+    const commands = blocks.map((block) => README_COMMANDS[block]()).join("");
     const PATH = [join(folder, "manager", "node_modules", ".bin"), env.PATH].join(delimiter);
     const script = commands.replaceAll("/path/to/pulumi-etcd", clone) + more;
     await installStep(["sh", "-ec", script], project, { ...env, PATH });

@@ -4,23 +4,23 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdCluster`: the keys of the stack config. All of them are optional. */
 export interface EtcdClusterArgs {
-  /** Selects a set of defaults, which no later release changes. Keys that you set always win. `2` is recommended: stable endpoints, an hour of history, a preference for separate zones, only members on the peer port, PKCS#8 keys for applications, and the safe pod settings. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name. */
+  /** Selects a set of defaults, which no later release changes. Keys that you set always win. We recommend `2`. It leaves only the Service in the output `endpoints`, keeps an hour of history, prefers a separate zone for each member, admits only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to YAML for GitOps. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1. */
   defaults?: number | undefined;
-  /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
-  /** Namespace of the cluster. Cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Namespace of the cluster. It cannot be changed once the cluster runs. Default: `"etcd"`. */
   namespace?: pulumi.Input<string> | undefined;
-  /** Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. Default: true; false for `default` and `kube-*`, which always exist, and if `namespace` is an Output. */
+  /** Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. It cannot go from true back to false. Default: true, unless `namespace` is an Output, is `default`, or begins with `kube-`. */
   createNamespace?: boolean | undefined;
-  /** Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time, and restarts none. Default: `3`. */
+  /** Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time. The other members do not restart, unless `tls.restartPolicy` is `Always`. Default: `3`. */
   replicas?: number | undefined;
-  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time. */
+  /** Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. */
   version?: pulumi.Input<string> | undefined;
-  /** Image that contains /usr/local/bin/etcd; with `backup`, also etcdctl and etcdutl. Default: `quay.io/coreos/etcd:v<version>`. */
+  /** Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need etcdctl and etcdutl in it. Default: `quay.io/coreos/etcd:v<version>`. */
   image?: pulumi.Input<string> | undefined;
   /** When the kubelet pulls the image. Default: `"IfNotPresent"`. */
   imagePullPolicy?: pulumi.Input<"IfNotPresent" | "Always" | "Never"> | undefined;
-  /** The Kubernetes object that runs the members. Cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`. */
+  /** The Kubernetes object that runs the members. It cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`. */
   workload?: "StatefulSet" | "PetSet" | WorkloadArgs | undefined;
   /** The members' volumes. `pulumi destroy` keeps them. */
   storage?: StorageArgs | undefined;
@@ -28,54 +28,54 @@ export interface EtcdClusterArgs {
   resources?: ResourcesArgs | undefined;
   /** Placement of the members' pods, and additions to them. Changes restart the members one at a time. */
   pod?: PodArgs | undefined;
-  /** Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts nothing. */
+  /** Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts no member. */
   jobs?: JobsArgs | undefined;
-  /** The Services of the cluster: how clients outside of the Kubernetes cluster reach the members, and the IP families. Changing it restarts nothing. */
+  /** Settings of the Services through which clients and members connect. Changing them restarts no member, with one exception that `stablePeers` describes. */
   service?: ServiceArgs | undefined;
-  /** Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts nothing. */
+  /** Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts no member. */
   networkPolicy?: NetworkPolicyArgs | undefined;
-  /** Makes a monitoring system read the members' metrics, and alert. Only `tls` restarts the members. */
+  /** Lets Prometheus collect the members' metrics and raise alerts. Of these keys, only `monitoring.tls` restarts the members. */
   monitoring?: MonitoringArgs | undefined;
-  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts nothing. */
+  /** Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts no member, except that `restore` stops them all. */
   backup?: BackupArgs | undefined;
-  /** DNS domain of the Kubernetes cluster. Cannot be changed once the cluster runs, because it is part of the members' addresses. Default: `"cluster.local"`. */
+  /** DNS domain of the Kubernetes cluster. It cannot be changed once the cluster runs, because it is part of the members' addresses. Default: `"cluster.local"`. */
   clusterDomain?: pulumi.Input<string> | undefined;
-  /** Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time. */
+  /** Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time. */
   settings?: SettingsArgs | undefined;
   /** Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time. */
   extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. */
+  /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. Changing one restarts the members one at a time. */
   extraEnv?: ExtraEnvArgs[] | undefined;
   /** TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs. */
   tls?: TlsArgs | undefined;
-  /** etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing, except for `jwt`. */
+  /** Manages etcd's own authentication, and names the user with which updates sign in. Changing `auth.jwt` restarts the members one at a time, but the other keys restart no member. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root. */
   auth?: AuthArgs | undefined;
-  /** Work on the members' databases. Restarts nothing. */
+  /** Compacts and defragments the members' databases. No member restarts for that. */
   maintenance?: MaintenanceArgs | undefined;
-  /** Whether Pulumi refuses to delete or replace the workload and the namespace that it created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts nothing. Default: `true`. */
+  /** Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack has created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts no member. Default: `true`. */
   protect?: boolean | undefined;
-  /** Takes over a running cluster from another stack. Value: the owner as the error message names it, or only its id. Preview shows the takeover. Has no effect once this stack owns the cluster. */
+  /** Takes over a running cluster from another stack. Set it to the owner that the error message names, or only to that owner's ID. The preview shows the takeover. The key has no effect once this stack owns the cluster. */
   adopt?: string | undefined;
-  /** Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until `removeOld`. Only for a new cluster. */
+  /** Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until you set `removeOld`. It cannot be added to a cluster that already runs. */
   migrate?: MigrateArgs | undefined;
   /** How updates are carried out. */
   rollout?: RolloutArgs | undefined;
 }
 
 export interface RolloutArgs {
-  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
+  /** How long one step may take, such as the restart of a member or the checks before it, as a Go duration. After that time the update fails and names the reason, and the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
-  /** Longest wait for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
+  /** How long an update waits for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
   issueTimeout?: pulumi.Input<string> | undefined;
-  /** Longest wait for another update of the same cluster to end, as a Go duration of at least 30s. Default: `stepTimeout`. */
+  /** How long an update waits for another update of the same cluster to end, as a Go duration. A value below 30s counts as 30s. Default: `stepTimeout`. */
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Checks that an update leaves out before it stops a member. `admission`: whether quotas and policies admit the member's next pod; skip it if a policy refuses only pods that no controller sends. `nodes`: whether a node takes that pod; skip it if an autoscaler adds nodes. A member whose pod does not start stays down. */
+  /** Checks that an update leaves out before it stops a member. `admission` checks that quotas and policies admit the member's next pod, and that the objects which the pod names exist. Skip it if a policy refuses pods from the deployer but not from a controller. `nodes` checks that a node can take the pod. Skip it if an autoscaler adds a node that the check does not expect. Without these checks, an update may stop a member whose next pod cannot start. */
   skipChecks?: pulumi.Input<pulumi.Input<"admission" | "nodes">[]> | undefined;
-  /** Replaces one member whose data is lost or damaged: its name, such as `etcd-1`. It is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
+  /** Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
-  /** Starts a cluster again that has lost more than half of its volumes: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, also that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
+  /** Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
   recover?: pulumi.Input<string> | undefined;
 }
 
@@ -89,34 +89,34 @@ export interface MigrateArgs {
 export interface MaintenanceArgs {
   /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
-  /** Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down. */
+  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down. */
   defragmentAbove?: DefragmentAboveArgs | undefined;
-  /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000; while the alarm NOSPACE is raised, 0. */
+  /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised. */
   keepRevisions?: pulumi.Input<number> | undefined;
 }
 
 export interface DefragmentAboveArgs {
-  /** Share of the database that must be free, from 10 to 99, such as `50`. Required. */
+  /** Share of the database that must be free, from 10 to 99, such as `50`. You must set it if you use `defragmentAbove`. */
   freePercent: pulumi.Input<number>;
   /** Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi. */
   minSize?: pulumi.Input<string | number> | undefined;
 }
 
 export interface AuthArgs {
-  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored. */
+  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Updates and snapshots sign in as this user, and the password is never stored in the state. Every `auth` section needs this key. If you manage authentication by hand and `tls.client.auth` is `required`, you can leave all of `auth` out, because the cluster's client certificate identifies root. You then need it only to add or remove TLS. */
   secretName: pulumi.Input<string>;
-  /** Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is. */
+  /** Whether every client must sign in as a user. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on. Give all clients their users first. Default: authentication stays as it is. */
   enabled?: boolean | undefined;
   /** Members issue signed tokens for passwords. These survive restarts of members, but become invalid after `ttl`, with another key, and with every change of any user or role. A change restarts the members. Default: etcd's simple tokens, which a member forgets when it restarts. */
   jwt?: JwtArgs | undefined;
-  /** Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted; without the list, all stay. Other users and roles stay as they are. */
+  /** Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted, but removing the whole list deletes none. Other users and roles stay as they are. */
   users?: UserArgs[] | undefined;
 }
 
 export interface UserArgs {
   /** Name of the user, and of its role in etcd. */
   name: pulumi.Input<string>;
-  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. Default: no password; the user shows a client certificate with its name as the common name. */
+  /** Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. By default the user has no password, and presents a client certificate with its name as the common name. */
   secretName?: pulumi.Input<string> | undefined;
   /** The keys that the user may read and write. Default: none. */
   permissions?: PermissionArgs[] | undefined;
@@ -127,14 +127,14 @@ export interface PermissionArgs {
   prefix?: pulumi.Input<string> | undefined;
   /** A single key. */
   key?: pulumi.Input<string> | undefined;
-  /** What the user may do with these keys, in etcd's words. Default: `"readwrite"`. */
+  /** Whether the user may `read` these keys, `write` them, or do both (`readwrite`). Default: `"readwrite"`. */
   access?: pulumi.Input<"read" | "write" | "readwrite"> | undefined;
 }
 
 export interface JwtArgs {
   /** Name of a Secret in the cluster's namespace. */
   secretName: pulumi.Input<string>;
-  /** The entry of that Secret with the private key in PEM; with `HS*`, with the shared secret. */
+  /** The entry of that Secret that holds the private key in PEM. With an `HS*` method, it holds the shared secret instead. */
   key: pulumi.Input<string>;
   /** The algorithm, which must fit the key. Default: `"RS256"`. */
   signMethod?: pulumi.Input<"RS256" | "RS384" | "RS512" | "PS256" | "PS384" | "PS512" | "ES256" | "ES384" | "ES512" | "HS256" | "HS384" | "HS512"> | undefined;
@@ -143,25 +143,25 @@ export interface JwtArgs {
 }
 
 export interface TlsArgs {
-  /** Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of issuer, issuerRef, ca and secrets. */
+  /** Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`. */
   issuer?: IssuerArgs | undefined;
   /** An existing cert-manager issuer of the cluster's certificates. Changing it reissues all of them. */
   issuerRef?: IssuerRefArgs | undefined;
   /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates. */
   ca?: CaArgs | undefined;
-  /** Secrets in the cluster's namespace that are maintained elsewhere (Vault agent, CI, a corporate PKI). Members use copies. An update refreshes the copies once every member trusts their CA. */
+  /** Takes the certificates from Secrets in the cluster's namespace that something else maintains, such as a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA. */
   secrets?: SecretsArgs | undefined;
-  /** Settings of single certificates, each alias once. Certificates that are not listed use the defaults. */
+  /** Settings of individual certificates. Each alias may appear once. Certificates that are not listed use the defaults. */
   certificates?: CertificateArgs[] | undefined;
-  /** A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`. */
+  /** A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. It cannot be combined with `tls.secrets`. */
   clients?: ClientCertificateArgs[] | undefined;
-  /** For issuers that restrict names: certificates ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. Not with `tls.secrets`. */
+  /** Set this if your issuer restricts names. Certificates then ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. It cannot be combined with `tls.secrets`. */
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
   /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
   rotate?: string | number | undefined;
-  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
+  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
   pauseCAChange?: boolean | undefined;
-  /** `IfRequired`: members load new certificates without a restart, and restart only if the set of trusted CAs changes. `Always`: members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
+  /** Whether new certificates restart the members. With `IfRequired`, members load them while they run, and restart only for a change such as other trusted CAs or another Secret. With `Always`, members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once. Default: `"IfRequired"`. */
   restartPolicy?: pulumi.Input<"IfRequired" | "Always"> | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: ClientArgs | undefined;
@@ -194,29 +194,29 @@ export interface TrustedCAArgs {
 }
 
 export interface PeerArgs {
-  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA. */
+  /** Whether port 2380 admits only members, instead of every certificate from a trusted CA. It recognizes them by the name of the first member, which all their certificates have. Default: true with `tls.issuer`, and otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
 export interface ClientArgs {
-  /** `required`: clients need a certificate of a trusted CA. `none`: only the server shows a certificate, and any client can connect. Default: `"required"`. */
+  /** With `required`, clients need a certificate from a trusted CA. With `none`, only the server presents a certificate, and any client can connect. Default: `"required"`. */
   auth?: pulumi.Input<"required" | "none"> | undefined;
-  /** Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change. Default: `false`. */
+  /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
-  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA. */
+  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA. */
   allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
 }
 
 export interface ClientCertificateArgs {
-  /** Name of the application: the key of its Secret in the output `clientSecretNames`. */
+  /** Name of the application. The output `clientSecretNames` lists its Secret under this name. */
   name: string;
-  /** Secret for the certificate. Default: `<name>-client-<application>-cert`; with `tls.ca`, `<name>-client-<application>-own-cert`. */
+  /** Secret for the certificate. Default: `<name>-client-<application>-cert`. With `tls.ca`, it is `<name>-client-<application>-own-cert`. */
   secretName?: pulumi.Input<string> | undefined;
-  /** CN of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: `name`. */
+  /** Common name (CN) of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: the `name` of the application, to which `tls.qualifiedNamesOnly` adds a suffix. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the subject other than the common name. */
   subject?: CertificateSubjectArgs | undefined;
-  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates. */
+  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
   duration?: pulumi.Input<string> | undefined;
   /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
   renewBefore?: pulumi.Input<string> | undefined;
@@ -235,57 +235,57 @@ export interface ClientCertificateArgs {
 export interface CertificateArgs {
   /** Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it). */
   alias: "server" | "peer" | "client" | "metrics-exporter";
-  /** Issuer of this certificate. Default: `tls.issuerRef`. */
+  /** The cert-manager issuer of this certificate. It can be set only together with `tls.issuerRef`, which is its default. */
   issuerRef?: IssuerRefArgs | undefined;
-  /** Only for the alias `client`: the administrator uses the server's certificate instead of a separate one. */
+  /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Only the alias `client` accepts it. */
   sameAs?: "server" | undefined;
-  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`; with `tls.ca`, `<name>-<alias>-own-cert`. */
+  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`. With `tls.ca`, it is `<name>-<alias>-own-cert`. */
   secretName?: pulumi.Input<string> | undefined;
-  /** CN of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the Service; for `client`, `root`. */
+  /** Common name (CN) of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the client Service for `server`, that of the headless Service for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the subject other than the common name. */
   subject?: CertificateSubjectArgs | undefined;
-  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates. */
+  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
   duration?: pulumi.Input<string> | undefined;
   /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
   renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`. */
+  /** Additional IP addresses. The server and peer certificates already have the loopback addresses, except with `tls.qualifiedNamesOnly`. */
   ipAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** URI names. */
+  /** URIs to add to the subject alternative names. */
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** E-mail addresses. */
+  /** E-mail addresses to add to the subject alternative names. They cannot be set with `tls.ca`. */
   emailAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** The certificate's key. */
   privateKey?: CertificatePrivateKeyArgs | undefined;
-  /** Additional key usages, in cert-manager's words. The usages that etcd needs are always included. */
+  /** Additional key usages, as cert-manager spells them. The usages that etcd needs are always included. */
   usages?: pulumi.Input<pulumi.Input<"signing" | "digital signature" | "content commitment" | "key encipherment" | "key agreement" | "data encipherment" | "cert sign" | "crl sign" | "encipher only" | "decipher only" | "any" | "server auth" | "client auth" | "code signing" | "email protection" | "s/mime" | "ipsec end system" | "ipsec tunnel" | "ipsec user" | "timestamping" | "ocsp signing" | "microsoft sgc" | "netscape sgc">[]> | undefined;
 }
 
 export interface CertificatePrivateKeyArgs {
   /** Algorithm of the key. Changing it reissues the certificate. Default: `"RSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
-  /** Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519. */
+  /** Format of the private key, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
-  /** `Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed. Default: `"Always"`. */
+  /** With `Always`, every new certificate gets a new key. With `Never`, the key is kept, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
 }
 
 export interface CertificateSubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
@@ -305,7 +305,7 @@ export interface SecretsArgs {
 }
 
 export interface CaArgs {
-  /** CN of the CA's subject, at most 64 bytes. Default: `<name> CA`; from generation 2 on, `<name> CA <generation>`. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`. From generation 2 on, it is `<name> CA <generation>`. */
   commonName?: string | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: SubjectArgs | undefined;
@@ -315,29 +315,29 @@ export interface CaArgs {
   duration?: string | undefined;
   /** How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime. */
   renewBefore?: string | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
   generation?: number | undefined;
 }
 
 export interface PrivateKeyArgs {
   /** Algorithm of the key. Default: `"ECDSA"`. */
   algorithm?: "RSA" | "ECDSA" | "Ed25519" | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: number | undefined;
 }
 
 export interface SubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: string[] | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: string[] | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: string[] | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: string[] | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: string[] | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: string[] | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: (string | number)[] | undefined;
@@ -346,7 +346,7 @@ export interface SubjectArgs {
 }
 
 export interface IssuerArgs {
-  /** CN of the CA's subject, at most 64 bytes. Default: the issuer's name and `CA`; from generation 2 on, also the generation. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: IssuerSubjectArgs | undefined;
@@ -354,7 +354,7 @@ export interface IssuerArgs {
   privateKey?: IssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
   /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
   issuerRef?: IssuerRefArgs | undefined;
@@ -372,22 +372,22 @@ export interface IssuerRefArgs {
 export interface IssuerPrivateKeyArgs {
   /** Algorithm of the key. Default: `"ECDSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
 }
 
 export interface IssuerSubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
@@ -398,20 +398,20 @@ export interface IssuerSubjectArgs {
 export interface ExtraEnvArgs {
   /** Name of the variable. etcd's own variables (ETCD_*) are refused. */
   name: pulumi.Input<string>;
-  /** Value of the variable. Stored as plain text: do not put secrets here. */
+  /** Value of the variable. It is stored as plain text, so do not put secrets here. */
   value: pulumi.Input<string | number>;
 }
 
 export interface SettingsArgs {
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
-  /** Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off; on with `defaults: 2`. */
+  /** Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes. */
   autoCompaction?: AutoCompactionArgs | undefined;
-  /** Number of writes after which a member writes a snapshot. Default: 10000; in etcd 3.5, 100000. */
+  /** Number of writes after which a member takes a Raft snapshot and shortens its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
   snapshotCount?: pulumi.Input<number> | undefined;
-  /** How often the leader sends a heartbeat, as a Go duration. About the round-trip time between members. Default: `100ms`. */
+  /** How often the leader sends a heartbeat, as a Go duration. It should be close to the round-trip time between members. Default: `100ms`. */
   heartbeatInterval?: pulumi.Input<string> | undefined;
-  /** How long members wait for a heartbeat before they elect a leader, as a Go duration. At least 5 times `heartbeatInterval`, at most 50s. Default: `1s`. */
+  /** How long members wait for a heartbeat before they elect a leader, as a Go duration. It must be at least 5 times `heartbeatInterval`, and at most 50s. Default: `1s`. */
   electionTimeout?: pulumi.Input<string> | undefined;
   /** Lowest level of the messages that members log. Default: `info`. */
   logLevel?: pulumi.Input<"debug" | "info" | "warn" | "error"> | undefined;
@@ -428,7 +428,7 @@ export interface SettingsArgs {
 export interface CorruptionCheckArgs {
   /** Whether a member compares its data with the others before it serves, and exits if they differ. Default: false. */
   initial?: pulumi.Input<boolean> | undefined;
-  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. Costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
+  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
   compactHashInterval?: pulumi.Input<string> | undefined;
   /** How often the leader compares all data of the members, such as `12h`. Every member then reads its whole database. Default: never. */
   interval?: pulumi.Input<string> | undefined;
@@ -437,7 +437,7 @@ export interface CorruptionCheckArgs {
 export interface AutoCompactionArgs {
   /** Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`. */
+  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a flag for compaction. */
   retention?: pulumi.Input<string | number> | undefined;
 }
 
@@ -448,15 +448,15 @@ export interface BackupArgs {
   retention?: RetentionArgs | undefined;
   /** The volume for the snapshots. `pulumi destroy` keeps it. */
   volume?: VolumeArgs | undefined;
-  /** A bucket for the snapshots, in S3 or in storage with the same API. Instead of `volume`. */
+  /** A bucket for the snapshots, in S3 or in storage with the same API. It cannot be combined with `volume`. */
   s3?: S3Args | undefined;
-  /** Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. Instead of `volume`. */
+  /** Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. It cannot be combined with `volume`. */
   remote?: RemoteArgs | undefined;
-  /** Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false. */
+  /** Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot. */
   restore?: RestoreArgs | undefined;
-  /** Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with `s3` or `remote`, an image with a shell and `rclone`. etcd's own image has no shell. Default: docker.io/library/busybox:1.37.0; with `s3` or `remote`, docker.io/rclone/rclone:1.76.0. */
+  /** Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For `s3` or `remote`, it also needs `rclone`. Default: docker.io/library/busybox:1.37.0. With `s3` or `remote`, it is docker.io/rclone/rclone:1.76.0. */
   image?: pulumi.Input<string> | undefined;
 }
 
@@ -465,18 +465,18 @@ export interface RestoreArgs {
   snapshot: pulumi.Input<string>;
   /** Whether the snapshot is also restored if no member answers. The present data then cannot be saved, and is lost. Default: false. */
   discard?: pulumi.Input<boolean> | undefined;
-  /** Where the snapshot is, if it is one of another cluster. Nothing there is written or deleted. Default: where this cluster keeps its own. */
+  /** Where to find the snapshot if another cluster has taken it. Nothing there is written or deleted. Default: where this cluster keeps its own. */
   from?: FromArgs | undefined;
 }
 
 export interface FromArgs {
   /** Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace. */
   claim?: pulumi.Input<string> | undefined;
-  /** A bucket with snapshots. Instead of `claim`. */
+  /** A bucket with snapshots. It cannot be combined with `claim`. */
   s3?: S3Args | undefined;
-  /** A remote of rclone with snapshots. Instead of `claim`. */
+  /** A remote of rclone with snapshots. It cannot be combined with `claim`. */
   remote?: RemoteArgs | undefined;
-  /** Image with a shell; with `s3` or `remote`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place. */
+  /** Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if you have set it, and otherwise BusyBox for a claim, or rclone's image for `s3` and `remote`. */
   image?: pulumi.Input<string> | undefined;
 }
 
@@ -487,7 +487,7 @@ export interface RemoteArgs {
   secretName: pulumi.Input<string>;
   /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
   ca?: StorageCaArgs | undefined;
-  /** ServiceAccount of the pods that take snapshots, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
+  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
@@ -498,7 +498,7 @@ export interface S3Args {
   prefix?: pulumi.Input<string> | undefined;
   /** URL of the storage, if it is not that of AWS. */
   endpoint?: pulumi.Input<string> | undefined;
-  /** Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some reject requests that are meant for another. Default: `AWS`; with `endpoint`, `Other`. */
+  /** Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some services reject requests unless this names them. Default: `AWS`. With `endpoint`, it is `Other`. */
   provider?: pulumi.Input<string> | undefined;
   /** The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image. */
   ca?: StorageCaArgs | undefined;
@@ -506,14 +506,14 @@ export interface S3Args {
   region?: pulumi.Input<string> | undefined;
   /** Name of a Secret in the cluster's namespace with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have options of rclone, such as `RCLONE_S3_SERVER_SIDE_ENCRYPTION`. Default: none, because the pods have an identity of their own, from `serviceAccountName` or from their node. */
   secretName?: pulumi.Input<string> | undefined;
-  /** ServiceAccount of the pods that take snapshots, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
+  /** ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default one. */
   serviceAccountName?: pulumi.Input<string> | undefined;
 }
 
 export interface StorageCaArgs {
   /** ConfigMap with the certificates. */
   configMap?: ConfigMapArgs | undefined;
-  /** Secret with the certificates. Instead of `configMap`. */
+  /** Secret with the certificates. It cannot be combined with `configMap`. */
   secret?: SecretArgs | undefined;
 }
 
@@ -534,25 +534,25 @@ export interface ConfigMapArgs {
 export interface VolumeArgs {
   /** Name of an existing PersistentVolumeClaim in the cluster's namespace. Default: one is created, `<name>-backups`. */
   claim?: string | undefined;
-  /** Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps: 16Gi. */
+  /** Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps, the default is always 16Gi. */
   size?: pulumi.Input<string> | undefined;
-  /** StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. Cannot be changed once the volume exists. */
+  /** StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. It cannot be changed once the volume exists. */
   class?: pulumi.Input<string> | undefined;
 }
 
 export interface RetentionArgs {
-  /** How many snapshots are kept. Default: 7 on a volume or in a folder; in object storage, all. */
+  /** How many snapshots are kept. By default, a volume or a host keeps 7, and `s3` or `remote` keeps all. */
   count?: pulumi.Input<number> | undefined;
-  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
+  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three are kept even if they are older. It cannot be combined with `count`. */
   age?: pulumi.Input<string> | undefined;
 }
 
 export interface MonitoringArgs {
-  /** Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. Needs `tls`. Changing it restarts the members one at a time. Default: false. */
+  /** Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. It needs `tls`. Changing it restarts the members one at a time. Default: false. */
   tls?: pulumi.Input<boolean> | undefined;
   /** Creates a PodMonitor (monitoring.coreos.com/v1) for the members' metrics. `podMonitor: {}` uses every default. The Prometheus Operator must be installed. */
   podMonitor?: PodMonitorArgs | undefined;
-  /** Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. Needs `podMonitor`. */
+  /** Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. It needs `podMonitor`. */
   rules?: RulesArgs | undefined;
 }
 
@@ -569,11 +569,11 @@ export interface PodMonitorArgs {
 }
 
 export interface NetworkPolicyArgs {
-  /** Who may connect to port 2379, as in a NetworkPolicy's `from`. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
+  /** Who may connect to port 2379, as in a NetworkPolicy's `from`. An empty list allows nobody, and `{ podSelector: {} }` allows every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
   clients?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
-  /** Who may connect to port 2381, which serves metrics over plain HTTP; with `monitoring.tls`, to port 2382 instead. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
+  /** Who may connect to port 2381, which serves metrics over plain HTTP. With `monitoring.tls`, the list applies to port 2382 instead. An empty list allows nobody, and `{ podSelector: {} }` allows every pod in the cluster's namespace. Default: `[{"podSelector":{}}]`. */
   metrics?: pulumi.Input<pulumi.Input<networking.v1.NetworkPolicyPeer>[]> | undefined;
-  /** Allows the outgoing connections of members and Jobs, for a namespace that denies them. In any other namespace, it denies these pods all others. `egress: {}` uses every default. Default: outgoing connections are left alone. */
+  /** Allows the outgoing connections that members and Jobs need, for a namespace that denies all traffic. In a namespace without such a policy, it blocks every other outgoing connection of these pods. `egress: {}` uses every default. By default, the NetworkPolicy does not cover outgoing connections. */
   egress?: EgressArgs | undefined;
 }
 
@@ -585,13 +585,13 @@ export interface EgressArgs {
 }
 
 export interface ServiceArgs {
-  /** `ClusterIP`: only for clients in the Kubernetes cluster. `NodePort` and `LoadBalancer`: also for clients outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`. Default: `"ClusterIP"`. */
+  /** Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve those outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`. Default: `"ClusterIP"`. */
   type?: pulumi.Input<"ClusterIP" | "NodePort" | "LoadBalancer"> | undefined;
   /** Whether each member also gets a Service of its own, `<name>-0` and so on, for clients outside that connect to every member. These Services have the same settings, except `nodePort`. Default: false. */
   perMember?: boolean | undefined;
-  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false; true with `defaults: 2`. */
+  /** Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a request may then stall on a pod that restarts. Default: false, or true with `defaults: 2`. */
   stableEndpoints?: pulumi.Input<boolean> | undefined;
-  /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false. */
+  /** Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must keep the source address of connections to Services. Default: false. */
   stablePeers?: boolean | undefined;
   /** Additional annotations, such as those that set up a load balancer. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
@@ -599,20 +599,20 @@ export interface ServiceArgs {
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Port on every node, with `NodePort` or `LoadBalancer`. Default: Kubernetes chooses a free one, or keeps the present one. */
   nodePort?: pulumi.Input<number> | undefined;
-  /** Only with `LoadBalancer`: the implementation of the load balancer. Default: that of the Kubernetes cluster. Cannot be changed while the type is `LoadBalancer`. */
+  /** The implementation of the load balancer, if the type is `LoadBalancer`. Default: that of the Kubernetes cluster. It cannot be changed while the type is `LoadBalancer`. */
   loadBalancerClass?: pulumi.Input<string> | undefined;
-  /** Only with `LoadBalancer`: addresses that may connect, in CIDR notation. Default: all. */
+  /** The addresses that may connect, in CIDR notation, if the type is `LoadBalancer`. Default: all. */
   loadBalancerSourceRanges?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Only with `NodePort` or `LoadBalancer`. `Local`: connections reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`. */
+  /** How a `NodePort` or `LoadBalancer` routes connections from outside. With `Local`, they reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`. */
   externalTrafficPolicy?: pulumi.Input<"Cluster" | "Local"> | undefined;
-  /** Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`; with two `ipFamilies`, `RequireDualStack`. */
+  /** Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`. With two `ipFamilies`, it is `RequireDualStack`. */
   ipFamilyPolicy?: pulumi.Input<"SingleStack" | "PreferDualStack" | "RequireDualStack"> | undefined;
   /** IP families of the Services, also of the headless one. The first cannot be changed once the Services exist, and stays if the key is removed. Default: that of the Kubernetes cluster. */
   ipFamilies?: pulumi.Input<pulumi.Input<"IPv4" | "IPv6">[]> | undefined;
 }
 
 export interface JobsArgs {
-  /** As in a container's `resources`. The trial of a restore runs an etcd on the whole data. */
+  /** CPU and memory of the pods, as in a container's `resources`. A restore tests the snapshot by running etcd on it, so allow as much memory as a member needs. */
   resources?: JobsResourcesArgs | undefined;
   /** Additional labels of the pods. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
@@ -629,7 +629,7 @@ export interface JobsArgs {
 }
 
 export interface JobsResourcesArgs {
-  /** Guaranteed resources of each container. Default: cpu 50m, memory 64Mi. */
+  /** Resources that are reserved for each container. Default: cpu 50m and memory 64Mi, or the limit if that is lower. */
   requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Maximum resources of each container. Default: no limit. */
   limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
@@ -644,7 +644,7 @@ export interface PodArgs {
   nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Affinity of the pods. Default: a separate node for each member if possible. `podAntiAffinity` replaces that default. */
   affinity?: pulumi.Input<core.v1.Affinity> | undefined;
-  /** How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`. */
+  /** How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. There are no constraints by default, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off. */
   topologySpreadConstraints?: pulumi.Input<pulumi.Input<core.v1.TopologySpreadConstraint>[]> | undefined;
   /** Taints of nodes that members tolerate. */
   tolerations?: pulumi.Input<pulumi.Input<core.v1.Toleration>[]> | undefined;
@@ -656,11 +656,11 @@ export interface PodArgs {
   serviceAccountName?: pulumi.Input<string> | undefined;
   /** Whether the containers get the ServiceAccount's token. Default: false, because etcd does not need it. */
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
-  /** Fields that replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
+  /** Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
-  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` with `defaults: 2`, and for a cluster that Pulumi creates; otherwise `read`. */
+  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`. */
   liveness?: pulumi.Input<"read" | "process"> | undefined;
-  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes. YAML for GitOps has 2 only with `defaults: 2`. */
+  /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30 or later, where the default is 2. Members that run without a delay get that default with their next rolling restart. YAML for GitOps has it only with `defaults: 2`. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */
   initContainers?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
@@ -676,7 +676,7 @@ export interface ImagePullSecretArgs {
 }
 
 export interface ResourcesArgs {
-  /** Guaranteed resources of each member. Default: cpu 100m, memory 256Mi. */
+  /** Resources that are reserved for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, that default does not apply, and Kubernetes requests as much as the limits. */
   requests?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
   /** Maximum resources of each member. Default: no limit. */
   limits?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
@@ -687,15 +687,15 @@ export interface StorageArgs {
   size?: pulumi.Input<string> | undefined;
   /** StorageClass of the members' volumes. Default: the default class of the Kubernetes cluster. `""` means no class. If it changes, one member after the other gets a new volume and copies the data of the others. */
   class?: pulumi.Input<string> | undefined;
-  /** Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts nothing. */
+  /** Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts no member. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts nothing. */
+  /** Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts no member. */
   annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface WorkloadArgs {
   /** `StatefulSet` (works in any Kubernetes cluster) or `PetSet` of apps.k8s.appscode.com/v1, whose controller must be installed. Default: `"StatefulSet"`. */
   kind?: "StatefulSet" | "PetSet" | undefined;
-  /** Only with PetSet: name of the PlacementPolicy. Default: `default`. */
+  /** Name of the PlacementPolicy of a PetSet. A StatefulSet cannot have one. Default: `default`. */
   podPlacementPolicy?: pulumi.Input<string> | undefined;
 }

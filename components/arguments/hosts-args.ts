@@ -3,23 +3,23 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** The arguments of `EtcdHosts`, apart from the certificates that the program provides. */
 export interface EtcdHostsKeys {
-  /** Selects a set of defaults, which no later release changes. Keys that you set always win. `2` is recommended: an hour of history, `protect`, and with `tls.ca` only members on the peer port. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name. */
+  /** Selects a set of defaults, which no later release changes. Keys that you set always win. We recommend `2`. It keeps an hour of history and turns `protect` on. With `tls.ca`, it also admits only members on the peer port. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1. */
   defaults?: number | undefined;
-  /** Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
-  /** Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time. */
+  /** Version of the etcd in `binary`, 3.5.11 or later. It installs nothing, but selects the flags and the steps of an upgrade, which can move by one minor release at most. Default: 3.7.3 for a new cluster. A running one keeps its version when the package is upgraded. */
   version?: pulumi.Input<string> | undefined;
-  /** Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time. */
+  /** Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time. */
   settings?: HostSettingsArgs | undefined;
   /** Additional etcd flags without their leading dashes, such as `max-learners`, for everything that `settings` lacks. Changing one restarts the members one at a time. */
   extraArgs?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
-  /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. */
+  /** Additional environment variables of the members, such as GOGC or GOMEMLIMIT. Changing one restarts the members one at a time. */
   extraEnv?: HostExtraEnvArgs[] | undefined;
-  /** Work on the members' databases. Restarts nothing. */
+  /** Compacts and defragments the members' databases. No member restarts for that. */
   maintenance?: HostMaintenanceArgs | undefined;
   /** How updates are carried out. */
   rollout?: HostRolloutArgs | undefined;
-  /** Installs a systemd timer on every host that takes snapshots and verifies them. Needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts nothing. */
+  /** Installs a systemd timer on every host that takes snapshots and verifies them. It needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts no member, except that `restore` stops them all. */
   backup?: HostBackupArgs | undefined;
   /** The hosts, one for each member. An update can add hosts or remove some, and restarts no other member for that. A new `address` needs `rollout.replace`. Their order cannot be changed. */
   hosts: HostHostArgs[];
@@ -27,21 +27,21 @@ export interface EtcdHostsKeys {
   ssh?: HostSshArgs | undefined;
   /** The etcd binary. */
   binary?: HostBinaryArgs | undefined;
-  /** etcd's data directory. Cannot be changed once the cluster runs. Default: `"/var/lib/etcd"`. */
+  /** etcd's data directory. It cannot be changed once the cluster runs. Default: `"/var/lib/etcd"`. */
   dataDir?: pulumi.Input<string> | undefined;
-  /** Folder for the certificates on the hosts. Cannot be changed once the cluster runs. Default: `"/etc/etcd"`. */
+  /** Folder for the certificates on the hosts. It cannot be changed once the cluster runs. Default: `"/etc/etcd"`. */
   configDir?: pulumi.Input<string> | undefined;
-  /** Name of the systemd unit. Cannot be changed once the cluster runs. Default: `"etcd"`. */
+  /** Name of the systemd unit. It cannot be changed once the cluster runs. Default: `"etcd"`. */
   service?: string | undefined;
-  /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards. */
+  /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. The key has no effect afterwards. */
   adopt?: boolean | string | undefined;
-  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false; true with `defaults: 2`. */
+  /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`. */
   protect?: boolean | undefined;
-  /** Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which counts once. */
+  /** Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which works only once. */
   discardData?: pulumi.Input<string> | undefined;
   /** Whether `installScripts` and `cloudInits` start a new cluster only if all hosts confirm that they have no data. A change rewrites both outputs, which may replace machines. Default: `true`, but `false` in a stack that a release without this key has created. */
   rollCall?: pulumi.Input<boolean> | undefined;
-  /** System user that etcd runs as; created if missing. Changing it restarts the members one at a time. Default: `"etcd"`. */
+  /** System user that etcd runs as. It is created if it is missing. Changing it restarts the members one at a time. Default: `"etcd"`. */
   user?: pulumi.Input<string> | undefined;
   /** TLS for client and peer connections, with the cluster's own CA or with certificates that the program provides. Without it, both are plaintext. */
   tls?: HostTlsArgs | undefined;
@@ -50,19 +50,19 @@ export interface EtcdHostsKeys {
 export interface HostTlsArgs {
   /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates. */
   ca?: HostCaArgs | undefined;
-  /** Settings of single certificates, each alias once. Certificates that are not listed use the defaults. */
+  /** Settings of individual certificates of `tls.ca`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager. */
   certificates?: HostCertificateArgs[] | undefined;
-  /** For CAs that restrict names: certificates need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`. */
+  /** Set this if your CA restricts names. Certificates then need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`. */
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
-  /** A token of your choice, such as a date. Each new value reissues every certificate once. TLS must be on already. With `tls.ca`, removing the token reissues them, too. */
+  /** A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca`, and TLS must be on already. */
   rotate?: string | number | undefined;
-  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change. */
+  /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
   pauseCAChange?: boolean | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: HostClientArgs | undefined;
   /** Whom members admit on port 2380. */
   peer?: HostPeerArgs | undefined;
-  /** Additional CAs that members accept, such as that of clients from another PKI. */
+  /** Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca`. With your own certificates, add these CAs to the argument `ca` instead. */
   trustedCAs?: HostTrustedCAArgs[] | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
   minVersion?: pulumi.Input<"TLS1.2" | "TLS1.3"> | undefined;
@@ -76,73 +76,73 @@ export interface HostTrustedCAArgs {
 }
 
 export interface HostPeerArgs {
-  /** Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA. */
+  /** Whether port 2380 admits only members, instead of every certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers. */
   membersOnly?: pulumi.Input<boolean> | undefined;
 }
 
 export interface HostClientArgs {
-  /** `required`: clients need a certificate of a trusted CA. `none`: only the server shows a certificate, and any client can connect. Default: `"required"`. */
+  /** With `required`, clients need a certificate from a trusted CA. With `none`, only the server presents a certificate, and any client can connect. Default: `"required"`. */
   auth?: pulumi.Input<"required" | "none"> | undefined;
-  /** Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change. Default: `false`. */
+  /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
-  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA. */
+  /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA. */
   allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
 }
 
 export interface HostCertificateArgs {
   /** Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it). */
   alias: "server" | "peer" | "client" | "metrics-exporter";
-  /** Issuer of this certificate. Default: `tls.issuerRef`. */
+  /** The cert-manager issuer of this certificate. It can be set only together with `tls.issuerRef`, which is its default. */
   issuerRef?: HostIssuerRefArgs | undefined;
-  /** Only for the alias `client`: the administrator uses the server's certificate instead of a separate one. */
+  /** Set it to `server` to let the administrator use the server's certificate instead of a separate one. Only the alias `client` accepts it. */
   sameAs?: "server" | undefined;
-  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`; with `tls.ca`, `<name>-<alias>-own-cert`. */
+  /** Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`. With `tls.ca`, it is `<name>-<alias>-own-cert`. */
   secretName?: pulumi.Input<string> | undefined;
-  /** CN of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the Service; for `client`, `root`. */
+  /** Common name (CN) of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the client Service for `server`, that of the headless Service for `peer`, `root` for `client`, and the alias for `metrics-exporter`. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the subject other than the common name. */
   subject?: HostCertificateSubjectArgs | undefined;
-  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates. */
+  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
   duration?: pulumi.Input<string> | undefined;
   /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
   renewBefore?: pulumi.Input<string> | undefined;
   /** Additional DNS names. The names that the cluster needs are always included. */
   dnsNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`. */
+  /** Additional IP addresses. The server and peer certificates already have the loopback addresses, except with `tls.qualifiedNamesOnly`. */
   ipAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** URI names. */
+  /** URIs to add to the subject alternative names. */
   uris?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** E-mail addresses. */
+  /** E-mail addresses to add to the subject alternative names. They cannot be set with `tls.ca`. */
   emailAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** The certificate's key. */
   privateKey?: HostCertificatePrivateKeyArgs | undefined;
-  /** Additional key usages, in cert-manager's words. The usages that etcd needs are always included. */
+  /** Additional key usages, as cert-manager spells them. The usages that etcd needs are always included. */
   usages?: pulumi.Input<pulumi.Input<"signing" | "digital signature" | "content commitment" | "key encipherment" | "key agreement" | "data encipherment" | "cert sign" | "crl sign" | "encipher only" | "decipher only" | "any" | "server auth" | "client auth" | "code signing" | "email protection" | "s/mime" | "ipsec end system" | "ipsec tunnel" | "ipsec user" | "timestamping" | "ocsp signing" | "microsoft sgc" | "netscape sgc">[]> | undefined;
 }
 
 export interface HostCertificatePrivateKeyArgs {
   /** Algorithm of the key. Changing it reissues the certificate. Default: `"RSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
-  /** Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519. */
+  /** Format of the private key, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`. */
   encoding?: pulumi.Input<"PKCS1" | "PKCS8"> | undefined;
-  /** `Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed. Default: `"Always"`. */
+  /** With `Always`, every new certificate gets a new key. With `Never`, the key is kept, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes. Default: `"Always"`. */
   rotationPolicy?: pulumi.Input<"Always" | "Never"> | undefined;
 }
 
 export interface HostCertificateSubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
@@ -160,7 +160,7 @@ export interface HostIssuerRefArgs {
 }
 
 export interface HostCaArgs {
-  /** CN of the CA's subject, at most 64 bytes. Default: `<name> CA`; from generation 2 on, `<name> CA <generation>`. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`. From generation 2 on, it is `<name> CA <generation>`. */
   commonName?: string | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: HostSubjectArgs | undefined;
@@ -170,29 +170,29 @@ export interface HostCaArgs {
   duration?: string | undefined;
   /** How long before its expiry an update replaces the CA, as a Go duration in whole hours. Nothing replaces it between updates. Default: a tenth of the lifetime. */
   renewBefore?: string | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Default: `1`. */
   generation?: number | undefined;
 }
 
 export interface HostPrivateKeyArgs {
   /** Algorithm of the key. Default: `"ECDSA"`. */
   algorithm?: "RSA" | "ECDSA" | "Ed25519" | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: number | undefined;
 }
 
 export interface HostSubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: string[] | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: string[] | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: string[] | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: string[] | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: string[] | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: string[] | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: (string | number)[] | undefined;
@@ -201,11 +201,11 @@ export interface HostSubjectArgs {
 }
 
 export interface HostBinaryArgs {
-  /** Path of etcd on the hosts. Cannot be combined with `file`. Default: `/usr/local/bin/etcd`. */
+  /** Path of etcd on the hosts. It cannot be combined with `file`. Default: `/usr/local/bin/etcd`. */
   path?: pulumi.Input<string> | undefined;
   /** Path of an etcd binary on the machine that runs Pulumi. It is copied to the hosts. */
   file?: pulumi.Input<string> | undefined;
-  /** Digest of `file`. A new digest restarts the members one at a time. */
+  /** SHA-256 digest of `file`, which you must set together with it. A new digest restarts the members one at a time. */
   sha256?: pulumi.Input<string> | undefined;
 }
 
@@ -214,7 +214,7 @@ export interface HostSshArgs {
   user?: pulumi.Input<string> | undefined;
   /** Port of the SSH server. Default: 22. */
   port?: pulumi.Input<number> | undefined;
-  /** Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. Read when needed, never stored. Default: the keys of the agent behind SSH_AUTH_SOCK. */
+  /** Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. The file is read when needed, and never stored. Default: the keys of the agent behind SSH_AUTH_SOCK. */
   privateKeyFile?: pulumi.Input<string> | undefined;
   /** Path of a known_hosts file with the hosts' keys. Hosts that are not in the file are refused. Default: `~/.ssh/known_hosts`. */
   knownHosts?: pulumi.Input<string> | undefined;
@@ -229,9 +229,9 @@ export interface HostHostArgs {
   address: pulumi.Input<string>;
   /** IP address that etcd listens on. Default: `address`, or all addresses if `address` is a DNS name. */
   listenAddress?: pulumi.Input<string> | undefined;
-  /** SSH settings of this host that differ from the common `ssh`. */
+  /** SSH settings of this host that differ from the common `ssh`. A key that you leave out here takes its value from there, and has its default only if both lack it. */
   ssh?: HostHostSshArgs | undefined;
-  /** Gives the machine up, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host. */
+  /** Declares that the machine is lost for good, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host. */
   gone?: pulumi.Input<boolean> | undefined;
 }
 
@@ -240,7 +240,7 @@ export interface HostHostSshArgs {
   user?: pulumi.Input<string> | undefined;
   /** Port of the SSH server. Default: 22. */
   port?: pulumi.Input<number> | undefined;
-  /** Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. Read when needed, never stored. Default: the keys of the agent behind SSH_AUTH_SOCK. */
+  /** Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. The file is read when needed, and never stored. Default: the keys of the agent behind SSH_AUTH_SOCK. */
   privateKeyFile?: pulumi.Input<string> | undefined;
   /** Path of a known_hosts file with the hosts' keys. Hosts that are not in the file are refused. Default: `~/.ssh/known_hosts`. */
   knownHosts?: pulumi.Input<string> | undefined;
@@ -274,7 +274,7 @@ export interface HostBackupArgs {
   directory?: pulumi.Input<string> | undefined;
   /** Which snapshots are kept. Older ones are deleted only after a new one was verified. */
   retention?: HostRetentionArgs | undefined;
-  /** Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false. */
+  /** Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version. If the snapshot fails, no member is restarted. Default: false. */
   before?: pulumi.Input<boolean> | undefined;
   /** Restores a snapshot that is in `directory` on one of the hosts. */
   restore?: HostRestoreArgs | undefined;
@@ -288,38 +288,38 @@ export interface HostRestoreArgs {
 }
 
 export interface HostRetentionArgs {
-  /** How many snapshots are kept. Default: 7 on a volume or in a folder; in object storage, all. */
+  /** How many snapshots are kept. By default, a volume or a host keeps 7, and `s3` or `remote` keeps all. */
   count?: pulumi.Input<number> | undefined;
-  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`. */
+  /** How long snapshots are kept, as a Go duration such as `720h`. The newest three are kept even if they are older. It cannot be combined with `count`. */
   age?: pulumi.Input<string> | undefined;
 }
 
 export interface HostRolloutArgs {
-  /** Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
+  /** How long one step may take, such as the restart of a member or the checks before it, as a Go duration. After that time the update fails and names the reason, and the next update continues from there. Work on a large database gets more time. Default: `"5m"`. */
   stepTimeout?: pulumi.Input<string> | undefined;
-  /** Longest wait for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`. */
+  /** Limits the wait for cert-manager on Kubernetes. Hosts accept the key, but do not need it. */
   issueTimeout?: pulumi.Input<string> | undefined;
-  /** Longest wait for another update of the same cluster to end, as a Go duration of at least 30s. Default: `stepTimeout`. */
+  /** How long an update waits for another update of the same cluster to end, as a Go duration. A value below 30s counts as 30s. Default: `stepTimeout`. */
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Replaces one member whose data is lost or damaged, or whose host gets another `address`: its name, such as `etcd-1`. It is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
+  /** Replaces one member whose data is lost or damaged, or whose host gets another `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
-  /** Starts a cluster again that has lost its quorum for good: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. Needs `etcdutl` next to etcd. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. */
+  /** Recovers a cluster that has lost its quorum for good. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. It needs `etcdutl` next to etcd. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`. */
   recover?: pulumi.Input<string> | undefined;
 }
 
 export interface HostMaintenanceArgs {
   /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
-  /** Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down. */
+  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down. */
   defragmentAbove?: HostDefragmentAboveArgs | undefined;
-  /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000; while the alarm NOSPACE is raised, 0. */
+  /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised. */
   keepRevisions?: pulumi.Input<number> | undefined;
 }
 
 export interface HostDefragmentAboveArgs {
-  /** Share of the database that must be free, from 10 to 99, such as `50`. Required. */
+  /** Share of the database that must be free, from 10 to 99, such as `50`. You must set it if you use `defragmentAbove`. */
   freePercent: pulumi.Input<number>;
   /** Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi. */
   minSize?: pulumi.Input<string | number> | undefined;
@@ -328,20 +328,20 @@ export interface HostDefragmentAboveArgs {
 export interface HostExtraEnvArgs {
   /** Name of the variable. etcd's own variables (ETCD_*) are refused. */
   name: pulumi.Input<string>;
-  /** Value of the variable. Stored as plain text: do not put secrets here. */
+  /** Value of the variable. It is stored as plain text, so do not put secrets here. */
   value: pulumi.Input<string | number>;
 }
 
 export interface HostSettingsArgs {
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
-  /** Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off; on with `defaults: 2`. */
+  /** Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes. */
   autoCompaction?: HostAutoCompactionArgs | undefined;
-  /** Number of writes after which a member writes a snapshot. Default: 10000; in etcd 3.5, 100000. */
+  /** Number of writes after which a member takes a Raft snapshot and shortens its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5. */
   snapshotCount?: pulumi.Input<number> | undefined;
-  /** How often the leader sends a heartbeat, as a Go duration. About the round-trip time between members. Default: `100ms`. */
+  /** How often the leader sends a heartbeat, as a Go duration. It should be close to the round-trip time between members. Default: `100ms`. */
   heartbeatInterval?: pulumi.Input<string> | undefined;
-  /** How long members wait for a heartbeat before they elect a leader, as a Go duration. At least 5 times `heartbeatInterval`, at most 50s. Default: `1s`. */
+  /** How long members wait for a heartbeat before they elect a leader, as a Go duration. It must be at least 5 times `heartbeatInterval`, and at most 50s. Default: `1s`. */
   electionTimeout?: pulumi.Input<string> | undefined;
   /** Lowest level of the messages that members log. Default: `info`. */
   logLevel?: pulumi.Input<"debug" | "info" | "warn" | "error"> | undefined;
@@ -358,7 +358,7 @@ export interface HostSettingsArgs {
 export interface HostCorruptionCheckArgs {
   /** Whether a member compares its data with the others before it serves, and exits if they differ. Default: false. */
   initial?: pulumi.Input<boolean> | undefined;
-  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. Costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
+  /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
   compactHashInterval?: pulumi.Input<string> | undefined;
   /** How often the leader compares all data of the members, such as `12h`. Every member then reads its whole database. Default: never. */
   interval?: pulumi.Input<string> | undefined;
@@ -367,6 +367,6 @@ export interface HostCorruptionCheckArgs {
 export interface HostAutoCompactionArgs {
   /** Whether `retention` is a time (`periodic`) or a number of revisions (`revision`). Default: `periodic`. */
   mode?: pulumi.Input<"periodic" | "revision"> | undefined;
-  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`. */
+  /** How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a flag for compaction. */
   retention?: pulumi.Input<string | number> | undefined;
 }

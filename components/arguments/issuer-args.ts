@@ -9,7 +9,7 @@ export interface EtcdIssuerArgs {
   namespace?: pulumi.Input<string> | undefined;
   /** With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA. Default: `"Issuer"`. */
   kind?: "Issuer" | "ClusterIssuer" | undefined;
-  /** CN of the CA's subject, at most 64 bytes. Default: the issuer's name and `CA`; from generation 2 on, also the generation. */
+  /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the CA's subject other than the common name. */
   subject?: EtcdIssuerSubjectArgs | undefined;
@@ -17,7 +17,7 @@ export interface EtcdIssuerArgs {
   privateKey?: EtcdIssuerPrivateKeyArgs | undefined;
   /** Lifetime of the CA as a Go duration. cert-manager renews it with the same key. Default: `"87600h"`. */
   duration?: pulumi.Input<string> | undefined;
-  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`). Default: `1`. */
+  /** A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (`issuerRef`). Default: `1`. */
   generation?: number | undefined;
   /** An existing issuer that signs the CA. Members then trust the root of that issuer. Default: the CA signs itself. */
   issuerRef?: EtcdIssuerIssuerRefArgs | undefined;
@@ -35,22 +35,22 @@ export interface EtcdIssuerIssuerRefArgs {
 export interface EtcdIssuerPrivateKeyArgs {
   /** Algorithm of the key. Default: `"ECDSA"`. */
   algorithm?: pulumi.Input<"RSA" | "ECDSA" | "Ed25519"> | undefined;
-  /** Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out. */
+  /** Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA. */
   size?: pulumi.Input<number> | undefined;
 }
 
 export interface EtcdIssuerSubjectArgs {
-  /** O of the certificate's subject. */
+  /** Organizations (O) of the certificate's subject. */
   organizations?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** C of the certificate's subject, two letters each. */
+  /** Countries (C) of the certificate's subject, two letters each. */
   countries?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** OU of the certificate's subject. */
+  /** Organizational units (OU) of the certificate's subject. */
   organizationalUnits?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** L of the certificate's subject. */
+  /** Localities (L) of the certificate's subject. */
   localities?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** ST of the certificate's subject. */
+  /** States or provinces (ST) of the certificate's subject. */
   provinces?: pulumi.Input<pulumi.Input<string>[]> | undefined;
-  /** STREET of the certificate's subject. */
+  /** Street addresses of the certificate's subject. */
   streetAddresses?: pulumi.Input<pulumi.Input<string>[]> | undefined;
   /** Postal codes of the certificate's subject. */
   postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;

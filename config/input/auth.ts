@@ -25,7 +25,7 @@ const permission = section({
   access: z
     .enum(["read", "write", "readwrite"])
     .prefault("readwrite")
-    .describe("What the user may do with these keys, in etcd's words."),
+    .describe("Whether the user may `read` these keys, `write` them, or do both (`readwrite`)."),
 });
 
 const user = section({
@@ -33,7 +33,7 @@ const user = section({
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. Default: no password; the user shows a client certificate with its name as the common name.",
+      "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of this user. A changed password is set by the next update, which invalidates the user's tokens. etcd accepts no password for a user that was created without one. By default the user has no password, and presents a client certificate with its name as the common name.",
     ),
   permissions: list(permission).prefault([]).describe("The keys that the user may read and write. Default: none."),
 });
@@ -53,7 +53,7 @@ const LIFETIME: Check<string> = {
 const jwt = section({
   secretName: text(OBJECT_NAME).describe("Name of a Secret in the cluster's namespace."),
   key: text(SECRET_KEY).describe(
-    "The entry of that Secret with the private key in PEM; with `HS*`, with the shared secret.",
+    "The entry of that Secret that holds the private key in PEM. With an `HS*` method, it holds the shared secret instead.",
   ),
   signMethod: z.enum(SIGN_METHODS).prefault("RS256").describe("The algorithm, which must fit the key."),
   ttl: text(GO_DURATION, LIFETIME)
@@ -63,12 +63,12 @@ const jwt = section({
 
 export const auth = section({
   secretName: text(OBJECT_NAME).describe(
-    "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Required once authentication is enabled in etcd: without it, members do not report their health, and updates that restart members are refused. Read when needed, never stored.",
+    "Name of a Secret of any type in the cluster's namespace, with `username` and `password` of a user with the role root. Updates and snapshots sign in as this user, and the password is never stored in the state. Every `auth` section needs this key. If you manage authentication by hand and `tls.client.auth` is `required`, you can leave all of `auth` out, because the cluster's client certificate identifies root. You then need it only to add or remove TLS.",
   ),
   enabled: flag()
     .optional()
     .describe(
-      "Whether etcd demands a user of every client. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on: give all clients their users first. Default: authentication stays as it is.",
+      "Whether every client must sign in as a user. `true` creates the user root with the password in the Secret, and the users of `users`, before it turns authentication on. Give all clients their users first. Default: authentication stays as it is.",
     ),
   jwt: jwt
     .optional()
@@ -78,6 +78,6 @@ export const auth = section({
   users: list(user)
     .optional()
     .describe(
-      "Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted; without the list, all stay. Other users and roles stay as they are.",
+      "Users that updates create and maintain, each with a role of the same name. A user that is removed from the list is deleted, but removing the whole list deletes none. Other users and roles stay as they are.",
     ),
 });

@@ -39,12 +39,12 @@ const from = section({
   claim: text(OBJECT_NAME)
     .optional()
     .describe("Name of a PersistentVolumeClaim with snapshots, in the cluster's namespace."),
-  s3: bucket.optional().describe("A bucket with snapshots. Instead of `claim`."),
-  remote: remote.optional().describe("A remote of rclone with snapshots. Instead of `claim`."),
+  s3: bucket.optional().describe("A bucket with snapshots. It cannot be combined with `claim`."),
+  remote: remote.optional().describe("A remote of rclone with snapshots. It cannot be combined with `claim`."),
   image: text(IMAGE)
     .optional()
     .describe(
-      "Image with a shell; with `s3` or `remote`, also with `rclone`. Default: `backup.image` if that is set, else its default for such a place.",
+      "Image that reads the snapshot. It needs a shell, and for `s3` or `remote` also `rclone`. Default: `backup.image` if you have set it, and otherwise BusyBox for a claim, or rclone's image for `s3` and `remote`.",
     ),
 });
 
@@ -60,7 +60,7 @@ const restore = section({
   from: from
     .optional()
     .describe(
-      "Where the snapshot is, if it is one of another cluster. Nothing there is written or deleted. Default: where this cluster keeps its own.",
+      "Where to find the snapshot if another cluster has taken it. Nothing there is written or deleted. Default: where this cluster keeps its own.",
     ),
 });
 
@@ -71,14 +71,15 @@ export const backup = section({
     count: wholeNumber(COUNT)
       .optional()
       .meta({
-        description: "How many snapshots are kept. Default: 7 on a volume or in a folder; in object storage, all.",
+        description:
+          "How many snapshots are kept. By default, a volume or a host keeps 7, and `s3` or `remote` keeps all.",
         type: ["integer", "string"],
         minimum: 1,
       }),
     age: text(...AGE)
       .optional()
       .describe(
-        "How long snapshots are kept, as a Go duration such as `720h`. The newest three stay, however old. Instead of `count`.",
+        "How long snapshots are kept, as a Go duration such as `720h`. The newest three are kept even if they are older. It cannot be combined with `count`.",
       ),
   })
     .prefault({})
@@ -92,33 +93,35 @@ export const backup = section({
     size: text(QUANTITY, POSITIVE)
       .optional()
       .describe(
-        "Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps: 16Gi.",
+        "Size of the volume that is created. It can be raised if the StorageClass allows that. Default: room for two snapshots more than are kept, each as large as `settings.quota` allows, and at least 16Gi; that is 20Gi with the other defaults. An existing volume keeps its size. In YAML for GitOps, the default is always 16Gi.",
       ),
     class: text({ ...OBJECT_NAME, test: (v) => v === "" || isDnsSubdomain(v) })
       .optional()
       .describe(
-        'StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. Cannot be changed once the volume exists.',
+        'StorageClass of the volume that is created. Default: the default class of the Kubernetes cluster. `""` means no class. It cannot be changed once the volume exists.',
       ),
   })
     .prefault({})
     .describe("The volume for the snapshots. `pulumi destroy` keeps it."),
   s3: bucket
     .optional()
-    .describe("A bucket for the snapshots, in S3 or in storage with the same API. Instead of `volume`."),
+    .describe(
+      "A bucket for the snapshots, in S3 or in storage with the same API. It cannot be combined with `volume`.",
+    ),
   remote: remote
     .optional()
     .describe(
-      "Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. Instead of `volume`.",
+      "Any other storage that rclone knows, such as GCS or Azure Blob, also with encryption. It cannot be combined with `volume`.",
     ),
   before: flag()
     .optional()
     .describe(
-      "Whether an update that changes TLS or etcd's version takes a snapshot before it restarts the first member. If the snapshot fails, no member is restarted. Default: false.",
+      "Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version, and before it moves them to another StorageClass. If the snapshot fails, no member is restarted or moved. Default: false.",
     ),
   restore: restore.optional().describe("Restores a snapshot."),
   image: text(IMAGE)
     .optional()
     .describe(
-      `Image with a shell and the usual tools, such as BusyBox, which checks new snapshots and deletes old ones; with \`s3\` or \`remote\`, an image with a shell and \`rclone\`. etcd's own image has no shell. Default: ${DEFAULT_BACKUP.image}; with \`s3\` or \`remote\`, ${DEFAULT_BACKUP.s3Image}.`,
+      `Image that checks new snapshots and deletes old ones. It needs a shell and the usual tools, which etcd's own image lacks. For \`s3\` or \`remote\`, it also needs \`rclone\`. Default: ${DEFAULT_BACKUP.image}. With \`s3\` or \`remote\`, it is ${DEFAULT_BACKUP.s3Image}.`,
     ),
 });

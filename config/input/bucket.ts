@@ -44,7 +44,9 @@ const REMOTE_PATH: Check<string> = {
 
 const ca = section({
   configMap: caReference("ConfigMap").optional().describe("ConfigMap with the certificates."),
-  secret: caReference("Secret").optional().describe("Secret with the certificates. Instead of `configMap`."),
+  secret: caReference("Secret")
+    .optional()
+    .describe("Secret with the certificates. It cannot be combined with `configMap`."),
 })
   .optional()
   .describe("The CA of the storage's certificate, if it is a private one. Default: the public CAs in the image.");
@@ -52,7 +54,7 @@ const ca = section({
 const serviceAccountName = text(OBJECT_NAME)
   .optional()
   .describe(
-    "ServiceAccount of the pods that take snapshots, for identities such as IAM roles for service accounts. Default: the namespace's default one.",
+    "ServiceAccount of the pods that connect to this storage, for identities such as IAM roles for service accounts. Default: the namespace's default one.",
   );
 
 /** Any storage that rclone knows. */
@@ -79,7 +81,7 @@ export const bucket = section({
   provider: text(PROVIDER)
     .optional()
     .describe(
-      "Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some reject requests that are meant for another. Default: `AWS`; with `endpoint`, `Other`.",
+      "Who runs the storage, by [rclone's name](https://rclone.org/s3/#s3-provider), such as `GCS`, `Minio` or `Alibaba`. Some services reject requests unless this names them. Default: `AWS`. With `endpoint`, it is `Other`.",
     ),
   ca,
   region: text(NOT_EMPTY).optional().describe("Region of the bucket. Default: us-east-1."),

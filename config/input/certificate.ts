@@ -95,12 +95,12 @@ export const issuerRef = section({
 const texts = () => list(text(NOT_EMPTY)).optional();
 
 export const subject = section({
-  organizations: texts().describe("O of the certificate's subject."),
-  countries: texts().describe("C of the certificate's subject, two letters each."),
-  organizationalUnits: texts().describe("OU of the certificate's subject."),
-  localities: texts().describe("L of the certificate's subject."),
-  provinces: texts().describe("ST of the certificate's subject."),
-  streetAddresses: texts().describe("STREET of the certificate's subject."),
+  organizations: texts().describe("Organizations (O) of the certificate's subject."),
+  countries: texts().describe("Countries (C) of the certificate's subject, two letters each."),
+  organizationalUnits: texts().describe("Organizational units (OU) of the certificate's subject."),
+  localities: texts().describe("Localities (L) of the certificate's subject."),
+  provinces: texts().describe("States or provinces (ST) of the certificate's subject."),
+  streetAddresses: texts().describe("Street addresses of the certificate's subject."),
   postalCodes: list(scalar(NOT_EMPTY)).optional().describe("Postal codes of the certificate's subject."),
   serialNumber: scalar(NOT_EMPTY).optional().describe("serialNumber of the subject (not of the certificate)."),
 });
@@ -108,7 +108,9 @@ export const subject = section({
 const algorithm = z.enum(["RSA", "ECDSA", "Ed25519"]);
 const keySize = wholeNumber()
   .optional()
-  .describe("Bits. RSA: 2048 (default) to 8192. ECDSA: 256 (default), 384 or 521. Ed25519: leave it out.");
+  .describe(
+    "Size of the key in bits. RSA takes 2048 to 8192, and ECDSA takes 256, 384 or 521. Leave it out for Ed25519. Default: 2048 for RSA, and 256 for ECDSA.",
+  );
 
 const privateKey = section({
   algorithm: algorithm.prefault("RSA").describe("Algorithm of the key. Changing it reissues the certificate."),
@@ -117,11 +119,11 @@ const privateKey = section({
     .enum(["PKCS1", "PKCS8"])
     .optional()
     .describe(
-      "Format of the key in the Secret. Default: PKCS1; PKCS8 in `tls.clients` with `defaults: 2`, and always with Ed25519.",
+      "Format of the private key, `PKCS1` or `PKCS8`. Ed25519 always uses `PKCS8`. Default: `PKCS1`, but `defaults: 2` selects `PKCS8` for the certificates of `tls.clients`.",
     ),
   rotationPolicy: z.enum(["Always", "Never"]).optional().meta({
     description:
-      "`Always`: every new certificate gets a new key. `Never`: the key is kept, and its algorithm and size cannot be changed.",
+      "With `Always`, every new certificate gets a new key. With `Never`, the key is kept, and its algorithm and size cannot be changed. It cannot be set with `tls.ca`, which keeps a key until `tls.rotate`, the algorithm or the size changes.",
     default: "Always",
   }),
 });
@@ -132,28 +134,32 @@ export const certificate = section({
     .describe(
       "Purpose of the certificate: `server` (port 2379), `peer` (port 2380), `client` (for the administrator, CN root) or `metrics-exporter` (exists only if you list it).",
     ),
-  issuerRef: issuerRef.optional().describe("Issuer of this certificate. Default: `tls.issuerRef`."),
+  issuerRef: issuerRef
+    .optional()
+    .describe(
+      "The cert-manager issuer of this certificate. It can be set only together with `tls.issuerRef`, which is its default.",
+    ),
   sameAs: z
     .enum(["server"])
     .optional()
     .describe(
-      "Only for the alias `client`: the administrator uses the server's certificate instead of a separate one.",
+      "Set it to `server` to let the administrator use the server's certificate instead of a separate one. Only the alias `client` accepts it.",
     ),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`; with `tls.ca`, `<name>-<alias>-own-cert`.",
+      "Secret for the certificate. Each certificate needs its own. Default: `<name>-<alias>-cert`. With `tls.ca`, it is `<name>-<alias>-own-cert`.",
     ),
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "CN of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the Service; for `client`, `root`.",
+      "Common name (CN) of the subject, at most 64 bytes. etcd's authentication takes the CN of a client certificate as the user name. Default: the name of the client Service for `server`, that of the headless Service for `peer`, `root` for `client`, and the alias for `metrics-exporter`.",
     ),
   subject: subject.optional().describe("Fields of the subject other than the common name."),
   duration: duration("1h")
     .optional()
     .describe(
-      "Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days); with `tls.ca`, 8760h (a year), because only `pulumi up` renews those certificates.",
+      "Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates.",
     ),
   renewBefore: duration("5m")
     .optional()
@@ -177,21 +183,23 @@ export const certificate = section({
     }),
   )
     .optional()
-    .describe("Additional IP addresses. The loopback addresses are included, except with `tls.qualifiedNamesOnly`."),
+    .describe(
+      "Additional IP addresses. The server and peer certificates already have the loopback addresses, except with `tls.qualifiedNamesOnly`.",
+    ),
   uris: list(
     text({ test: isUri, rule: "must be an absolute URI", fix: "Write a URI such as `spiffe://example.org/etcd`" }),
   )
     .optional()
-    .describe("URI names."),
+    .describe("URIs to add to the subject alternative names."),
   emailAddresses: list(
     text({ test: isEmail, rule: "must be an e-mail address", fix: "Write an address such as `etcd@example.org`" }),
   )
     .optional()
-    .describe("E-mail addresses."),
+    .describe("E-mail addresses to add to the subject alternative names. They cannot be set with `tls.ca`."),
   privateKey: privateKey.optional().describe("The certificate's key."),
   usages: list(z.enum(USAGES))
     .optional()
-    .describe("Additional key usages, in cert-manager's words. The usages that etcd needs are always included."),
+    .describe("Additional key usages, as cert-manager spells them. The usages that etcd needs are always included."),
 });
 
 const leafKeys = certificate.out.shape;
@@ -200,16 +208,16 @@ const leafKeys = certificate.out.shape;
 export const application = section({
   name: text(
     dnsLabel("Write a name such as `orders`. If etcd's user has another name, put that into commonName"),
-  ).describe("Name of the application: the key of its Secret in the output `clientSecretNames`."),
+  ).describe("Name of the application. The output `clientSecretNames` lists its Secret under this name."),
   secretName: text(OBJECT_NAME)
     .optional()
     .describe(
-      "Secret for the certificate. Default: `<name>-client-<application>-cert`; with `tls.ca`, `<name>-client-<application>-own-cert`.",
+      "Secret for the certificate. Default: `<name>-client-<application>-cert`. With `tls.ca`, it is `<name>-client-<application>-own-cert`.",
     ),
   commonName: text({ ...COMMON_NAME, test: (v) => v === "" || COMMON_NAME.test(v) })
     .optional()
     .describe(
-      'CN of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: `name`.',
+      'Common name (CN) of the subject, which etcd takes as the user of `auth.users`. `""` leaves it out, as clients of the HTTP gateway need with authentication. Default: the `name` of the application, to which `tls.qualifiedNamesOnly` adds a suffix.',
     ),
   subject: leafKeys.subject,
   duration: leafKeys.duration,
@@ -232,7 +240,7 @@ export const generation = wholeNumber({
 })
   .prefault(1)
   .describe(
-    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed. Below a parent issuer, old certificates still work, because its root stays trusted: to revoke them, also remove the parent (`issuerRef`).",
+    "A new number replaces the CA and its key: members first trust both CAs, then every certificate is reissued, then the old CA is removed.",
   );
 
 export type CertificateInput = z.output<typeof certificate>;

@@ -102,7 +102,7 @@ const workload = z.preprocess(
       ),
     podPlacementPolicy: text(OBJECT_NAME)
       .optional()
-      .describe("Only with PetSet: name of the PlacementPolicy. Default: `default`."),
+      .describe("Name of the PlacementPolicy of a PetSet. A StatefulSet cannot have one. Default: `default`."),
   }),
 );
 
@@ -111,17 +111,17 @@ export const rolloutFields = {
   stepTimeout: text(...TIMEOUT)
     .prefault("5m")
     .describe(
-      "Longest duration of one step (the restart of a member, or the checks before it), as a Go duration. After that, the update fails and names the reason; the next update continues from there. Work on a large database gets more time.",
+      "How long one step may take, such as the restart of a member or the checks before it, as a Go duration. After that time the update fails and names the reason, and the next update continues from there. Work on a large database gets more time.",
     ),
   issueTimeout: text(...TIMEOUT)
     .optional()
     .describe(
-      "Longest wait for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`.",
+      "How long an update waits for cert-manager to issue a certificate, as a Go duration. Raise it if a person approves the requests. Default: `stepTimeout`.",
     ),
   lockTimeout: text(...TIMEOUT)
     .optional()
     .describe(
-      "Longest wait for another update of the same cluster to end, as a Go duration of at least 30s. Default: `stepTimeout`.",
+      "How long an update waits for another update of the same cluster to end, as a Go duration. A value below 30s counts as 30s. Default: `stepTimeout`.",
     ),
   restart: scalar(NOT_EMPTY)
     .optional()
@@ -133,26 +133,26 @@ export const rolloutFields = {
 /** The keys of the stack config. Defaults that depend on other keys are not filled in yet. */
 export const clusterConfig = z.strictObject({
   defaults: defaultsKey(
-    "stable endpoints, an hour of history, a preference for separate zones, only members on the peer port, PKCS#8 keys for applications, and the safe pod settings",
+    "It leaves only the Service in the output `endpoints`, keeps an hour of history, prefers a separate zone for each member, admits only members on the peer port, and gives applications PKCS#8 keys. It also sets `pod.liveness` to `process`, and adds the shutdown delay to YAML for GitOps.",
   ),
   name: text(...CLUSTER_NAME)
     .prefault("etcd")
     .describe(
-      "Name of the cluster, its workload and its client Service. DNS label, at most 52 characters. Cannot be changed once the cluster runs.",
+      "Name of the cluster, its workload and its client Service. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs.",
     ),
   namespace: text(dnsLabel("Choose a namespace such as `etcd`"))
     .prefault("etcd")
-    .describe("Namespace of the cluster. Cannot be changed once the cluster runs."),
+    .describe("Namespace of the cluster. It cannot be changed once the cluster runs."),
   createNamespace: flag()
     .optional()
     .describe(
-      "Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. Default: true; false for `default` and `kube-*`, which always exist, and if `namespace` is an Output.",
+      "Whether to create the namespace. An existing namespace that this cluster's stack did not create is refused. `pulumi destroy` keeps the namespace, with the members' volumes in it. It cannot go from true back to false. Default: true, unless `namespace` is an Output, is `default`, or begins with `kube-`.",
     ),
   replicas: wholeNumber(...REPLICAS)
     .prefault(3)
     .meta({
       description:
-        "Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time, and restarts none.",
+        "Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time. The other members do not restart, unless `tls.restartPolicy` is `Always`.",
       type: ["integer", "string"],
       minimum: 1,
       maximum: MAX_REPLICAS,
@@ -160,12 +160,12 @@ export const clusterConfig = z.strictObject({
   version: text(...VERSION)
     .optional()
     .describe(
-      `Version of etcd, 3.5.11 or later. Default: the version in the image's tag. Without an image, a new cluster gets ${DEFAULT_VERSION}, and a running one keeps its version when the package is upgraded. A new version restarts the members one at a time. Only one minor release at a time.`,
+      `Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets ${DEFAULT_VERSION}, and a running one keeps its version when the package is upgraded.`,
     ),
   image: text({ ...IMAGE, fix: `Write repository:tag, such as \`quay.io/coreos/etcd:v${DEFAULT_VERSION}\`` })
     .optional()
     .describe(
-      "Image that contains /usr/local/bin/etcd; with `backup`, also etcdctl and etcdutl. Default: `quay.io/coreos/etcd:v<version>`.",
+      "Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need etcdctl and etcdutl in it. Default: `quay.io/coreos/etcd:v<version>`.",
     ),
   imagePullPolicy: z
     .enum(["IfNotPresent", "Always", "Never"])
@@ -173,7 +173,7 @@ export const clusterConfig = z.strictObject({
     .describe("When the kubelet pulls the image."),
   workload: workload.prefault({}).meta({
     description:
-      "The Kubernetes object that runs the members. Cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`.",
+      "The Kubernetes object that runs the members. It cannot be changed once the cluster runs. `PetSet` is short for `{ kind: PetSet }`.",
     type: ["object", "string"],
   }),
   storage: section({
@@ -190,18 +190,20 @@ export const clusterConfig = z.strictObject({
     labels: labels()
       .optional()
       .describe(
-        "Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts nothing.",
+        "Additional labels of the members' PersistentVolumeClaims, for example for cost reports. Changing them restarts no member.",
       ),
     annotations: annotations()
       .optional()
       .describe(
-        "Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts nothing.",
+        "Additional annotations of the members' PersistentVolumeClaims, for example for backup tools. Changing them restarts no member.",
       ),
   })
     .prefault({})
     .describe("The members' volumes. `pulumi destroy` keeps them."),
   resources: section({
-    requests: quantities().describe("Guaranteed resources of each member. Default: cpu 100m, memory 256Mi."),
+    requests: quantities().describe(
+      "Resources that are reserved for each member. Default: cpu 100m and memory 256Mi. If you set only `limits`, that default does not apply, and Kubernetes requests as much as the limits.",
+    ),
     limits: quantities().describe("Maximum resources of each member. Default: no limit."),
   })
     .prefault({})
@@ -212,25 +214,27 @@ export const clusterConfig = z.strictObject({
   jobs: jobs
     .optional()
     .describe(
-      "Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts nothing.",
+      "Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts no member.",
     ),
   service: service
     .optional()
     .describe(
-      "The Services of the cluster: how clients outside of the Kubernetes cluster reach the members, and the IP families. Changing it restarts nothing.",
+      "Settings of the Services through which clients and members connect. Changing them restarts no member, with one exception that `stablePeers` describes.",
     ),
   networkPolicy: networkPolicy
     .optional()
     .describe(
-      "Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts nothing.",
+      "Creates a NetworkPolicy that limits who may connect to the members. `networkPolicy: {}` uses every default. Default: no NetworkPolicy, because one would cut off clients that it does not list. Changing it restarts no member.",
     ),
   monitoring: monitoring
     .optional()
-    .describe("Makes a monitoring system read the members' metrics, and alert. Only `tls` restarts the members."),
+    .describe(
+      "Lets Prometheus collect the members' metrics and raise alerts. Of these keys, only `monitoring.tls` restarts the members.",
+    ),
   backup: backup
     .optional()
     .describe(
-      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts nothing.",
+      "Creates a CronJob that takes snapshots of the data, verifies them and keeps them in a volume, an S3 bucket or a remote of rclone. Changing it restarts no member, except that `restore` stops them all.",
     ),
   clusterDomain: text({
     test: (v) => isDnsSubdomain(v),
@@ -239,12 +243,12 @@ export const clusterConfig = z.strictObject({
   })
     .prefault("cluster.local")
     .describe(
-      "DNS domain of the Kubernetes cluster. Cannot be changed once the cluster runs, because it is part of the members' addresses.",
+      "DNS domain of the Kubernetes cluster. It cannot be changed once the cluster runs, because it is part of the members' addresses.",
     ),
   settings: settings
     .optional()
     .describe(
-      "Settings of etcd itself, with their own checks. They become the flags that the version of etcd has. Changing one restarts the members one at a time.",
+      "Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time.",
     ),
   extraArgs: mapOf(check(z.string(), ...FLAG_NAME), scalar())
     .prefault({})
@@ -254,11 +258,13 @@ export const clusterConfig = z.strictObject({
   extraEnv: list(
     section({
       name: text(...ENV_NAME).describe("Name of the variable. etcd's own variables (ETCD_*) are refused."),
-      value: scalar().describe("Value of the variable. Stored as plain text: do not put secrets here."),
+      value: scalar().describe("Value of the variable. It is stored as plain text, so do not put secrets here."),
     }),
   )
     .prefault([])
-    .describe("Additional environment variables of the members, such as GOGC or GOMEMLIMIT."),
+    .describe(
+      "Additional environment variables of the members, such as GOGC or GOMEMLIMIT. Changing one restarts the members one at a time.",
+    ),
   tls: tls.optional().meta({
     description:
       "TLS for client and peer connections. Without it, both are plaintext. TLS can be added, changed and removed while the cluster runs.",
@@ -267,18 +273,20 @@ export const clusterConfig = z.strictObject({
   auth: auth
     .optional()
     .describe(
-      "etcd's own authentication, and the etcd user for requests to the members. Default: no user; with TLS, the user that the client certificate names (root). Changing it restarts nothing, except for `jwt`.",
+      "Manages etcd's own authentication, and names the user with which updates sign in. Changing `auth.jwt` restarts the members one at a time, but the other keys restart no member. Without `auth`, updates send no password, and with TLS the cluster's client certificate identifies them as root.",
     ),
-  maintenance: maintenance.optional().describe("Work on the members' databases. Restarts nothing."),
+  maintenance: maintenance
+    .optional()
+    .describe("Compacts and defragments the members' databases. No member restarts for that."),
   protect: flag()
     .prefault(true)
     .describe(
-      "Whether Pulumi refuses to delete or replace the workload and the namespace that it created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts nothing.",
+      "Whether Pulumi refuses to delete or replace the workload, its headless Service and the namespace that the stack has created. Before `pulumi destroy`, set this to false and run `pulumi up`. Changing it restarts no member.",
     ),
   adopt: text(NOT_EMPTY)
     .optional()
     .describe(
-      "Takes over a running cluster from another stack. Value: the owner as the error message names it, or only its id. Preview shows the takeover. Has no effect once this stack owns the cluster.",
+      "Takes over a running cluster from another stack. Set it to the owner that the error message names, or only to that owner's ID. The preview shows the takeover. The key has no effect once this stack owns the cluster.",
     ),
   migrate: section({
     statefulSet: text(OBJECT_NAME).describe("Name of the StatefulSet that runs the etcd, in the cluster's namespace."),
@@ -290,24 +298,24 @@ export const clusterConfig = z.strictObject({
   })
     .optional()
     .describe(
-      "Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until `removeOld`. Only for a new cluster.",
+      "Takes over the etcd of another StatefulSet, such as that of a chart, without a pause: the members of a new cluster join it and copy its data. Clients can use old and new members until you set `removeOld`. It cannot be added to a cluster that already runs.",
     ),
   rollout: section({
     ...rolloutFields,
     skipChecks: list(z.enum(["admission", "nodes"]))
       .optional()
       .describe(
-        "Checks that an update leaves out before it stops a member. `admission`: whether quotas and policies admit the member's next pod; skip it if a policy refuses only pods that no controller sends. `nodes`: whether a node takes that pod; skip it if an autoscaler adds nodes. A member whose pod does not start stays down.",
+        "Checks that an update leaves out before it stops a member. `admission` checks that quotas and policies admit the member's next pod, and that the objects which the pod names exist. Skip it if a policy refuses pods from the deployer but not from a controller. `nodes` checks that a node can take the pod. Skip it if an autoscaler adds a node that the check does not expect. Without these checks, an update may stop a member whose next pod cannot start.",
       ),
     replace: text(REPLACED)
       .optional()
       .describe(
-        "Replaces one member whose data is lost or damaged: its name, such as `etcd-1`. It is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
+        "Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
       ),
     recover: text(REPLACED)
       .optional()
       .describe(
-        "Starts a cluster again that has lost more than half of its volumes: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, also that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`.",
+        "Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`.",
       ),
   })
     .prefault({})

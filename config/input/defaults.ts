@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { wholeNumber } from "../fields";
 
-/** The key that selects a set of defaults. `chosen`: what the second set has on this platform. */
+/** The key that selects a set of defaults. `chosen`: sentences that say what the second set does on this platform. */
 export function defaultsKey(chosen: string): z.ZodType<number | undefined> {
   const edition = wholeNumber({
     test: (v) => v === 1 || v === 2,
@@ -13,7 +13,7 @@ export function defaultsKey(chosen: string): z.ZodType<number | undefined> {
     .preprocess((value) => (/^\d$/.test(String(value)) ? value : 0), edition)
     .optional()
     .meta({
-      description: `Selects a set of defaults, which no later release changes. Keys that you set always win. \`2\` is recommended: ${chosen}. On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1, the defaults that the other keys name.`,
+      description: `Selects a set of defaults, which no later release changes. Keys that you set always win. We recommend \`2\`. ${chosen} On a running cluster, setting it is an ordinary update with a rolling restart. Default: 1.`,
       type: ["integer", "string"],
       minimum: 1,
       maximum: 2,

@@ -3,6 +3,7 @@ import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
 import { backup as clusterBackup } from "./backup";
 import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
+import { DEFAULT_VERSION } from "./constants";
 import { defaultsKey } from "./defaults";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
@@ -97,7 +98,7 @@ const sshFields = {
   privateKeyFile: text(LOCAL_PATH)
     .optional()
     .describe(
-      "Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. Read when needed, never stored. Default: the keys of the agent behind SSH_AUTH_SOCK.",
+      "Path of an OpenSSH private key without a passphrase, on the machine that runs Pulumi. The file is read when needed, and never stored. Default: the keys of the agent behind SSH_AUTH_SOCK.",
     ),
   knownHosts: text(LOCAL_PATH)
     .optional()
@@ -123,11 +124,13 @@ const host = section({
     hostKey,
   })
     .prefault({})
-    .describe("SSH settings of this host that differ from the common `ssh`."),
+    .describe(
+      "SSH settings of this host that differ from the common `ssh`. A key that you leave out here takes its value from there, and has its default only if both lack it.",
+    ),
   gone: flag()
     .optional()
     .describe(
-      "Gives the machine up, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host.",
+      "Declares that the machine is lost for good, so that `pulumi destroy` goes on without it. As long as it is set, updates change no host.",
     ),
 });
 
@@ -139,28 +142,43 @@ const HOSTS: Check<unknown[]> = {
 
 const { ca, certificates, rotate, pauseCAChange, client, peer, minVersion, cipherSuites } = clusterTls.out.shape;
 
+const peerOnHosts = section({
+  membersOnly: peer
+    .unwrap()
+    .out.shape.membersOnly.describe(
+      "Whether port 2380 admits only members, instead of every certificate from a trusted CA. Default: false. `defaults: 2` turns it on with `tls.ca`, unless `adopt` is `true`, clients share the server's certificate, or `extraArgs` restricts the peers.",
+    ),
+})
+  .optional()
+  .describe("Whom members admit on port 2380.");
+
 const qualifiedNamesOnly = flag()
   .optional()
   .describe(
-    "For CAs that restrict names: certificates need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`.",
+    "Set this if your CA restricts names. Certificates then need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`.",
   );
 const { name, version, settings, extraArgs, extraEnv, maintenance } = clusterConfig.shape;
 
 const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certificates in PEM, without keys.") }))
   .prefault([])
-  .describe("Additional CAs that members accept, such as that of clients from another PKI.");
+  .describe(
+    "Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca`. With your own certificates, add these CAs to the argument `ca` instead.",
+  );
 
 const rollout = section({
   ...rolloutFields,
+  issueTimeout: rolloutFields.issueTimeout.describe(
+    "Limits the wait for cert-manager on Kubernetes. Hosts accept the key, but do not need it.",
+  ),
   replace: text(REPLACED)
     .optional()
     .describe(
-      "Replaces one member whose data is lost or damaged, or whose host gets another `address`: its name, such as `etcd-1`. It is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
+      "Replaces one member whose data is lost or damaged, or whose host gets another `address`. Set it to the member's name, such as `etcd-1`. The member is removed, the data on its host is deleted, and it joins again with a copy of the others' data. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy.",
     ),
   recover: text(REPLACED)
     .optional()
     .describe(
-      "Starts a cluster again that has lost its quorum for good: the name of the member whose data it continues with, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. Needs `etcdutl` next to etcd. Each value counts once; for a second time, add a token of your choice, such as `etcd-1/2026-01-01`.",
+      "Recovers a cluster that has lost its quorum for good. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The other hosts may get new addresses with it. It needs `etcdutl` next to etcd. Each value is carried out once. To repeat it, add a token of your choice, such as `etcd-1/2026-01-01`.",
     ),
 });
 
@@ -173,7 +191,9 @@ const backup = section({
     .prefault("/var/backups/etcd")
     .describe("Folder in which each host keeps the snapshots of its member. `pulumi destroy` keeps them."),
   retention,
-  before,
+  before: before.describe(
+    "Whether an update takes a snapshot before it restarts members for a change of TLS or of etcd's version. If the snapshot fails, no member is restarted. Default: false.",
+  ),
   restore: section({ snapshot, discard })
     .optional()
     .describe("Restores a snapshot that is in `directory` on one of the hosts."),
@@ -181,9 +201,15 @@ const backup = section({
 
 /** The keys of `EtcdHosts`, apart from the certificates that the program provides. */
 export const hostsConfig = z.strictObject({
-  defaults: defaultsKey("an hour of history, `protect`, and with `tls.ca` only members on the peer port"),
-  name,
-  version,
+  defaults: defaultsKey(
+    "It keeps an hour of history and turns `protect` on. With `tls.ca`, it also admits only members on the peer port.",
+  ),
+  name: name.describe(
+    "Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs.",
+  ),
+  version: version.describe(
+    `Version of the etcd in \`binary\`, 3.5.11 or later. It installs nothing, but selects the flags and the steps of an upgrade, which can move by one minor release at most. Default: ${DEFAULT_VERSION} for a new cluster. A running one keeps its version when the package is upgraded.`,
+  ),
   settings,
   extraArgs,
   extraEnv,
@@ -192,7 +218,7 @@ export const hostsConfig = z.strictObject({
   backup: backup
     .optional()
     .describe(
-      "Installs a systemd timer on every host that takes snapshots and verifies them. Needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts nothing.",
+      "Installs a systemd timer on every host that takes snapshots and verifies them. It needs `etcdctl` and `etcdutl` next to etcd. Changing it restarts no member, except that `restore` stops them all.",
     ),
   hosts: list(host, HOSTS).describe(
     "The hosts, one for each member. An update can add hosts or remove some, and restarts no other member for that. A new `address` needs `rollout.replace`. Their order cannot be changed.",
@@ -201,37 +227,43 @@ export const hostsConfig = z.strictObject({
   binary: section({
     path: text(FOLDER)
       .optional()
-      .describe("Path of etcd on the hosts. Cannot be combined with `file`. Default: `/usr/local/bin/etcd`."),
+      .describe("Path of etcd on the hosts. It cannot be combined with `file`. Default: `/usr/local/bin/etcd`."),
     file: text(LOCAL_PATH)
       .optional()
       .describe("Path of an etcd binary on the machine that runs Pulumi. It is copied to the hosts."),
-    sha256: text(SHA256).optional().describe("Digest of `file`. A new digest restarts the members one at a time."),
+    sha256: text(SHA256)
+      .optional()
+      .describe(
+        "SHA-256 digest of `file`, which you must set together with it. A new digest restarts the members one at a time.",
+      ),
   })
     .prefault({})
     .describe("The etcd binary."),
   dataDir: text(FOLDER)
     .prefault("/var/lib/etcd")
-    .describe("etcd's data directory. Cannot be changed once the cluster runs."),
+    .describe("etcd's data directory. It cannot be changed once the cluster runs."),
   configDir: text(FOLDER)
     .prefault("/etc/etcd")
-    .describe("Folder for the certificates on the hosts. Cannot be changed once the cluster runs."),
-  service: text(UNIT).prefault("etcd").describe("Name of the systemd unit. Cannot be changed once the cluster runs."),
+    .describe("Folder for the certificates on the hosts. It cannot be changed once the cluster runs."),
+  service: text(UNIT)
+    .prefault("etcd")
+    .describe("Name of the systemd unit. It cannot be changed once the cluster runs."),
   adopt: text()
     .optional()
     .meta({
       description:
-        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Has no effect afterwards.",
+        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. The key has no effect afterwards.",
       type: ["boolean", "string"],
     }),
   protect: flag()
     .optional()
     .describe(
-      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false; true with `defaults: 2`.",
+      "Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`.",
     ),
   discardData: text()
     .optional()
     .describe(
-      "Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which counts once.",
+      "Lets a cluster begin empty after all hosts have lost their data. The preview prints the value, which works only once.",
     ),
   rollCall: flag()
     .optional()
@@ -240,16 +272,22 @@ export const hostsConfig = z.strictObject({
     ),
   user: text(SYSTEM_USER)
     .prefault("etcd")
-    .describe("System user that etcd runs as; created if missing. Changing it restarts the members one at a time."),
+    .describe(
+      "System user that etcd runs as. It is created if it is missing. Changing it restarts the members one at a time.",
+    ),
   // Without `ca`, the program provides the certificates.
   tls: section({
     ca,
-    certificates,
+    certificates: certificates.describe(
+      "Settings of individual certificates of `tls.ca`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager.",
+    ),
     qualifiedNamesOnly,
-    rotate,
+    rotate: rotate.describe(
+      "A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca`, and TLS must be on already.",
+    ),
     pauseCAChange,
     client,
-    peer,
+    peer: peerOnHosts,
     trustedCAs,
     minVersion,
     cipherSuites,

@@ -6,14 +6,16 @@ const settings = {
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "CN of the CA's subject, at most 64 bytes. Default: the issuer's name and `CA`; from generation 2 on, also the generation.",
+      "Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added.",
     ),
   subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
   privateKey: caKey.describe("The CA's key, which cert-manager keeps in a Secret and never replaces."),
   duration: duration("1h")
     .prefault("87600h")
     .describe("Lifetime of the CA as a Go duration. cert-manager renews it with the same key."),
-  generation,
+  generation: generation.describe(
+    `${generation.description} If a parent issuer signs the CA, old certificates still work, because its root stays trusted. To revoke them, also remove the parent (\`issuerRef\`).`,
+  ),
   issuerRef: issuerRef
     .optional()
     .describe(

@@ -6,11 +6,15 @@ import { kubernetesObject, quantities } from "./pod";
 /** The pods that take snapshots, and that try and write restored data. */
 export const jobs = section({
   resources: section({
-    requests: quantities().describe("Guaranteed resources of each container. Default: cpu 50m, memory 64Mi."),
+    requests: quantities().describe(
+      "Resources that are reserved for each container. Default: cpu 50m and memory 64Mi, or the limit if that is lower.",
+    ),
     limits: quantities().describe("Maximum resources of each container. Default: no limit."),
   })
     .optional()
-    .describe("As in a container's `resources`. The trial of a restore runs an etcd on the whole data."),
+    .describe(
+      "CPU and memory of the pods, as in a container's `resources`. A restore tests the snapshot by running etcd on it, so allow as much memory as a member needs.",
+    ),
   labels: labels().optional().describe("Additional labels of the pods."),
   annotations: annotations().optional().describe("Additional annotations of the pods."),
   nodeSelector: nodeLabels()

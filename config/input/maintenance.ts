@@ -27,7 +27,9 @@ const withoutPercentSign = (value: unknown): unknown => (typeof value === "strin
 const defragmentAbove = section({
   freePercent: z
     .preprocess(withoutPercentSign, wholeNumber(SHARE))
-    .describe("Share of the database that must be free, from 10 to 99, such as `50`. Required."),
+    .describe(
+      "Share of the database that must be free, from 10 to 99, such as `50`. You must set it if you use `defragmentAbove`.",
+    ),
   minSize: scalar(FILE_SIZE)
     .default("100Mi")
     .describe("Smaller databases are left alone. The size is that of the file, with its free space. Default: 100Mi."),
@@ -53,11 +55,11 @@ export const maintenance = section({
     .preprocess(refuseBareShare, defragmentAbove.optional())
     .optional()
     .describe(
-      "Every update defragments the members whose databases have so much free space, one at a time. It compacts no history, and waits for a later update while a member is down.",
+      "Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down.",
     ),
   keepRevisions: wholeNumber(NOT_NEGATIVE)
     .optional()
     .describe(
-      "Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000; while the alarm NOSPACE is raised, 0.",
+      "Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised.",
     ),
 });

@@ -12,7 +12,7 @@ export const monitoring = section({
   tls: flag()
     .optional()
     .describe(
-      "Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. Needs `tls`. Changing it restarts the members one at a time. Default: false.",
+      "Whether members also serve their metrics over TLS, on port 2382, with the server certificate and the rules for clients of port 2379. The PodMonitor then uses this port, with the certificate `metrics-exporter`. It needs `tls`. Changing it restarts the members one at a time. Default: false.",
     ),
   podMonitor: section({
     labels: labels().optional().describe("Additional labels, by which your Prometheus selects its PodMonitors."),
@@ -27,6 +27,6 @@ export const monitoring = section({
   })
     .optional()
     .describe(
-      "Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. Needs `podMonitor`.",
+      "Creates a PrometheusRule (monitoring.coreos.com/v1) with alerts. `rules: {}` uses every default. It needs `podMonitor`.",
     ),
 });

@@ -31,14 +31,14 @@ const egress = section({
 /** Who may connect to the members. */
 export const networkPolicy = section({
   clients: peers().describe(
-    "Who may connect to port 2379, as in a NetworkPolicy's `from`. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace.",
+    "Who may connect to port 2379, as in a NetworkPolicy's `from`. An empty list allows nobody, and `{ podSelector: {} }` allows every pod in the cluster's namespace.",
   ),
   metrics: peers().describe(
-    "Who may connect to port 2381, which serves metrics over plain HTTP; with `monitoring.tls`, to port 2382 instead. An empty list allows nobody, `{ podSelector: {} }` every pod in the cluster's namespace.",
+    "Who may connect to port 2381, which serves metrics over plain HTTP. With `monitoring.tls`, the list applies to port 2382 instead. An empty list allows nobody, and `{ podSelector: {} }` allows every pod in the cluster's namespace.",
   ),
   egress: egress
     .optional()
     .describe(
-      "Allows the outgoing connections of members and Jobs, for a namespace that denies them. In any other namespace, it denies these pods all others. `egress: {}` uses every default. Default: outgoing connections are left alone.",
+      "Allows the outgoing connections that members and Jobs need, for a namespace that denies all traffic. In a namespace without such a policy, it blocks every other outgoing connection of these pods. `egress: {}` uses every default. By default, the NetworkPolicy does not cover outgoing connections.",
     ),
 });

@@ -22,7 +22,7 @@ export const pod = section({
   topologySpreadConstraints: list(kubernetesObject("TopologySpreadConstraint"))
     .optional()
     .describe(
-      "How members are spread over zones or nodes. Default of `labelSelector`: the members of this cluster. With `defaults: 2`, members prefer separate zones unless you set this, if only to `[]`.",
+      "How members are spread over zones or nodes. A constraint without a `labelSelector` selects the members of this cluster. There are no constraints by default, but with `defaults: 2` members prefer separate zones. Set `[]` to turn that off.",
     ),
   tolerations: list(kubernetesObject("Toleration")).optional().describe("Taints of nodes that members tolerate."),
   priorityClassName: text(OBJECT_NAME).optional().describe("Name of the PriorityClass."),
@@ -36,13 +36,13 @@ export const pod = section({
   securityContext: kubernetesObject("PodSecurityContext")
     .optional()
     .describe(
-      "Fields that replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves.",
+      "Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves.",
     ),
   liveness: z
     .enum(["read", "process"])
     .optional()
     .describe(
-      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. Default: `process` with `defaults: 2`, and for a cluster that Pulumi creates; otherwise `read`.",
+      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`.",
     ),
   shutdownDelaySeconds: wholeNumber({
     test: (seconds) => seconds >= 0 && seconds <= 30,
@@ -51,7 +51,7 @@ export const pod = section({
   })
     .optional()
     .describe(
-      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30. Default: 2, which running members get with their next rolling restart; 0 on older Kubernetes. YAML for GitOps has 2 only with `defaults: 2`.",
+      "For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30 or later, where the default is 2. Members that run without a delay get that default with their next rolling restart. YAML for GitOps has it only with `defaults: 2`.",
     ),
   initContainers: list(kubernetesObject("Container")).optional().describe("Containers that run before etcd starts."),
   sidecars: list(kubernetesObject("Container"))

@@ -29,7 +29,7 @@ export const service = section({
     .enum(["ClusterIP", "NodePort", "LoadBalancer"])
     .prefault(DEFAULT_SERVICE_TYPE)
     .describe(
-      "`ClusterIP`: only for clients in the Kubernetes cluster. `NodePort` and `LoadBalancer`: also for clients outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`.",
+      "Type of the client Service. `ClusterIP` serves only clients in the Kubernetes cluster, while `NodePort` and `LoadBalancer` also serve those outside. With TLS, the names and addresses that they connect to must be in `tls.certificates[server].dnsNames` and `ipAddresses`.",
     ),
   perMember: flag()
     .optional()
@@ -39,12 +39,12 @@ export const service = section({
   stableEndpoints: flag()
     .optional()
     .describe(
-      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a client can wait for one that restarts. Default: false; true with `defaults: 2`.",
+      "Whether the output `endpoints` has only the Service, which always leads to a ready member. Otherwise it also names the pods, and a request may then stall on a pod that restarts. Default: false, or true with `defaults: 2`.",
     ),
   stablePeers: flag()
     .optional()
     .describe(
-      "Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, and needs no restart. With TLS, the network must keep the source address of connections to Services. Default: false.",
+      "Whether members dial each other through a ClusterIP Service for each, `<name>-0-peer` and so on, so that restarts need not wait for DNS caches. Changing it reissues the peer certificate, which restarts the members only if `tls.restartPolicy` is `Always`. With TLS, the network must keep the source address of connections to Services. Default: false.",
     ),
   annotations: annotations().optional().describe("Additional annotations, such as those that set up a load balancer."),
   labels: labels().optional().describe("Additional labels."),
@@ -56,22 +56,22 @@ export const service = section({
   loadBalancerClass: text(NOT_EMPTY)
     .optional()
     .describe(
-      "Only with `LoadBalancer`: the implementation of the load balancer. Default: that of the Kubernetes cluster. Cannot be changed while the type is `LoadBalancer`.",
+      "The implementation of the load balancer, if the type is `LoadBalancer`. Default: that of the Kubernetes cluster. It cannot be changed while the type is `LoadBalancer`.",
     ),
   loadBalancerSourceRanges: list(text(CIDR))
     .optional()
-    .describe("Only with `LoadBalancer`: addresses that may connect, in CIDR notation. Default: all."),
+    .describe("The addresses that may connect, in CIDR notation, if the type is `LoadBalancer`. Default: all."),
   externalTrafficPolicy: z
     .enum(["Cluster", "Local"])
     .optional()
     .describe(
-      "Only with `NodePort` or `LoadBalancer`. `Local`: connections reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`.",
+      "How a `NodePort` or `LoadBalancer` routes connections from outside. With `Local`, they reach only members on the node that they arrive at, and keep the client's address. Default: `Cluster`.",
     ),
   ipFamilyPolicy: z
     .enum(["SingleStack", "PreferDualStack", "RequireDualStack"])
     .optional()
     .describe(
-      "Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`; with two `ipFamilies`, `RequireDualStack`.",
+      "Whether Services have addresses of both IP families. Also applies to the headless Service, which gives members their DNS names. Members listen on both families. Default: `SingleStack`. With two `ipFamilies`, it is `RequireDualStack`.",
     ),
   ipFamilies: list(z.enum(["IPv4", "IPv6"]), FAMILIES)
     .optional()

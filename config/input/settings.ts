@@ -38,7 +38,7 @@ const autoCompaction = section({
     .meta({ type: ["string", "number"] })
     .optional()
     .describe(
-      "How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`; `1h` with `defaults: 2`.",
+      "How much history to keep: a Go duration or a number of hours, or with `revision` a number of revisions. `0` keeps all of it. Default: `0`. With `defaults: 2` it is `1h`, unless `mode` is `revision`, `migrate` is set, or `extraArgs` has a flag for compaction.",
     ),
 });
 
@@ -51,7 +51,7 @@ const corruptionCheck = section({
   compactHashInterval: text(...INTERVAL)
     .optional()
     .describe(
-      "How often the leader compares the hashes that members compute at each compaction, such as `1m`. Costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never.",
+      "How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never.",
     ),
   interval: text(...INTERVAL)
     .optional()
@@ -70,20 +70,22 @@ export const settings = section({
   autoCompaction: autoCompaction
     .optional()
     .describe(
-      "Deletes old revisions of the keys regularly. Without it, clients must do so. Default: off; on with `defaults: 2`.",
+      "Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes.",
     ),
   snapshotCount: wholeNumber(POSITIVE_NUMBER)
     .optional()
-    .describe("Number of writes after which a member writes a snapshot. Default: 10000; in etcd 3.5, 100000."),
+    .describe(
+      "Number of writes after which a member takes a Raft snapshot and shortens its log. This is not a backup. Default: 10000, or 100000 in etcd 3.5.",
+    ),
   heartbeatInterval: text(GO_DURATION, MILLISECONDS)
     .optional()
     .describe(
-      "How often the leader sends a heartbeat, as a Go duration. About the round-trip time between members. Default: `100ms`.",
+      "How often the leader sends a heartbeat, as a Go duration. It should be close to the round-trip time between members. Default: `100ms`.",
     ),
   electionTimeout: text(GO_DURATION, MILLISECONDS)
     .optional()
     .describe(
-      "How long members wait for a heartbeat before they elect a leader, as a Go duration. At least 5 times `heartbeatInterval`, at most 50s. Default: `1s`.",
+      "How long members wait for a heartbeat before they elect a leader, as a Go duration. It must be at least 5 times `heartbeatInterval`, and at most 50s. Default: `1s`.",
     ),
   logLevel: z
     .enum(["debug", "info", "warn", "error"])

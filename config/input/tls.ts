@@ -24,7 +24,7 @@ const ca = section({
   commonName: text(COMMON_NAME)
     .optional()
     .describe(
-      "CN of the CA's subject, at most 64 bytes. Default: `<name> CA`; from generation 2 on, `<name> CA <generation>`.",
+      "Common name (CN) of the CA's subject, at most 64 bytes. Default: `<name> CA`. From generation 2 on, it is `<name> CA <generation>`.",
     ),
   subject: subject.optional().describe("Fields of the CA's subject other than the common name."),
   privateKey: caKey.describe("The CA's key. It exists only in the Pulumi state, encrypted."),
@@ -52,12 +52,12 @@ const client = section({
     .enum(["required", "none"])
     .prefault(DEFAULT_CLIENT.auth)
     .describe(
-      "`required`: clients need a certificate of a trusted CA. `none`: only the server shows a certificate, and any client can connect.",
+      "With `required`, clients need a certificate from a trusted CA. With `none`, only the server presents a certificate, and any client can connect.",
     ),
   alsoPlaintext: flag()
     .prefault(DEFAULT_CLIENT.alsoPlaintext)
     .describe(
-      "Serves plaintext in addition to TLS on port 2379, so that clients can migrate one at a time. While it is true, adding or removing TLS stops when the peers are done. The next update without it completes the change.",
+      "Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update.",
     ),
   allowedNames: list(
     text({
@@ -68,7 +68,7 @@ const client = section({
   )
     .optional()
     .describe(
-      "Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15. Default: every certificate of a trusted CA.",
+      "Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA.",
     ),
 });
 
@@ -76,7 +76,7 @@ const peer = section({
   membersOnly: flag()
     .optional()
     .describe(
-      "Port 2380 admits only certificates with the name of the first member, which the members' certificates have. Default: `true` with `tls.issuer`, and with `defaults: 2` wherever the certificates allow it. Otherwise the port admits every certificate of a trusted CA.",
+      "Whether port 2380 admits only members, instead of every certificate from a trusted CA. It recognizes them by the name of the first member, which all their certificates have. Default: true with `tls.issuer`, and otherwise false. `defaults: 2` also turns it on with `tls.issuerRef` and `tls.ca`, unless clients share the server's certificate. With `defaults: 2`, it stays off if another key conflicts with it, such as `migrate`.",
     ),
 });
 
@@ -117,7 +117,7 @@ export const tls = section({
   issuer: ownIssuer
     .optional()
     .describe(
-      "Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of issuer, issuerRef, ca and secrets.",
+      "Creates a cert-manager issuer for this cluster alone. `issuer: {}` uses every default. `tls` needs exactly one of `issuer`, `issuerRef`, `ca` and `secrets`.",
     ),
   issuerRef: issuerRef
     .optional()
@@ -130,20 +130,22 @@ export const tls = section({
   secrets: secrets
     .optional()
     .describe(
-      "Secrets in the cluster's namespace that are maintained elsewhere (Vault agent, CI, a corporate PKI). Members use copies. An update refreshes the copies once every member trusts their CA.",
+      "Takes the certificates from Secrets in the cluster's namespace that something else maintains, such as a Vault agent or a corporate PKI. The members mount copies of these Secrets, which an update refreshes once every member trusts their CA.",
     ),
   certificates: list(certificate)
     .prefault([])
-    .describe("Settings of single certificates, each alias once. Certificates that are not listed use the defaults."),
+    .describe(
+      "Settings of individual certificates. Each alias may appear once. Certificates that are not listed use the defaults.",
+    ),
   clients: list(application)
     .optional()
     .describe(
-      "A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. Not with `tls.secrets`.",
+      "A client certificate for each application, in a Secret of the cluster's namespace. Adding one restarts no member. It cannot be combined with `tls.secrets`.",
     ),
   qualifiedNamesOnly: flag()
     .optional()
     .describe(
-      "For issuers that restrict names: certificates ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. Not with `tls.secrets`.",
+      "Set this if your issuer restricts names. Certificates then ask only for full names below `<namespace>.svc.<clusterDomain>`, without localhost, short names, the wildcard or IP addresses. Default common names get that suffix too, and etcd gets users of those names. Names that you add stay as written. Clients must connect by full names. It cannot be combined with `tls.secrets`.",
     ),
   rotate: scalar(NOT_EMPTY)
     .optional()
@@ -153,13 +155,13 @@ export const tls = section({
   pauseCAChange: flag()
     .optional()
     .describe(
-      "Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Removing the key completes the change.",
+      "Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change.",
     ),
   restartPolicy: z
     .enum(["IfRequired", "Always"])
     .prefault(DEFAULT_RESTART)
     .describe(
-      "`IfRequired`: members load new certificates without a restart, and restart only if the set of trusted CAs changes. `Always`: members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once.",
+      "Whether new certificates restart the members. With `IfRequired`, members load them while they run, and restart only for a change such as other trusted CAs or another Secret. With `Always`, members restart one at a time after every reissue and rotation. Changing the policy itself restarts them once.",
     ),
   client: client.prefault({}).describe("How members serve clients on port 2379 while TLS is on."),
   peer: peer.optional().describe("Whom members admit on port 2380."),

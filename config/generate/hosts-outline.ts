@@ -1,0 +1,78 @@
+import type { Outline } from "./key-page";
+
+export const HOSTS_OUTLINE: Outline = {
+  file: "hosts-keys.md",
+  opening: `# Keys of EtcdHosts
+
+These are the arguments of \`EtcdHosts\`. The guide to [hosts](../hosts.md) explains two more, \`ca\` and \`certificates\`, with which you pass
+your own certificates. In a key, \`[]\` stands for an entry of a list. \`make schema\` generates this page.`,
+  essentials: {
+    defaults: "Select the recommended defaults. Write `2` for every new cluster.",
+    "hosts[].name": "Name each member.",
+    "hosts[].address": "Say where clients and the other members reach it.",
+    "ssh.user": "Log in as another user than root.",
+    "ssh.privateKeyFile": "Log in with a key file instead of the SSH agent.",
+    binary: "Say where etcd is on the hosts, or have it copied there.",
+    version: "Say which version of etcd that is.",
+    "tls.ca": "Turn TLS on, with a CA that Pulumi creates.",
+    "tls.client": "Keep serving plaintext clients while you add or remove TLS, with `alsoPlaintext`.",
+    "backup.schedule": "Take snapshots regularly.",
+    adopt: "Take over an etcd that already runs on the hosts.",
+    protect: "Allow `pulumi destroy`, by setting it to `false`.",
+  },
+  sections: [
+    {
+      title: "The cluster",
+      introduction: "The guide to [hosts](../hosts.md) shows how to create or adopt a cluster.",
+      keys: ["defaults", "name", "version", "protect", "adopt"],
+    },
+    {
+      title: "SSH",
+      introduction:
+        "These settings apply to all hosts. The guide to [hosts](../hosts.md) says what their SSH servers must allow.",
+      keys: ["ssh"],
+    },
+    {
+      title: "Hosts",
+      introduction: "The guide to [hosts](../hosts.md) shows how to add and remove them.",
+      keys: ["hosts"],
+    },
+    {
+      title: "Installation",
+      introduction: "The guide to [hosts](../hosts.md) covers existing installations and the install scripts.",
+      keys: ["binary", "dataDir", "configDir", "service", "user", "rollCall"],
+    },
+    {
+      title: "Settings of etcd",
+      introduction: "The guide to [configuration](../configuration.md) explains how these values are checked.",
+      keys: ["settings", "extraArgs", "extraEnv"],
+    },
+    {
+      title: "TLS",
+      introduction: "See the guides to [changes of TLS](../tls.md) and to [security](../security.md).",
+      keys: ["tls"],
+    },
+    {
+      title: "Backups",
+      introduction: "The guide to [hosts](../hosts.md) explains how they take snapshots.",
+      keys: ["backup", "backup.schedule", "backup.directory", "backup.retention", "backup.before"],
+    },
+    {
+      title: "Restore and recovery",
+      introduction: "These keys discard data, so read the guide to [recovery on hosts](../hosts-recovery.md) first.",
+      keys: ["backup.restore", "rollout.replace", "rollout.recover", "discardData"],
+    },
+    {
+      title: "Updates and defragmentation",
+      introduction: "See the guides to [updates](../updates.md) and to [routine changes](../changes.md).",
+      keys: [
+        "rollout",
+        "rollout.restart",
+        "rollout.stepTimeout",
+        "rollout.lockTimeout",
+        "rollout.issueTimeout",
+        "maintenance",
+      ],
+    },
+  ],
+};

@@ -27,7 +27,7 @@ test.each(CONFIGS)("the config in %s is valid", (_, config) => {
 
 test("the configs beside KubeDB's four requests are the operations that docs/kubedb.md names", () => {
   const page = readFileSync(join(ROOT, "docs/kubedb.md"), "utf8");
-  const rows = [...page.matchAll(/\}` \| (?:`(.+)`|no such key) \| `(\w+)` \|$/gm)];
+  const rows = [...page.matchAll(/\}` \| (?:`(.+)`|not set) \| `(\w+)` \|$/gm)];
   const specs = [{}, ...rows.map(([, tls]) => (tls ? { tls: parse(tls) } : {}))].map((keys) => parseSpec(keys).spec);
   expect(rows).toHaveLength(4);
   expect(rows.map((_, index) => classify(specs[index], specs[index + 1]!).kind)).toEqual(rows.map((row) => row[2]));

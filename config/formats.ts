@@ -1,11 +1,11 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
+import { SECOND, unboundedDuration } from "./go-values";
 
 /** Formats of other projects, checked by the rules of those projects. */
 
 const DNS_LABEL = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 const DNS_LABEL_LETTER_FIRST = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 const QUANTITY = /^\+?(\d+\.?\d*|\.\d+)(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][-+]?\d+)?$/;
-const GO_DURATION = /^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/;
 
 /** RFC 1123 label: the format of a namespace's name. */
 export function isDnsLabel(text: string): boolean {
@@ -66,13 +66,14 @@ function decimalFactor(suffix: string): number {
   return prefix >= 0 ? 1000 ** (prefix + 1) : Number(`1${suffix}`);
 }
 
-const SECONDS: Record<string, number> = { ns: 1e-9, us: 1e-6, µs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600 };
+/** Go accepts these, but the config does not: a sign, `0` without a unit, `.5s`, `5.s`, and the Greek letter for `µ`. */
+const UNUSUAL_DURATION = /^[-+]|^0$|(?<!\d)\.|\.(?!\d)|\u03bc/;
 
 /** A Go duration (`2160h`, `1h30m`) in seconds; undefined if the text is not a Go duration. Go has no unit for days. */
 export function durationSeconds(text: string): number | undefined {
-  if (!GO_DURATION.test(text)) return undefined;
-  const parts = text.matchAll(/(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g);
-  return [...parts].reduce((sum, part) => sum + Number(part[1]) * SECONDS[part[2]!]!, 0);
+  const nanoseconds = UNUSUAL_DURATION.test(text) ? undefined : unboundedDuration(text);
+  // Whole seconds apart, because a double cannot hold the nanoseconds of a long duration exactly.
+  return nanoseconds === undefined ? undefined : Number(nanoseconds / SECOND) + Number(nanoseconds % SECOND) / 1e9;
 }
 
 /** A Go duration in milliseconds. */

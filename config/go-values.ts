@@ -18,7 +18,7 @@ export function goBoolean(text: string): boolean | undefined {
   return /^(0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;
 }
 
-const SECOND = 10n ** 9n;
+export const SECOND = 10n ** 9n;
 /** Go takes both the micro sign and the Greek letter. */
 const NANOSECONDS: Record<string, bigint> = {
   ns: 1n,
@@ -33,6 +33,12 @@ const NANOSECONDS: Record<string, bigint> = {
 
 /** A duration in nanoseconds. Unlike the durations of the config's own keys, it may be `0`, `.5s` or negative. */
 export function goDuration(text: string): bigint | undefined {
+  const value = unboundedDuration(text);
+  return value !== undefined && BigInt.asIntN(64, value) === value ? value : undefined;
+}
+
+/** As `goDuration`, without Go's limit of 292 years. */
+export function unboundedDuration(text: string): bigint | undefined {
   const body = text.replace(/^[-+]/, "");
   if (body === "0") return 0n;
   const parts = [...body.matchAll(/(?=\.?\d)(\d*)(?:\.(\d*))?(ns|[u\u00b5\u03bcm]?s|m|h)/gy)];
@@ -42,8 +48,7 @@ export function goDuration(text: string): bigint | undefined {
       sum + (BigInt(whole + fraction) * NANOSECONDS[unit!]!) / 10n ** BigInt(fraction.length),
     0n,
   );
-  const value = text.startsWith("-") ? -amount : amount;
-  return BigInt.asIntN(64, value) === value ? value : undefined;
+  return text.startsWith("-") ? -amount : amount;
 }
 
 /** A number of bytes as in GOMEMLIMIT. */

@@ -21,7 +21,7 @@ export {
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
-export { canonicalIp, durationMinutes, hoursOf, quantityValue } from "./formats";
+export { canonicalIp, durationMinutes, durationSeconds, hoursOf, quantityValue } from "./formats";
 export {
   CIPHER_SUITES,
   DEFAULT_VERSION,

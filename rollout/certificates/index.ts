@@ -9,7 +9,7 @@ export {
   purposesIn,
 } from "./issued";
 export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
-export { goDurationSeconds, lifetimeFault } from "./lifetime";
+export { lifetimeFault } from "./lifetime";
 export {
   canUsePlaceholders,
   movedSecrets,

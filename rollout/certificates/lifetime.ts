@@ -1,4 +1,4 @@
-import { certificateName, type LeafSpec } from "../../config";
+import { certificateName, durationSeconds, type LeafSpec } from "../../config";
 import type { KubeCluster } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf } from "../x509";
@@ -24,7 +24,7 @@ export async function lifetimeFault(
   const [leaf] = certificatesOf(certificate);
   if (!leaf) return undefined;
   const lifetime = (Date.parse(leaf.validTo) - Date.parse(leaf.validFrom)) / 1000;
-  const wanted = durationSeconds(asked.duration);
+  const wanted = secondsOrDefault(asked.duration);
   if (Math.abs(lifetime - wanted) <= TOLERANCE_SECONDS) return undefined;
   const requests = await newestRequests(ports, spec.namespace, certificateName(spec, asked.alias));
   const issued = requests.find(({ status }) =>
@@ -35,16 +35,9 @@ export async function lifetimeFault(
 }
 
 function requestedSeconds(request: unknown): number {
-  return durationSeconds((request as { duration?: string } | undefined)?.duration);
+  return secondsOrDefault((request as { duration?: string } | undefined)?.duration);
 }
 
-function durationSeconds(text: string | undefined): number {
-  return goDurationSeconds(text) ?? DEFAULT_DURATION_SECONDS;
-}
-
-/** Converts a duration in Go's format, such as `2160h0m0s`, to seconds. */
-export function goDurationSeconds(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const units: Record<string, number> = { h: 3600, m: 60, s: 1, ms: 0.001 };
-  return [...text.matchAll(/([\d.]+)(ms|h|m|s)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * units[unit!]!, 0);
+function secondsOrDefault(text: string | undefined): number {
+  return durationSeconds(text ?? "") ?? DEFAULT_DURATION_SECONDS;
 }

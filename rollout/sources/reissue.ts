@@ -1,11 +1,10 @@
 import type { X509Certificate } from "node:crypto";
-import { certificateName, type LeafSpec, ownCertificates } from "../../config";
+import { certificateName, durationSeconds, type LeafSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import {
   type CertificateObject,
   explain,
   failureMark,
-  goDurationSeconds,
   hasFailed,
   issueDeadlineMs,
   NOT_STARTED,
@@ -55,7 +54,7 @@ function outlived({ certificate }: SecretMaterial, settled: string, now: number)
  */
 function overdue(leaf: X509Certificate, asked: LeafSpec, now: number): string | undefined {
   const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
-  const renewBefore = (goDurationSeconds(asked.renewBefore) ?? Number.POSITIVE_INFINITY) * 1000;
+  const renewBefore = (durationSeconds(asked.renewBefore ?? "") ?? Number.POSITIVE_INFINITY) * 1000;
   // As in cert-manager: if the lifetime is shorter than `renewBefore`, the window is a third of the lifetime.
   const window = renewBefore < to - from ? renewBefore : (to - from) / 3;
   if (to < now) return `it expired on ${leaf.validTo}`;

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../../manifests";
-import { goDurationSeconds, lifetimeFault } from "../../../../rollout/certificates/lifetime";
+import { lifetimeFault } from "../../../../rollout/certificates/lifetime";
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import type { Ports } from "../../../../rollout/ports";
 import { tlsSpec } from "../../../simulation/world";
@@ -74,10 +74,4 @@ describe("the lifetime of a leaf is", () => {
   ])("%s", async (_, found, expected) => {
     expect(await found()).toBe(expected && `it was issued for ${expected}`);
   });
-});
-
-test("durations in Go's format are converted to seconds", () => {
-  expect(goDurationSeconds(undefined)).toBeUndefined();
-  expect(goDurationSeconds("1h2m3s")).toBe(3723);
-  expect(goDurationSeconds("1500ms")).toBe(1.5);
 });

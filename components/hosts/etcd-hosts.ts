@@ -116,7 +116,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     this.lastOperation = lastOperation(rollout);
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
     const rollCall = pulumi.all([chosen, identity.rollCall]).apply(([set, usual]) => set ?? usual ?? false);
-    this.installScripts = scripts(spec, ca, leaves, owner, rollCall);
+    this.installScripts = scripts(spec, ca, leaves, owner, rollCall, identity.enablesFirst);
     // Without a roll call the stack is one of an earlier release, whose user data must not change.
     this.cloudInits = pulumi
       .all([this.installScripts, rollCall])
@@ -189,17 +189,19 @@ function scripts(
   leaves: Tls["leaves"],
   owner: pulumi.Output<string>,
   rollCall: pulumi.Output<boolean>,
+  enablesFirst: Promise<boolean | undefined>,
 ): pulumi.Output<Record<string, string>> {
-  const render = ([known, pem, material, by, calls]: [EtcdSpec, string | undefined, HandedLeaves, string, boolean]) =>
+  type Resolved = [EtcdSpec, string | undefined, HandedLeaves, string, boolean, boolean | undefined];
+  const render = ([known, pem, material, by, calls, first]: Resolved) =>
     Object.fromEntries(
       known.hosts!.members.map(({ name }, ordinal) => [
         name,
-        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by, calls),
+        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by, calls, first),
       ]),
     );
   return pulumi.secret(
     pulumi
-      .all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner, rollCall])
+      .all([pulumi.output(spec) as pulumi.Output<EtcdSpec>, pulumi.output(ca), leaves, owner, rollCall, enablesFirst])
       .apply(render),
   );
 }

@@ -58,6 +58,8 @@ interface IdentityInputs extends CommonInputs, Clearance, Corrections {
   backupSize?: string;
   /** On hosts: the default of `rollCall`. False for stacks of earlier releases, whose user data must not change. */
   rollCall?: boolean;
+  /** On hosts: see `installScript`. Absent for stacks of 0.3.0 and earlier, for the same reason. */
+  enablesFirst?: true;
   /** Found by `check`. No update has it, so Pulumi refuses a plan that such a preview has saved, before the first change. */
   readOnlyPreview?: true;
 }
@@ -79,7 +81,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     // A preview must not invent an ID, because the update would invent another one.
     const ownerId = olds.ownerId ?? (dryRun ? undefined : randomUUID());
     const kept = ownerId === undefined ? {} : { ownerId };
-    if (!place) return { ...kept, rollCall: olds.ownerId === undefined || olds.rollCall === true };
+    if (!place) return { ...kept, ...scriptDefaults(olds) };
     if (!ports) return kept;
     claimPlace(ports, place, news, command);
     const route = await checkRoute(olds, news, () => ports.kube.workload(place as EtcdSpec), command);
@@ -176,6 +178,11 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     news.reclaims === true ||
     news.adopts === true,
 };
+
+/** Only a new stack gets the newest install scripts, because a change of user data may replace machines. */
+function scriptDefaults({ ownerId, rollCall = false, enablesFirst }: Partial<IdentityInputs>): Partial<IdentityInputs> {
+  return ownerId === undefined ? { rollCall: true, enablesFirst: true } : { rollCall, enablesFirst };
+}
 
 async function existingOf(
   ports: ProviderPorts,

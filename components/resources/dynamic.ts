@@ -51,6 +51,7 @@ export class Identity extends Gatekeeper {
     const found = {
       ownerId: undefined,
       rollCall: undefined,
+      enablesFirst: undefined,
       stop: undefined,
       otherOwner: undefined,
       contested: undefined,
@@ -92,6 +93,10 @@ export class Identity extends Gatekeeper {
 
   get rollCall(): pulumi.Output<boolean | undefined> {
     return this.output("rollCall");
+  }
+
+  get enablesFirst(): Promise<boolean | undefined> {
+    return ifPresent(this.output<boolean>("enablesFirst"));
   }
 
   /** The text for the workload's annotation. */

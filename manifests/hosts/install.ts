@@ -57,6 +57,7 @@ function materialFiles(spec: EtcdSpec, { ca, leaves }: HostMaterial): HostFile[]
  * With TLS the script contains private keys. Its text is the user data of machines, which a change may replace.
  *
  * @param rollCall whether the member starts without data only if all other hosts confirm that they have none
+ * @param enablesFirst whether a single member is enabled before the reload. Scripts of 0.3.0 and earlier do it afterwards.
  */
 export function installScript(
   spec: EtcdSpec,
@@ -64,6 +65,7 @@ export function installScript(
   material?: HostMaterial,
   owner?: string,
   rollCall = true,
+  enablesFirst = false,
 ): string {
   const hosts = spec.hosts!;
   const files = filesOf(spec, ordinal, material, owner);
@@ -83,7 +85,7 @@ export function installScript(
     ...files.flatMap(putFile),
     ...(rollCall && spec.replicas > 1
       ? startAfterRollCall(spec, ordinal, material)
-      : [...putBootstrap(spec), ...start(service, spec.replicas === 1 ? "restart" : "start")]),
+      : [...putBootstrap(spec), ...(spec.replicas === 1 ? restart(service, enablesFirst) : start(service))]),
   ]);
 }
 
@@ -93,6 +95,16 @@ function start(service: string, verb = "start"): string[] {
     "systemctl daemon-reload",
     `systemctl enable ${quote(service)}`,
     `systemctl ${verb} --no-block ${quote(service)}`,
+  ];
+}
+
+/** Between the reload and the restart, systemd may start a failed member from the new unit, only for the restart to stop it. */
+function restart(service: string, enablesFirst: boolean): string[] {
+  if (!enablesFirst) return start(service, "restart");
+  return [
+    `systemctl enable --no-reload ${quote(service)}`,
+    "systemctl daemon-reload",
+    `systemctl restart --no-block ${quote(service)}`,
   ];
 }
 

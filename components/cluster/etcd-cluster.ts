@@ -29,6 +29,7 @@ import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerOf, providerRef } from "../resources/connection";
 import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
+import { ifPresent } from "../resources/known";
 import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
 import { ObjectParent } from "../resources/object-parent";
 import { onceThere } from "../resources/once-there";
@@ -169,7 +170,9 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
     this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
     this.trust = membership.trust.apply((lines) => lines ?? []);
-    this.lastBackup = onlyWith(backup, membership.lastBackup);
+    // Before the first snapshot the state lacks this output, which a preview would take for unknown.
+    const lastBackup = membership.members.apply(() => ifPresent(membership.lastBackup));
+    this.lastBackup = onlyWith(backup, lastBackup);
     this.conditions = rollout.conditions;
     this.operation = rollout.operation;
     this.lastOperation = lastOperation(rollout);

@@ -12,7 +12,16 @@ import { checkMaterial, checkNames } from "../certificates";
 import { failedStep, Refusal } from "../cluster";
 import type { KubePorts, SecretMaterial } from "../ports";
 import { givenFiles, issueOnce } from "../sources";
-import { anchorsOf, beyond, certificatesOf, endOf, firstEnding, mergeTrust, type Trust } from "../x509";
+import {
+  anchorsOf,
+  certificatesBeyond,
+  certificatesOf,
+  describeOldCas,
+  endOf,
+  firstEnding,
+  mergeTrust,
+  type Trust,
+} from "../x509";
 import { serverLeaf, servesOldServerCert, writeHeld } from "./held-server";
 
 const KEY = "etcd:tls.pauseCAChange";
@@ -27,10 +36,10 @@ export async function keptTrust(update: Update, settled: Trust | undefined): Pro
 
 async function mentionPause(planning: Planning, settled: Trust | undefined): Promise<Part> {
   const { observation, bundle } = await planning.look();
-  const old = beyond(bundle, settled ?? bundle).map(({ subject }) => subject);
+  const old = certificatesBeyond(bundle?.pem ?? "", (settled ?? bundle)?.pem);
   const warning =
     old.length > 0 || servesOldServerCert(observation)
-      ? `${KEY} pauses the change of the CA: members still trust ${old.join(" and ") || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
+      ? `${KEY} pauses the change of the CA: members still trust ${describeOldCas(old, settled) || "the old CA"}, and keep their server certificate. When every client has loaded the output caBundle and its new certificate, remove the key`
       : `${KEY} is set: a change of the CA pauses as soon as the members trust both CAs`;
   return { warnings: [warning] };
 }

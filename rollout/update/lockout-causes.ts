@@ -13,7 +13,7 @@ import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
 import { replacesServerCa, servesOldServerCert } from "../tls";
-import { beyond, certificatesBeyond, certificatesOf, inOneLine, type Trust } from "../x509";
+import { beyond, certificatesBeyond, certificatesOf, describeOldCas, inOneLine, type Trust } from "../x509";
 import { type Cause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
 import { networkCauses } from "./narrowing/network";
@@ -178,7 +178,7 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
   return [
     {
       kind: "ca",
-      change: `members stop trusting ${[...new Set(gone.map(({ subject }) => inOneLine(subject)))].join(" and ")}`,
+      change: `members stop trusting ${describeOldCas(gone, { pem, coming })}`,
       victims: "clients with certificates from there",
       fix: `${keep} until they have other certificates`,
       hits: wasListed ? lacksOurCertificate : keepsOldFiles,

@@ -1,5 +1,6 @@
+import type { X509Certificate } from "node:crypto";
 import { trustRevision } from "../../manifests";
-import { certificatesBeyond, subjectsOf, unionOfKnown } from "./cas";
+import { certificatesBeyond, inOneLine, subjectsOf, unionOfKnown } from "./cas";
 import { certificatesOf } from "./certificate";
 
 /** CA certificates that members accept, as an update plans with them. */
@@ -43,6 +44,17 @@ export function beyond(trust: Trust | undefined, other: Trust | undefined): Name
 
 export function subjectsIn(trust: Trust | undefined): string[] {
   return [...subjectsOf(certificatesOf(trust?.pem ?? "")), ...(trust?.coming ? [trust.coming.subject] : [])];
+}
+
+/** Names CAs that leave the trust bundle. The subject is not enough if a CA in `kept` has the same one. */
+export function describeOldCas(old: X509Certificate[], kept: Trust | undefined): string {
+  const ambiguous = subjectsIn(kept);
+  const names = old.map(({ subject, fingerprint256 }) => {
+    const name = inOneLine(subject);
+    if (!ambiguous.includes(name)) return name;
+    return `${name} (the old certificate, whose SHA-256 fingerprint begins with ${fingerprint256.slice(0, 11)})`;
+  });
+  return [...new Set(names)].join(" and ");
 }
 
 /** Identifies the content of a trust bundle. For a CA without a certificate, it stands for the revision to come. */

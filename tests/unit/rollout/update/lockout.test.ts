@@ -1,9 +1,11 @@
 import "../../../simulation/world/quick";
+import { X509Certificate } from "node:crypto";
 import type { EtcdSpec } from "../../../../config";
 import type { KubeObject } from "../../../../manifests";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { ClientStory } from "../../../simulation/world/client-story";
 import { authority } from "../../../simulation/world/leaves";
+import { Authority } from "../../../simulation/world/pki";
 import { type PreviewResult, preview } from "../../../simulation/world/program";
 
 const clients = [{ name: "orders" }, { name: "modern", reloads: true }];
@@ -113,4 +115,17 @@ test("an issuer that hides its CA is a reason to warn of the move to it, but not
   expect(notes.join()).not.toContain("the CA may change");
   expect(notes).toContain("  no client loses access, unless the issuer now signs with another CA");
   expect(cost).toMatchObject({ mayBeMore: true, cutsOff: { unseenClients: true } });
+});
+
+test.each([
+  ["stop trusting", {}],
+  ["still trust", { pauseCAChange: true }],
+])("a warning says which of two CAs with one subject members %s", async (verb, more) => {
+  const [old, next] = [Authority.root("twin").certificate, Authority.root("twin").certificate];
+  const scenario = await Scenario.settled(tls({ trustedCAs: [{ pem: old }] }));
+  const { warnings } = await shown(scenario, tls({ trustedCAs: [{ pem: next }], ...more }));
+  const start = new X509Certificate(old).fingerprint256.slice(0, 11);
+  expect(warnings.join()).toContain(
+    `${verb} CN=twin (the old certificate, whose SHA-256 fingerprint begins with ${start})`,
+  );
 });

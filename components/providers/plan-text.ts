@@ -41,7 +41,7 @@ export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: Etcd
   const changes = previous ? changeLines(previous, spec) : [];
   const access = accessAfter(previous, spec).notes;
   if (changes.length + page.steps.length === 0) return [...access, ...page.notes];
-  const cost = costLine(page.steps, page.lockouts);
+  const cost = costLine(page.steps, page.lockouts, page.outage !== undefined);
   return [
     `Plan: ${headline(page)}`,
     ...section("Clients:", [...clientLines(page, previous, spec), ...access]),
@@ -77,10 +77,11 @@ function headline({ steps, cost }: Page): string {
 }
 
 function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
-  const { steps, cost, lockouts = [] } = page;
+  const { steps, cost, outage, lockouts = [] } = page;
   const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
-  const isAnyLikely = lockouts.some(({ warning }) => warning);
+  const isAnyLikely = outage !== undefined || lockouts.some(({ warning }) => warning);
   const risks = [
+    ...(outage ? [outage] : []),
     ...lockouts.map(({ summary, besideOthers = summary }) => (isAnyLikely ? besideOthers : summary)),
     ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
     ...(previous ? configRisks(previous, spec) : []),

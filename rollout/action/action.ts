@@ -62,6 +62,8 @@ export interface Part {
   /** See `Findings`. */
   leaderNote?: string | undefined;
   warnings?: string[] | undefined;
+  /** See `Findings`. */
+  outage?: string;
   /** Where its notes and warnings stand, if not in the order of the steps. Of the passes, only the last one's are shown. */
   place?: "first" | "pass" | "last";
   /** What is different afterwards. */

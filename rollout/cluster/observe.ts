@@ -29,6 +29,10 @@ export interface Observation<P extends Ports = Ports> {
   silence?: string;
   /** IDs that the alarm CORRUPT names, if that is why. */
   blamed?: string[];
+  /** Name of the member that has caused that alarm, if it is certain. */
+  damaged?: string | undefined;
+  /** The alarms of a cluster that answers; absent if there are none. */
+  alarms?: string[];
   /** TLS settings with which the running members were rendered; absent on a cluster without TLS. */
   liveTls?: MemberTls;
   /** TLS settings of the last update that succeeded, from the stack's state. Their Secrets stay until the next one does. */
@@ -69,7 +73,7 @@ export async function observe<P extends Ports>(asked: Cluster<P>): Promise<Obser
   };
 }
 
-type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed">;
+type Answer = Pick<Observation, "members" | "leader" | "silence" | "blamed" | "damaged" | "alarms">;
 
 async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePod[]): Promise<Answer> {
   try {
@@ -77,7 +81,8 @@ async function askMembers(cluster: Cluster, workload: LiveWorkload, pods: LivePo
     const members = await cluster.members(pods);
     const status = await asked;
     const leader = members.find((member) => member.id === status.leader)?.name;
-    return { members, ...(leader && { leader }) };
+    const alarms = status.alarms.map(({ name }) => name);
+    return { members, ...(leader && { leader }), ...(alarms.length > 0 && { alarms }) };
   } catch (error) {
     const { message } = expected(error, "no-answer");
     const corruption = await readCorruption(cluster, pods);
@@ -90,7 +95,7 @@ function duringAlarm({ spec }: Cluster, workload: LiveWorkload, corruption: Corr
   const { members, leader, blamed, damaged } = corruption;
   const isAsked = damaged === withoutToken(spec.rollout.replace ?? "");
   const isBegun = blamed.every((id) => id === readReplacement(workload).replacing?.formerId);
-  return { silence: corruptionText(corruption), blamed, ...((isAsked || isBegun) && { members, leader }) };
+  return { silence: corruptionText(corruption), blamed, damaged, ...((isAsked || isBegun) && { members, leader }) };
 }
 
 /** The good members can be asked, and their pods are ready as soon as the replacement has ended the alarm. */

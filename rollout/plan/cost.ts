@@ -100,8 +100,8 @@ export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
   };
 }
 
-/** A line for people; undefined if the plan costs nothing. */
-export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | undefined {
+/** A line for people; undefined if the plan costs nothing. `hasOutage`: whether writes fail already. */
+export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage = false): string | undefined {
   const { restarts, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const pace = steps.filter(isOfDownMember).length > 1 ? ", one at a time unless they are down" : ", one at a time";
@@ -112,7 +112,8 @@ export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | 
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
     ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
-  return parts.length > 0 ? `costs: ${[...parts, writesText(steps, lockouts.length > 0)].join("; ")}` : undefined;
+  const writes = hasOutage && !steps.some(pauses) ? [] : [writesText(steps, lockouts.length > 0)];
+  return parts.length > 0 ? `costs: ${[...parts, ...writes].join("; ")}` : undefined;
 }
 
 /** What the steps destroy, the worst first. */

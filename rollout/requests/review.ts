@@ -3,8 +3,13 @@ import type { PlanStep } from "../plan";
 import { type Entry, entryFor, type Ledger } from "./ledger";
 import { anew, type Request, requestProblem, requestText, unused } from "./request";
 
+export interface Obstacle extends RuleAndFix {
+  /** Whether the request names the wrong member, so that asking again cannot help. The fix says what to name instead. */
+  isWrongMember?: true;
+}
+
 /** What an operation says about a request for it. */
-export interface Case {
+export interface Case<Problem extends Obstacle = Obstacle> {
   /** Whether an interrupted update has begun to carry it out. */
   isBegun: boolean;
   /** Whether the cluster has the fault that the request is for. */
@@ -12,7 +17,7 @@ export interface Case {
   /** The member that the cluster's state points to, if the request names another one. */
   meant?: string | undefined;
   /** Why it cannot be carried out now. */
-  obstacle(): Promise<RuleAndFix | undefined>;
+  obstacle(): Promise<Problem | undefined>;
 }
 
 export interface Verdict {
@@ -22,7 +27,9 @@ export interface Verdict {
   warning?: string | undefined;
 }
 
-const OF_UNKNOWN_AGE: RuleAndFix = {
+const FINAL = "No later update acts on this value";
+
+const OF_UNKNOWN_AGE: Obstacle = {
   rule: "the stack's state is newer than the cluster, so the value may be an old one, or copied from another config",
   fix: "Check that it is meant for this cluster",
 };
@@ -38,7 +45,10 @@ export async function judge(request: Request, found: Case, ledger: Ledger, hasSt
   const isMeant = hasState || found.isCalledFor || followsAdvice(request, ledger);
   const obstacle = isMeant ? await found.obstacle() : OF_UNKNOWN_AGE;
   if (!obstacle) return { isDue: true };
-  const warning = skipWarning(request, ledger, `${obstacle.rule}. ${obstacle.fix}`, found.meant);
+  const reason = `${obstacle.rule}. ${obstacle.fix}`;
+  const warning = obstacle.isWrongMember
+    ? notCarriedOut(request, reason, FINAL)
+    : skipWarning(request, ledger, reason, found.meant);
   return { isDue: false, declined: { ...request, declined: obstacle.rule }, warning };
 }
 
@@ -63,7 +73,11 @@ function usedReason({ declined }: Entry): string {
 /** Says why a request is not carried out, and what to write. */
 export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
   const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
-  const fix = `No later update acts on this value: leave the key out, or write ${next.value} to ask again`;
+  const purpose = meant === undefined ? "to ask again" : "if you mean the broken member";
+  return notCarriedOut(request, reason, `${FINAL}: leave the key out, or write ${next.value} ${purpose}`);
+}
+
+function notCarriedOut(request: Request, reason: string, fix: string): string {
   return describeProblem(requestProblem(request, { rule: `is not carried out: ${reason}`, fix }));
 }
 

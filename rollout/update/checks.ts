@@ -3,7 +3,7 @@ import type { Check, Part, Planning } from "../action";
 import { demandAuthentication, lowerQuotaProblems } from "../checks";
 import { type KubeObservation, type Observation, refuse } from "../cluster";
 import { withAdvice } from "../data";
-import { causeLines } from "../members";
+import { causeLines, NO_SPACE } from "../members";
 import { mentionFreeSpace } from "../operations/defragment";
 import { checkOldMembers, mentionOldMembers, oldMembersCause } from "../operations/migrate";
 import { mentionSpread } from "../operations/replace";
@@ -18,7 +18,14 @@ import { checkPods } from "./pods";
 export const CHECKS_BEFORE: Check[] = [checkOldMembers, checkMembers];
 
 /** The checks of the whole plan, and what every preview says at its end. */
-export const CHECKS_AFTER: Check[] = [checkPods, checkHealth, mentionOldMembers, mentionSpread, mentionFreeSpace];
+export const CHECKS_AFTER: Check[] = [
+  checkPods,
+  checkHealth,
+  mentionOutage,
+  mentionOldMembers,
+  mentionSpread,
+  mentionFreeSpace,
+];
 
 export async function checkMembers(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
@@ -66,13 +73,27 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
     );
 }
 
+/** Without this, the plan would say that all is well for clients, because the update itself cuts nobody off. */
+async function mentionOutage(planning: Planning): Promise<Part> {
+  const { observation } = await planning.live();
+  if (observation.blamed) return { outage: "all clients are refused while the alarm CORRUPT is raised" };
+  if (observation.alarms?.includes(NO_SPACE))
+    return { outage: "clients cannot write while the alarm NOSPACE is raised" };
+  return lacksQuorum(observation) ? { outage: "clients cannot write while the cluster has no quorum" } : {};
+}
+
+function lacksQuorum({ cluster, workload, pods, members }: Observation): boolean {
+  if (!workload?.replicas || members) return false;
+  return 2 * pods.filter(({ ready }) => ready).length <= cluster.spec.replicas;
+}
+
 /** Tells at once, because a refusal ends the preview before its warnings are printed. */
 export async function warnWithoutQuorum(observation: KubeObservation): Promise<void> {
-  const { cluster, workload, pods, members, blamed, silence } = observation;
+  const { cluster, pods, blamed, silence } = observation;
   const { spec, ports } = cluster;
   if (blamed) return ports.report.warn?.(`${silence}. See docs/recovery.md#etcd_data_corrupt`);
+  if (!lacksQuorum(observation)) return;
   const ready = pods.filter((pod) => pod.ready).length;
-  if (!workload?.replicas || members || 2 * ready > spec.replicas) return;
   const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
   const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);
   const failures = [...causeLines(cluster, pods.filter(isFailing)), "See docs/recovery.md#etcd_no_answer"];

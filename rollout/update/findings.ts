@@ -13,6 +13,8 @@ export interface Findings {
   warnings?: string[];
   /** Who loses access; absent if nobody does. */
   lockouts?: Lockout[] | undefined;
+  /** What clients cannot do even before the update, and why. */
+  outage?: string;
   /** Whether the update may have steps that this preview could not see. */
   isPartial?: true;
 }
@@ -25,11 +27,13 @@ export function findingsOf(shown: Part[], all: Part[]): Findings {
     return [...at("first"), ...at(undefined), ...(pass ? [pass] : []), ...at("last")];
   };
   const warnings = placed(all).flatMap((part) => part.warnings ?? []);
+  const outage = all.find((part) => part.outage)?.outage;
   return {
     steps: shown.flatMap(({ steps = [] }) => steps),
     notes: placed(shown).flatMap(({ notes = [] }) => notes),
     ...(pass?.leaderNote && { leaderNote: pass.leaderNote }),
     ...(warnings.length > 0 && { warnings }),
+    ...(outage && { outage }),
   };
 }
 
@@ -54,5 +58,6 @@ export function joinHalves(first: Findings | undefined, second: Findings): Findi
     warnings: [...(first.warnings ?? []), ...(second.warnings ?? [])],
     lockouts: [...lockouts, ...further],
     ...(leaderNote && { leaderNote }),
+    ...(second.outage && { outage: second.outage }),
   };
 }

@@ -76,7 +76,8 @@ test.each([
 test("the value to write next names the broken member, not the healthy one", async () => {
   const stack = await Stack.running();
   stack.harm("lost", 1);
-  expect((await stack.up({ replace: "db-2" })).error).toMatch(/or write db-1 to ask again$/);
+  expect((await stack.up({ replace: "db-2" })).error).toMatch(/name db-1 instead. No later update acts on this value$/);
+  expect((await stack.preview()).warnings.join()).toContain("or write db-1 if you mean the broken member");
 });
 
 test.each([

@@ -108,7 +108,7 @@ export async function forgetCalledOff(observation: Observation, asked: string | 
 }
 
 /** What speaks for and against a value of `rollout.replace`. */
-export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case {
+export function replacementCase(observation: Observation, spec: EtcdSpec, token: string): Case<CodedProblem> {
   const { workload, pods, members } = observation;
   const { replacing } = readReplacement(workload!);
   return {

@@ -1,6 +1,6 @@
 import { withoutToken } from "../../../config";
 import { namedOrdinal } from "../../cluster";
-import type { Asking, Case, RequestRule } from "../../requests";
+import { type Asking, type Case, type Obstacle, type RequestRule, unused } from "../../requests";
 import { restores } from "../restore";
 import { replacementCase } from "./replacement-plan";
 import { downMembers } from "./replacement-problems";
@@ -12,12 +12,23 @@ export const REPLACE: RequestRule = {
   mends: ({ due }) => due.replace !== undefined,
 };
 
-function caseOf({ request: { value }, observation, spec, review }: Asking): Case {
+function caseOf(asking: Asking): Case {
+  const { observation, spec, review } = asking;
+  const { value } = asking.request;
   if (restores(review, observation)) return declined("this update restores the data of all members");
   // Members are added after a replacement, which would wait for this one's pod for ever.
   if (!spec.hosts && namedOrdinal(spec, { token: value }) >= observation.workload!.replicas)
     return declined(`${withoutToken(value)} is not a member yet`);
-  return replacementCase(observation, spec, value);
+  const found = replacementCase(observation, spec, value);
+  const meant = meantMember(asking);
+  return {
+    ...found,
+    async obstacle() {
+      const problem = await found.obstacle();
+      const isAboutHealth = problem?.code === "ETCD_QUORUM_AT_RISK" || problem?.code === "ETCD_DATA_CORRUPT";
+      return meant !== undefined && isAboutHealth ? wrongMember(asking, meant, problem.rule) : problem;
+    },
+  };
 }
 
 function declined(rule: string): Case {
@@ -27,6 +38,26 @@ function declined(rule: string): Case {
 
 /** Advice must not repeat a name that is known to be the wrong one. */
 function meantMember({ request, observation }: Asking): string | undefined {
-  const [down, ...others] = downMembers(observation);
-  return others.length === 0 && down !== withoutToken(request.value) ? down : undefined;
+  const { blamed, damaged, members } = observation;
+  const named = withoutToken(request.value);
+  // No pod is ready during the alarm CORRUPT.
+  if (blamed) return damaged === named ? undefined : damaged;
+  const down = downMembers(observation);
+  return !down.includes(named) && (down.length === 1 || members) ? down[0] : undefined;
+}
+
+function wrongMember({ request, observation, review }: Asking, meant: string, rule: string): Obstacle {
+  const named = withoutToken(request.value);
+  const { value } = unused({ kind: "replace", value: meant }, review.ledger.entries);
+  if (!observation.blamed)
+    return {
+      rule,
+      fix: `${named} is healthy: if you mean the broken member, name ${value} instead`,
+      isWrongMember: true,
+    };
+  return {
+    rule: `the alarm CORRUPT is raised for ${meant}, not for ${named}`,
+    fix: `To replace the damaged member, name ${value} in etcd:rollout.replace`,
+    isWrongMember: true,
+  };
 }

@@ -224,7 +224,7 @@ export const DATA: Stories = {
     async "a healthy member is named while another is lost, and the suggested value is written"(operator) {
       await operator.begin();
       lose(operator, 1);
-      const [, replace] = /write (\S+) to ask again/.exec(await operator.fails({ rollout: { replace: "db-0" } }));
+      const [, replace] = /name (\S+) instead/.exec(await operator.fails({ rollout: { replace: "db-0" } }));
       await operator.succeeds({ rollout: { replace } });
     },
     ...Object.fromEntries(

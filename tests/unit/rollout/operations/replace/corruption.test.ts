@@ -100,3 +100,21 @@ test.each([
   expect(warnings).toContainEqual(expect.stringMatching(/CORRUPT is raised for db-1.*#etcd_data_corrupt/));
   expect(codeOf(error)).toBe("ETCD_DATA_CORRUPT");
 });
+
+test.each([
+  ["a change that restarts nobody", plainSpec(), plainSpec(3, { rollout: { stepTimeout: "1m" } })],
+  ["the replacement", tlsSpec(), replacing(tlsSpec(), "db-1")],
+])("the plan of %s says that clients are refused", async (_, from, to) => {
+  const scenario = await Scenario.settled(from);
+  const { notes } = await upWith(scenario, to, alarm(memberIds(scenario)[1]!), preview);
+  expect(notes).toContain("  all clients are refused while the alarm CORRUPT is raised");
+  expect(notes.join()).not.toMatch(/no client|writes go on/);
+});
+
+test("a request for the wrong member is told once to name the damaged one", async () => {
+  const scenario = await Scenario.settled(plainSpec());
+  const update = upWith(scenario, replacing(plainSpec(), "db-2"), alarm(memberIds(scenario)[1]!));
+  const { message } = await update.catch((error) => error);
+  expect(message).not.toMatch(/ask again|db-2\/2/);
+  expect(message.match(/name db-1/g)).toHaveLength(1);
+});

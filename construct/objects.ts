@@ -27,7 +27,7 @@ import {
   renderServices,
   renderTrustBundle,
 } from "../manifests";
-import { type ChangingObjects, certManagerObjects, settledWorkload } from "../rollout";
+import { type ChangingObjects, certManagerObjects, finalWorkload } from "../rollout";
 
 /** An object that the cluster needs, but whose content only the cluster or the Pulumi state has. */
 export interface MissingObject {
@@ -41,7 +41,7 @@ export interface MissingObject {
 export function settledObjects(spec: EtcdSpec, trusted: string | undefined): ChangingObjects {
   refusePause(spec);
   return {
-    workload: settledWorkload(spec, trusted),
+    workload: finalWorkload(spec, trusted),
     trustBundle: spec.tls && trusted !== undefined ? renderTrustBundle(spec, trusted) : undefined,
     certificates: certManagerObjects(spec),
   };

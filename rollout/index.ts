@@ -25,7 +25,6 @@ export {
   ForeignOwner,
   findExisting,
   foreignIssuerProblems,
-  horizonNote,
   isGone,
   issuerWarnings,
   keepForeignFields,
@@ -37,11 +36,12 @@ export {
   otherOwners,
   ownIssuerProblems,
   type RecordedObjects,
-  readTerms,
+  readCertificateLifetimes,
   reclaimFields,
   sharedManagers,
   shareFields,
-  surroundingsOf,
+  supportingObjectsOf,
+  trustExpiryNote,
   trustOutputs,
   unrenewedNote,
 } from "./checks";
@@ -76,7 +76,7 @@ export {
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
 export { clearLeftPlace, findSeeded, isUnformed, isVacant } from "./operations/create";
 export { giveUpMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
-export { settlePeerServices } from "./operations/peers";
+export { reconcilePeerServices } from "./operations/peers";
 export {
   type Cost,
   costLine,
@@ -94,12 +94,13 @@ export * from "./ports";
 export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
 export {
-  carryOut,
   carryOutHosts,
   certManagerObjects,
   demandSamePlace,
   type EarlierHosts,
+  extendTrust,
   type Findings,
+  finalWorkload,
   inspectMembership,
   joinHalves,
   type Outcome,
@@ -112,12 +113,11 @@ export {
   type RolloutRequest,
   readAhead,
   readOnlyPorts,
-  settledWorkload,
+  runRollout,
   type TokenWork,
   type TrustRequest,
   verifyFirstStart,
   verifyMembership,
-  widenTrust,
   withoutMember,
 } from "./update";
 export {

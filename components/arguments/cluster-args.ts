@@ -2,9 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { isDeferred, mapInput } from "./inputs";
+import { NOT_KNOWN, type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
 import { filledIn } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
-import { blurred, NOT_KNOWN, type Sketch, sketchOf } from "./sketch";
 
 /** Adds a check to the object. It is not applied to an outline with placeholder values. */
 export type Guard = (object: KubeObject, spec: EtcdSpec) => KubeObject;
@@ -26,7 +26,7 @@ export class ClusterArgs {
     /** See `ReadArgs`. */
     readonly awaits: true | undefined,
     /** Only in a preview with Outputs. */
-    private readonly sketch: pulumi.Output<Sketch | undefined> | undefined,
+    private readonly partial: pulumi.Output<PartialSpec | undefined> | undefined,
   ) {}
 
   /** Validates as `readArgs`. `component`: its name; `opts`: its options. */
@@ -42,17 +42,19 @@ export class ClusterArgs {
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);
-    const sketch = isDeferred(real) && pulumi.runtime.isDryRun() ? sketchOf(whole, decidingOnly(whole)) : undefined;
-    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, sketch);
+    const partial =
+      isDeferred(real) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole)) : undefined;
+    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial);
   }
 
   /** With a spec that declares the same resources. */
   withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
-    const changed = (sketch: Sketch) => change(sketch.args, sketch.spec).apply((spec) => ({ ...sketch, spec }));
-    const sketch = this.sketch?.apply(
-      (found) => (found?.lacks.length === 0 ? changed(found) : found) as Sketch | undefined,
+    const changed = (partial: PartialSpec) =>
+      change(partial.args, partial.spec).apply((spec) => ({ ...partial, spec }));
+    const partial = this.partial?.apply(
+      (found) => (found?.lacks.length === 0 ? changed(found) : found) as PartialSpec | undefined,
     );
-    return new ClusterArgs(this.shape, change(args, this.spec), this.protect, this.adopt, this.awaits, sketch);
+    return new ClusterArgs(this.shape, change(args, this.spec), this.protect, this.adopt, this.awaits, partial);
   }
 
   /** Renders an object. Its fields are Outputs if the spec is one. */
@@ -60,9 +62,9 @@ export class ClusterArgs {
     const outline = render(this.shape);
     if (!isDeferred(this.spec)) return guard(outline, this.shape);
     const { apiVersion, kind, ...fields } = outline;
-    const real = this.orSketched(
+    const real = this.withPreviewFallback(
       mapInput(this.spec, (spec) => guard(render(spec), spec)),
-      ({ spec, lacks }) => (lacks.length > 0 ? blurred(render(spec)) : render(spec)),
+      ({ spec, lacks }) => (lacks.length > 0 ? withUnknownFields(render(spec)) : render(spec)),
     ) as pulumi.Output<KubeObject>;
     // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
     const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
@@ -72,13 +74,16 @@ export class ClusterArgs {
   /** Derives a value from the spec. */
   from<T>(map: (spec: EtcdSpec) => T): pulumi.Input<T> {
     const real = mapInput(this.spec, map);
-    return this.orSketched(real, ({ spec, lacks }) => (lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec)));
+    return this.withPreviewFallback(real, ({ spec, lacks }) =>
+      lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec),
+    );
   }
 
-  private orSketched<T>(real: pulumi.Input<T>, draw: (sketch: Sketch) => unknown): pulumi.Input<T> {
-    if (!this.sketch) return real;
+  /** Returns `real`, unless a preview knows only a part of the spec. Then the value is derived from that part. */
+  private withPreviewFallback<T>(real: pulumi.Input<T>, derive: (partial: PartialSpec) => unknown): pulumi.Input<T> {
+    if (!this.partial) return real;
     const unknown = pulumi.output(this.spec).apply(() => "");
-    return this.sketch.apply((sketch) => (sketch ? filledIn(draw(sketch), NOT_KNOWN, unknown) : real) as T);
+    return this.partial.apply((partial) => (partial ? filledIn(derive(partial), NOT_KNOWN, unknown) : real) as T);
   }
 }
 

@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { maintainsUsers } from "../../config";
 import type { ClusterArgs } from "../arguments/cluster-args";
-import { Authentication, type Membership, type Place } from "../resources/dynamic";
+import { Authentication, type ChildContext, type Membership } from "../resources/dynamic";
 
-/** Declares the users, if the config asks for them. They follow the members: etcd is asked when the walk has ended. */
+/** Declares the users, if the config asks for them. They follow the members: etcd is asked when the rollout has ended. */
 export function declareAuthentication(
-  { name, parent, connection }: Place,
+  { name, parent, connection }: ChildContext,
   cluster: ClusterArgs,
   membership: Membership,
 ): pulumi.Resource[] {

@@ -1,8 +1,8 @@
 import { renderBackup, renderBackupClaim } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
-import type { Membership, Place } from "../resources/dynamic";
+import type { ChildContext, Membership } from "../resources/dynamic";
 import { type ComingObject, declareObject, type ObjectOptions } from "../resources/kubernetes-resource";
-import { forcedIfContested } from "./forced";
+import { withForceOnConflict } from "./force-on-conflict";
 
 /** Declares the volume for the snapshots, if the config asks for one. It outlives the cluster and the stack. */
 export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: ObjectOptions): ComingObject[] {
@@ -16,9 +16,9 @@ export function declareBackupClaim(name: string, cluster: ClusterArgs, opts: Obj
 
 /**
  * Declares the CronJob, if the config asks for it. It follows the members: it connects to them as they are after the
- * walk.
+ * rollout.
  */
-export function declareBackup(place: Place, cluster: ClusterArgs, membership: Membership): ComingObject[] {
+export function declareBackup(place: ChildContext, cluster: ClusterArgs, membership: Membership): ComingObject[] {
   const { name, parent, first } = place;
   return renderBackup(cluster.shape).map((_, index) =>
     declareObject(
@@ -26,7 +26,7 @@ export function declareBackup(place: Place, cluster: ClusterArgs, membership: Me
       cluster,
       (spec) => renderBackup(spec)[index]!,
       { parent, existing: first!.existing, dependsOn: [membership] },
-      (object) => forcedIfContested(object, place),
+      (object) => withForceOnConflict(object, place),
     ),
   );
 }

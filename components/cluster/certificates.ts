@@ -8,17 +8,17 @@ import { OwnCa } from "../certificates/own-ca";
 import { declareOwnIssuer } from "../issuer/issuer";
 import {
   CertificateSecret,
+  type ChildContext,
   CopiedSecret,
   type DynamicOptions,
   LeafSecret,
-  type Place,
   TrustBundle,
 } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
-import { Part } from "../resources/parts";
+import { ResourceGroup } from "../resources/resource-group";
 import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
-import { forcedIfContested } from "./forced";
+import { withForceOnConflict } from "./force-on-conflict";
 import { onlyIf } from "./only-if";
 import { declareFormerSource, type FormerSource } from "./pause";
 
@@ -37,7 +37,7 @@ export interface DeclaredTls {
 
 /** Declares the trust bundle, then the certificates: members must trust a new CA before its certificates are issued. */
 export function declareTls(
-  place: Place,
+  place: ChildContext,
   cluster: ClusterArgs,
   owner: pulumi.Output<string>,
   prerequisites: Dependency[],
@@ -46,7 +46,7 @@ export function declareTls(
   if (!tls) return { certificates: [] };
   const { name, parent, connection } = place;
   const issuer = declareOwnIssuer(place, cluster, prerequisites);
-  const { within } = new Part("EtcdCertificates", place);
+  const { within } = new ResourceGroup("EtcdCertificates", place);
   // After a refused rename, a CA under the new name would take the place of the present one.
   const caOpts = { ...within, dependsOn: place.first };
   const former = tls.pauseCAChange ? declareFormerSource(place, cluster, owner, issuer.keep, caOpts) : undefined;
@@ -83,7 +83,7 @@ interface Declared {
 }
 
 /** cert-manager's Certificates. Each depends on the resource for its Secret. */
-function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: Place): Dependency[] {
+function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: ChildContext): Dependency[] {
   const aliases = ownCertificates(cluster.shape.tls).map(({ alias }) => alias);
   const secrets = aliases.map((alias) => new CertificateSecret(`${name}-${alias}`, secretArgs(cluster, alias), opts));
   return aliases.map((alias, index) =>
@@ -92,7 +92,7 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: P
       cluster,
       (spec) => renderCertificates(spec)[index]!,
       { parent: opts.parent!, existing: place.first!.existing, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
-      (certificate, spec) => onlyTrusted(forcedIfContested(certificate, place), bundle.spec, spec),
+      (certificate, spec) => onlyTrusted(withForceOnConflict(certificate, place), bundle.spec, spec),
     ),
   );
 }

@@ -28,27 +28,27 @@ import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerOf, providerRef } from "../resources/connection";
-import { Identity, Membership, type Place, Rollout } from "../resources/dynamic";
+import { dependingOn } from "../resources/depending-on";
+import { type ChildContext, Identity, Membership, Rollout } from "../resources/dynamic";
 import { ifPresent } from "../resources/known";
 import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
 import { ObjectParent } from "../resources/object-parent";
-import { onceThere } from "../resources/once-there";
 import { findOwner } from "../resources/own-state";
-import { Part } from "../resources/parts";
+import { ResourceGroup } from "../resources/resource-group";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
-import { mountedSpec, type WalkedSpec } from "../state/walked-spec";
+import { mountedSpec, type RolloutSpec } from "../state/rollout-spec";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import { declareOnce } from "./declared";
-import { forcedIfContested } from "./forced";
+import { withForceOnConflict } from "./force-on-conflict";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { failIfOutageIsNear } from "./near-outages";
 import { Protection } from "./protection";
-import { ifMoved, ifReplaced } from "./replaceable";
-import { existingWorkload, onlyAfterWalk, withOwner, workloadArgs } from "./workload";
+import { unprotectIfMoved, unprotectIfReplaced } from "./replaceable";
+import { existingWorkload, requireRollout, withOwner, workloadArgs } from "./workload";
 
 const OUTPUTS = [
   "endpoints",
@@ -72,7 +72,7 @@ const OUTPUTS = [
  * change, without their content. `--json` and the state have the content. The revision of the trust bundle is not among them:
  * Pulumi prints the whole object if all of its changes are hidden.
  */
-const FOLLOWING = [
+const HIDDEN_IN_DIFFS = [
   "metadata.annotations",
   ...[CLIENT_STAGE, PEER_STAGE, TEMPLATE_HASH].map((name) => `spec.template.metadata.annotations["${name}"]`),
   "spec.template.spec.containers[0].volumeMounts",
@@ -83,7 +83,7 @@ const FOLLOWING = [
  * Kubernetes changes no claim template in a workload, so Pulumi would replace the workload if `storage.size` changes. Rollout
  * grows the volumes themselves.
  */
-const KEPT = ["spec.volumeClaimTemplates"];
+const IGNORED_CHANGES = ["spec.volumeClaimTemplates"];
 
 /**
  * An etcd cluster on Kubernetes. Its TLS can be added, changed and removed while the cluster runs.
@@ -94,7 +94,10 @@ const KEPT = ["spec.volumeClaimTemplates"];
  * `Given` is inferred from the arguments. `EtcdCluster<{ tls: TlsArgs }>` is the type of any cluster with TLS.
  */
 export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
-  /** The client URL of the Service, followed by those of the members unless `service.stableEndpoints` is on. */
+  /**
+   * The URLs for clients. With `service.stableEndpoints`, this is only the URL of the Service. Otherwise the URLs of the members
+   * follow it.
+   */
   readonly endpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
   readonly members: pulumi.Output<Member[]>;
@@ -153,26 +156,26 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       given,
     );
     const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
-    this.namespace = onceThere(spec.namespace, namespace);
-    this.serviceName = onceThere(spec.name, services);
-    this.workloadName = onceThere(spec.name, [workload]);
+    this.namespace = dependingOn(spec.namespace, namespace);
+    this.serviceName = dependingOn(spec.name, services);
+    this.workloadName = dependingOn(spec.name, [workload]);
     this.trustBundleName = (
-      bundle ? onceThere(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
+      bundle ? dependingOn(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
     ) as TlsOutput<Given>;
-    this.endpoints = onceThere(spec.apply(endpointsOf), [membership]);
+    this.endpoints = dependingOn(spec.apply(endpointsOf), [membership]);
     this.members = membership.members;
     const { tls, backup } = cluster.shape;
     const clientSecret = spec.apply((each) => certificateOf(each.tls, "client")?.secretName);
-    this.clientSecretName = onlyWith(tls, onceThere(clientSecret, [membership])) as TlsOutput<Given>;
+    this.clientSecretName = ifConfigured(tls, dependingOn(clientSecret, [membership])) as TlsOutput<Given>;
     this.clientSecretNames = tls?.clients
-      ? onceThere(cluster.from(applicationSecrets), [rollout])
+      ? dependingOn(cluster.from(applicationSecrets), [rollout])
       : pulumi.output<Record<string, string>>({});
-    this.caBundle = onlyWith(tls, membership.caBundle) as TlsOutput<Given>;
-    this.trustHoldsUntil = onlyWith(tls, membership.trustHoldsUntil);
+    this.caBundle = ifConfigured(tls, membership.caBundle) as TlsOutput<Given>;
+    this.trustHoldsUntil = ifConfigured(tls, membership.trustHoldsUntil);
     this.trust = membership.trust.apply((lines) => lines ?? []);
     // Before the first snapshot the state lacks this output, which a preview would take for unknown.
     const lastBackup = membership.members.apply(() => ifPresent(membership.lastBackup));
-    this.lastBackup = onlyWith(backup, lastBackup);
+    this.lastBackup = ifConfigured(backup, lastBackup);
     this.conditions = rollout.conditions;
     this.operation = rollout.operation;
     this.lastOperation = lastOperation(rollout);
@@ -184,7 +187,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const identity = this.declareIdentity(own, given, offeredVersion(args));
     const place = { ...own, first: identity };
     const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
-    const { namespace, services, objects } = this.declareSurroundings(place, given, cluster, identity);
+    const { namespace, services, objects } = this.declareSupportingObjects(place, given, cluster, identity);
     const prerequisites = [identity, ...namespace, ...services, ...objects];
     const { owner } = identity;
     const { bundle, certificates, ca, caKey, leaves, former } = declareTls(place, cluster, owner, prerequisites);
@@ -203,13 +206,13 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
-    this.declareFollowers(place, cluster, membership);
+    this.declareAfterVerification(place, cluster, membership);
     failIfOutageIsNear(membership);
     return { cluster, namespace, services, bundle, rollout, workload, membership };
   }
 
   private declareIdentity(
-    { name, connection }: Place,
+    { name, connection }: ChildContext,
     cluster: ClusterArgs,
     defaultVersion: pulumi.Input<string | undefined>,
   ): Identity {
@@ -221,11 +224,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     return new Identity(name, { ...args, ...found, backupSize }, { parent: this, connection });
   }
 
-  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept`: with the stack's defaults. */
-  private declareSurroundings(place: Place, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
+  /** Namespace, Services, PodDisruptionBudget, and what else the config asks for. `kept` has the defaults stored in the state. */
+  private declareSupportingObjects(place: ChildContext, cluster: ClusterArgs, kept: ClusterArgs, identity: Identity) {
     const { name } = place;
     const { existing } = identity;
-    const late = ifMoved(identity);
+    const late = unprotectIfMoved(identity);
     const namespace = cluster.shape.createNamespace
       ? [
           kubernetesResource(
@@ -244,7 +247,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
           ),
         ]
       : [];
-    // Pulumi reaches it before all other objects, so that its protection stops a replacement of any of them.
+    // The other objects depend on this Service, so its protection stops an update before any of them is replaced.
     const headless = declareObject(`${name}-pods`, cluster, (spec) => renderServices(spec)[1]!, {
       parent: this,
       existing,
@@ -273,8 +276,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     return { namespace, services, objects: [...memberServices, ...peerServices, ...policies, budget, ...claims] };
   }
 
-  /** What comes after the verified members. */
-  private declareFollowers(place: Place, cluster: ClusterArgs, membership: Membership): void {
+  /** Users, monitoring and backups, which need a cluster that Membership has verified. */
+  private declareAfterVerification(place: ChildContext, cluster: ClusterArgs, membership: Membership): void {
     const { name } = place;
     const dependsOn = [
       membership,
@@ -286,7 +289,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   }
 
   private declareWorkload(
-    place: Place,
+    place: ChildContext,
     cluster: ClusterArgs,
     rollout: Rollout,
     owner: pulumi.Output<string>,
@@ -294,11 +297,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   ): ComingObject {
     const revision = cluster.shape.tls ? rollout.trustRevision : undefined;
     const render = (spec: EtcdSpec) => {
-      const rendered = (trustRevision: string | undefined, walked?: WalkedSpec) =>
-        renderWorkload(mountedSpec(spec, walked), {
+      const rendered = (trustRevision: string | undefined, rolledOut?: RolloutSpec) =>
+        renderWorkload(mountedSpec(spec, rolledOut), {
           stage: finalStage(spec),
           trustRevision,
-          defaults: walked?.podDefaults,
+          defaults: rolledOut?.podDefaults,
         });
       return withOwner(workloadArgs(rendered, revision, rollout.spec, spec.tls?.pauseCAChange), owner);
     };
@@ -307,16 +310,16 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       cluster,
       render,
       {
-        ...new Part("EtcdWorkload", place).within,
+        ...new ResourceGroup("EtcdWorkload", place).within,
         existing: existingWorkload(place.first!.existing, rollout, cluster),
         dependsOn: [rollout],
-        hideDiffs: FOLLOWING,
-        ignoreChanges: KEPT,
-        late: ifReplaced(rollout, cluster.shape.workload.kind),
+        hideDiffs: HIDDEN_IN_DIFFS,
+        ignoreChanges: IGNORED_CHANGES,
+        late: unprotectIfReplaced(rollout, cluster.shape.workload.kind),
         ...opts,
         ...protection(cluster.protect),
       },
-      (object, spec) => onlyAfterWalk(forcedIfContested(object, place), rollout.spec, spec),
+      (object, spec) => requireRollout(withForceOnConflict(object, place), rollout.spec, spec),
     );
   }
 }
@@ -327,6 +330,6 @@ function protection(protect: boolean): pulumi.CustomResourceOptions {
 }
 
 /** An output of Membership that only some clusters have: previews of the others do not show it as unknown. */
-function onlyWith(section: object | undefined, output: pulumi.Output<string | undefined>) {
+function ifConfigured(section: object | undefined, output: pulumi.Output<string | undefined>) {
   return section ? output.apply((value) => value || undefined) : pulumi.output(undefined);
 }

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../arguments/args";
 import type { ClusterArgs } from "../arguments/cluster-args";
-import { Migration, type Place } from "../resources/dynamic";
+import { type ChildContext, Migration } from "../resources/dynamic";
 import type { Dependency } from "../resources/kubernetes-resource";
 
 export interface DeclaredMigration {
@@ -12,7 +12,7 @@ export interface DeclaredMigration {
 
 /** Declares what lets `pulumi destroy` give a migration up. See docs/adr/0021. */
 export function declareMigration(
-  { name, parent, connection }: Place,
+  { name, parent, connection }: ChildContext,
   cluster: ClusterArgs,
   migrate: EtcdClusterArgs["migrate"],
   dependsOn: Dependency[],

@@ -1,7 +1,7 @@
 import { type KubeObject, renderMonitoring } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { filledIn } from "../arguments/placeholder";
-import type { Membership, Place } from "../resources/dynamic";
+import type { ChildContext, Membership } from "../resources/dynamic";
 import { type ComingObject, declareObject } from "../resources/kubernetes-resource";
 
 /** Replaced by the time at which the trust ends. */
@@ -9,10 +9,10 @@ const PLACEHOLDER = "end-of-the-trust";
 
 /**
  * Declares the PodMonitor and the PrometheusRule, if the config asks for them. They follow the members: a port with TLS
- * is open only after the walk, and an alert needs the date that the verification finds.
+ * is open only after the rollout, and an alert needs the date that the verification finds.
  */
 export function declareMonitoring(
-  { name, parent, first }: Place,
+  { name, parent, first }: ChildContext,
   cluster: ClusterArgs,
   membership: Membership,
 ): ComingObject[] {

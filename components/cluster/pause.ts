@@ -4,10 +4,10 @@ import type { ClusterArgs } from "../arguments/cluster-args";
 import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
 import { type KeepIssuer, keepSharedIssuers } from "../issuer/shared";
-import type { Place } from "../resources/dynamic";
+import type { ChildContext } from "../resources/dynamic";
 import type { Dependency } from "../resources/kubernetes-resource";
 import { readLastUpdate } from "../resources/own-state";
-import type { WalkedSpec } from "../state/walked-spec";
+import type { RolloutSpec } from "../state/rollout-spec";
 
 /** What a pause keeps: the objects of an issuer, or a server certificate of `tls.ca`. */
 export interface FormerSource {
@@ -20,18 +20,18 @@ export interface FormerSource {
  * would lead to a third CA, and nothing could renew the server certificate. `opts`: those of the cluster's own CA.
  */
 export async function declareFormerSource(
-  place: Place,
+  place: ChildContext,
   cluster: ClusterArgs,
   owner: pulumi.Output<string>,
   keepIssuer: KeepIssuer,
   opts: pulumi.CustomResourceOptions,
 ): Promise<FormerSource> {
   const last = await readLastUpdate("Rollout", place, owner);
-  const walked = last?.outputs.spec as WalkedSpec | undefined;
-  const tls = walked?.pausedFrom ?? walked?.tls;
-  if (!last || !walked || !tls) return { resources: [] };
-  const issuer = ownIssuerOf({ ...walked, tls });
-  const resources = [...(issuer ? keepIssuer(issuer) : []), ...keepSharedIssuers(last.state, tls, walked.namespace)];
+  const rolledOut = last?.outputs.spec as RolloutSpec | undefined;
+  const tls = rolledOut?.pausedFrom ?? rolledOut?.tls;
+  if (!last || !rolledOut || !tls) return { resources: [] };
+  const issuer = ownIssuerOf({ ...rolledOut, tls });
+  const resources = [...(issuer ? keepIssuer(issuer) : []), ...keepSharedIssuers(last.state, tls, rolledOut.namespace)];
   const { ca: present, rotate } = cluster.shape.tls!;
   const [ca] = casToKeep(tls.ca ? [tls.ca] : [], present);
   if (!ca) return { resources };

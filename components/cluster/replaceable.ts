@@ -10,7 +10,7 @@ import { recordedObjects } from "../resources/recorded-objects";
 type Options = Promise<pulumi.CustomResourceOptions>;
 
 /** For the namespace and the headless Service. */
-export async function ifMoved(identity: Identity): Options {
+export async function unprotectIfMoved(identity: Identity): Options {
   const former = await identity.formerService;
   return former !== undefined && (await recordedObjects())?.names.includes(former) ? { protect: false } : {};
 }
@@ -20,7 +20,7 @@ const WORKLOAD_TYPES = {
   PetSet: "kubernetes:apps.k8s.appscode.com/v1:PetSet",
 };
 
-export async function ifReplaced(rollout: Rollout, kind: string): Options {
+export async function unprotectIfReplaced(rollout: Rollout, kind: string): Options {
   const uid = await rollout.replacedWorkload;
   if (uid === undefined) return {};
   const recorded = await recordedObjects();

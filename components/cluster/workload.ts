@@ -16,8 +16,8 @@ import { runError } from "../arguments/run-error";
 import type { Rollout } from "../resources/dynamic";
 import { ifPresent } from "../resources/known";
 import type { ExistingObjects } from "../resources/kubernetes-resource";
+import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { same } from "../state/same";
-import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { onlyIf } from "./only-if";
 
 type Rendered = KubeObject & { spec: { template: Template } };
@@ -40,9 +40,9 @@ const PLACEHOLDER = "revision-of-the-trust-bundle";
  * Rollout knows from which Secret members serve their server certificate.
  */
 export function workloadArgs(
-  render: (trustRevision: string | undefined, walked?: WalkedSpec) => KubeObject,
+  render: (trustRevision: string | undefined, rolledOut?: RolloutSpec) => KubeObject,
   trustRevision: pulumi.Output<string | undefined> | undefined,
-  walked: pulumi.Output<WalkedSpec>,
+  rolledOut: pulumi.Output<RolloutSpec>,
   mayHold = false,
 ): KubeObject {
   const templateOf = (...args: Parameters<typeof render>): Template => (render(...args) as Rendered).spec.template;
@@ -50,10 +50,10 @@ export function workloadArgs(
   const manifest = render(placeholder) as Rendered;
   const { metadata, spec } = manifest.spec.template;
   const hash = pulumi
-    .all([trustRevision, walked])
-    .apply(([revision, known]) => templateOf(revision, known as WalkedSpec).metadata.annotations[TEMPLATE_HASH]);
+    .all([trustRevision, rolledOut])
+    .apply(([revision, known]) => templateOf(revision, known as RolloutSpec).metadata.annotations[TEMPLATE_HASH]);
   Object.assign(metadata.annotations, { [TEMPLATE_HASH]: hash });
-  const object = walked.apply((known) => render(placeholder, known) as Rendered);
+  const object = rolledOut.apply((known) => render(placeholder, known) as Rendered);
   const whole = object.apply((each) => each.spec.template);
   const server = serverVolume(manifest.spec.template);
   if (server && mayHold) {
@@ -97,12 +97,12 @@ export function withOwner(workload: KubeObject, owner: pulumi.Output<string>): K
  * Fails the program if Rollout did not run for this spec, as with `pulumi up --target`. Without Rollout nothing has
  * checked that Pulumi does not replace the workload, and no member has the new template.
  */
-export function onlyAfterWalk(workload: KubeObject, walked: pulumi.Output<EtcdSpec>, spec: EtcdSpec): KubeObject {
-  return onlyIf(workload, "replicas", walked, (found) => demandWalked(found, spec));
+export function requireRollout(workload: KubeObject, rolledOut: pulumi.Output<EtcdSpec>, spec: EtcdSpec): KubeObject {
+  return onlyIf(workload, "replicas", rolledOut, (found) => demandRolledOut(found, spec));
 }
 
-export function demandWalked(walked: EtcdSpec, spec: EtcdSpec): void {
-  if (same(declaredSpec(walked), spec)) return;
+export function demandRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
+  if (same(declaredSpec(rolledOut), spec)) return;
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",

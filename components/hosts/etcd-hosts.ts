@@ -21,8 +21,8 @@ import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
+import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
-import { onceThere } from "../resources/once-there";
 import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
@@ -106,7 +106,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
       },
       { parent: this, additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])], ...protection },
     );
-    this.endpoints = onceThere(
+    this.endpoints = dependingOn(
       mapInput(hosts.real, (real) => endpointsOf(real.spec)),
       [rollout],
     );

@@ -13,8 +13,8 @@ import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
+import { dependingOn } from "../resources/depending-on";
 import { ObjectParent } from "../resources/object-parent";
-import { onceThere } from "../resources/once-there";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
 import { declareIssuer, issuerKeeper } from "./issuer";
@@ -56,7 +56,7 @@ export class EtcdIssuer extends ObjectParent {
       issuer: shape.spec,
       keep: issuerKeeper(() => place, shape.spec, facts, objects),
     });
-    this.issuerRef = onceThere(issuerRefOf(shape.spec), objects);
+    this.issuerRef = dependingOn(issuerRefOf(shape.spec), objects);
     this.registerOutputs({ issuerRef: this.issuerRef });
   }
 }

@@ -2,9 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
 import { type KubeObject, renderIssuer, renderOwnedIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
-import { IssuerSecret, type IssuerSecretArgs, type Place } from "../resources/dynamic";
+import { type ChildContext, IssuerSecret, type IssuerSecretArgs } from "../resources/dynamic";
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
-import { Part } from "../resources/parts";
+import { ResourceGroup } from "../resources/resource-group";
 import { findPredecessor } from "./predecessor";
 import type { KeepIssuer } from "./shared";
 
@@ -21,7 +21,7 @@ interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | 
  * generation has declared the self-signing Issuer, which all share.
  */
 export function declareIssuer(
-  { name, parent, connection }: Place,
+  { name, parent, connection }: ChildContext,
   { shape, from, ...facts }: Settings,
   dependsOn: Dependency[] = [],
   hasRoot = false,
@@ -48,7 +48,7 @@ export function declareIssuer(
 }
 
 export function issuerKeeper(
-  place: () => Place,
+  place: () => ChildContext,
   present: IssuerSpec | undefined,
   facts: Omit<Settings, "shape" | "from">,
   dependsOn: Dependency[],
@@ -64,14 +64,14 @@ export function issuerKeeper(
 
 /** The issuer of `tls.issuer`. It has no objects if the cluster has another source of certificates. */
 export function declareOwnIssuer(
-  place: Place,
+  place: ChildContext,
   cluster: ClusterArgs,
   dependsOn: Dependency[],
 ): { objects: Dependency[]; keep: KeepIssuer } {
   const shape = ownIssuerOf(cluster.shape);
   const from: Settings["from"] = (map) => cluster.from((spec) => map(ownIssuerOf(spec)!));
-  const part = shape && new Part("EtcdIssuer", place);
-  const within = (): Place => ({ ...place, parent: part ?? new Part("EtcdIssuer", place) });
+  const part = shape && new ResourceGroup("EtcdIssuer", place);
+  const within = (): ChildContext => ({ ...place, parent: part ?? new ResourceGroup("EtcdIssuer", place) });
   const facts = { path: "tls.issuer", awaits: cluster.awaits };
   const objects = shape ? declareIssuer(within(), { ...facts, shape, from }, dependsOn) : [];
   return { objects, keep: issuerKeeper(within, shape, facts, [...dependsOn, ...objects]) };

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type IssuerSpec, issuerName } from "../../config";
-import type { FormerRoute, IssuerSecretArgs, Place } from "../resources/dynamic";
+import type { ChildContext, FormerRoute, IssuerSecretArgs } from "../resources/dynamic";
 import { findAllInState } from "../resources/own-state";
 import { urnsOf } from "../resources/urns";
 import { sharedIssuers } from "./shared";
@@ -22,7 +22,7 @@ const KEY_TYPE = "$pulumi-nodejs:dynamic/etcd:IssuerSecret";
 
 /** An issuer has no ID that would show a new name of its component. Two Kubernetes clusters may have issuers of one name. */
 export function findPredecessor(
-  { parent, connection }: Place,
+  { parent, connection }: ChildContext,
   shape: IssuerSpec,
   namespace: pulumi.Input<string>,
 ): Pick<IssuerSecretArgs, "knownAs" | "former"> {

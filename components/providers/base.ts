@@ -260,7 +260,7 @@ export interface AwaitingInputs extends CommonInputs {
  * Before an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
  * one.
  */
-export async function notYet(
+export async function pendingPrerequisites(
   ports: Ports & { isReadOnly?: boolean },
   { spec, awaits, dryRun }: AwaitingInputs,
 ): Promise<string[]> {

@@ -2,7 +2,7 @@ import type { Alias, EtcdSpec } from "../../config";
 import { fingerprint } from "../../manifests";
 import { Cluster, copyGiven, differs, wantedCopy } from "../../rollout";
 import { same } from "../state/same";
-import { type AwaitingInputs, notYet } from "./base";
+import { type AwaitingInputs, pendingPrerequisites } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 
 interface CopyInputs extends HeldSecret, AwaitingInputs {
@@ -21,7 +21,7 @@ export const copiedSecret = secretMethods<CopyInputs>({
       const isSame = olds.spec !== undefined && same(olds.spec.tls?.secrets, news.spec.tls?.secrets);
       return isSame ? { fingerprint: olds.fingerprint, current: true } : { current: false };
     }
-    if ((await notYet(ports, news)).length > 0) return { current: false };
+    if ((await pendingPrerequisites(ports, news)).length > 0) return { current: false };
     const cluster = new Cluster(ports, news.spec);
     const wanted = await wantedCopy(cluster, news.alias);
     const current = !(await differs(cluster, wanted));

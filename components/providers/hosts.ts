@@ -20,11 +20,11 @@ import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, notYet, provider } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOfOtherUpdate } from "./other-update";
-import { pageLines, pageOf, warnOf } from "./plan-text";
+import { printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
 
@@ -59,7 +59,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const version = await keepVersion(ports, olds, given);
     const news = { ...given, ...version };
     if (goneHosts(news).length > 0) return { ...version, ...checkGivenUp(ports, olds, news) };
-    const missing = await notYet(ports, news);
+    const missing = await pendingPrerequisites(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
       return version;
@@ -73,10 +73,10 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
       earlierOf(olds),
       unknown,
     );
-    const page = pageOf(found, olds.spec, news.spec);
+    const page = summarizePlan(found, olds.spec, news.spec);
     if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
-    warnOf(ports.report, page);
-    if (news.dryRun) ports.report.plan(pageLines(page, olds.spec, news.spec));
+    printWarnings(ports.report, page);
+    if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec));
     return {
       ...version,
       operation,

@@ -10,7 +10,6 @@ import {
   deletedObjects,
   early,
   guardBootstrap,
-  horizonNote,
   inspectMembership,
   isMigrating,
   issuerWarnings,
@@ -21,11 +20,12 @@ import {
   nearOutages,
   Refusal,
   readBundle,
-  readTerms,
+  readCertificateLifetimes,
+  reconcilePeerServices,
   removeBackupAccount,
-  settlePeerServices,
-  surroundingsOf,
+  supportingObjectsOf,
   tolerate,
+  trustExpiryNote,
   trustOutputs,
   unrenewedNote,
   verifyFirstStart,
@@ -62,10 +62,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (verifies) return { drift: [] };
     const cluster = new Cluster(ports, news.spec);
     if (ports.isReadOnly) return { ...(isKept && { caBundle: await readBundle(cluster) }), drift: deleted };
-    const issuers = early(deadIssuers(cluster));
-    const outages = await reportHorizon(ports, news, issuers);
+    const issuers = early(failingIssuers(cluster));
+    const outages = await reportTrustExpiry(ports, news, issuers);
     const reasons = await findDrift(cluster);
-    // Pulumi cuts long values off. The plan explains a missing workload.
+    // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
     const objects = await Promise.all([
       bootstrapDrift(cluster),
@@ -89,19 +89,23 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
       : await verifyFirstStart(cluster, holder);
     const dated = early(
-      cluster.retry("the dates of certificates and snapshots", () => datedOutputs(new Cluster(viewOf(ports), spec))),
+      cluster.retry("the dates of certificates and snapshots", () =>
+        timeDependentOutputs(new Cluster(viewOf(ports), spec)),
+      ),
     );
     const outages = early(findOutages(ports, olds.spec, spec, !whole?.steps.length));
-    const deleted = early(cluster.retry("the Services to be read", () => deletedObjects(ports, surroundingsOf(spec))));
+    const deleted = early(
+      cluster.retry("the Services to be read", () => deletedObjects(ports, supportingObjectsOf(spec))),
+    );
     await closeBootstrap(cluster);
     await markVolumes(cluster);
     await removeBackupAccount(cluster);
     const missing = await deleted;
     if (missing.length > 0) throw new CodedError("ETCD_CHANGED_EXTERNALLY", missing.join("\n"));
-    const settled = (await settlePeerServices(cluster, facts.members, olds.spec, holder))
+    const verified = (await reconcilePeerServices(cluster, facts.members, olds.spec, holder))
       ? await verifyMembership(cluster, false)
       : facts;
-    const outputs = { drift: [], ...settled, ...(await dated), ...(await outages) };
+    const outputs = { drift: [], ...verified, ...(await dated), ...(await outages) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;
@@ -127,23 +131,23 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   },
 
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */
-  read: async (ports, outputs) => ({ ...outputs, ...(await datedOutputs(new Cluster(ports, outputs.spec))) }),
+  read: async (ports, outputs) => ({ ...outputs, ...(await timeDependentOutputs(new Cluster(ports, outputs.spec))) }),
 };
 
-/** Objects that the last update had, too. A preview has not created the others. */
+/** Warns of objects that somebody has deleted. Those that are new in this config do not count, since a preview creates none. */
 async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, spec: EtcdSpec): Promise<string[]> {
   const nameOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
-  const known = last ? surroundingsOf(last).map(nameOf) : [];
+  const known = last ? supportingObjectsOf(last).map(nameOf) : [];
   const lines = await deletedObjects(
     ports,
-    surroundingsOf(spec).filter((object) => known.includes(nameOf(object))),
+    supportingObjectsOf(spec).filter((object) => known.includes(nameOf(object))),
   );
   for (const line of lines) ports.report.warn(line);
   return lines;
 }
 
-/** What changes between updates. */
-async function datedOutputs(cluster: KubeCluster): Promise<object> {
+/** The outputs that change between updates: when certificates expire, and when the last snapshot was taken. */
+async function timeDependentOutputs(cluster: KubeCluster): Promise<object> {
   const [trust, last] = await Promise.all([trustOutputs(cluster), lastBackup(cluster)]);
   return { ...trust, lastBackup: last };
 }
@@ -181,31 +185,32 @@ async function findDrift(cluster: Cluster): Promise<string[]> {
  * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
  * that are near and that no update prevents. They count as drift, so that an update with nothing else to do gets to `findOutages`.
  */
-async function reportHorizon(
+async function reportTrustExpiry(
   ports: ProviderPorts,
   { spec, dryRun }: MembershipInputs,
   dead: Promise<string[]>,
 ): Promise<string[]> {
-  const terms = (await readTerms(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
-  const outages = nearOutages(spec, terms, ports.clock.now());
+  const lifetimes =
+    (await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
+  const outages = nearOutages(spec, lifetimes, ports.clock.now());
   if (!dryRun) return outages;
   for (const line of outages) ports.report.warn(line);
   if (outages.length > 0) return outages;
-  const unrenewed = (await dead).length > 0 && unrenewedNote(terms);
-  const note = unrenewed ? { text: unrenewed, urgent: false } : horizonNote(terms, ports.clock.now());
+  const unrenewed = (await dead).length > 0 && unrenewedNote(lifetimes);
+  const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(lifetimes, ports.clock.now());
   if (note?.urgent) ports.report.warn(note.text);
   else if (note) ports.report.plan([note.text]);
   return outages;
 }
 
-/** Rollout warns of these. They count as drift, like the outages. */
-async function deadIssuers(cluster: KubeCluster): Promise<string[]> {
+/** Issuers that cannot sign count as drift. Rollout prints the warnings about them. */
+async function failingIssuers(cluster: KubeCluster): Promise<string[]> {
   return (await issuerWarnings(cluster).catch(tolerate("forbidden"))) ?? [];
 }
 
 /**
- * The program fails with this output. Whoever changes the config is at work on the cluster, and only gets a warning.
- * So does an update with steps, such as a repair, if an issuer is down.
+ * Finds outages that are near. The output `outages` makes the program fail, so that a scheduled update alerts somebody. An update
+ * that changes the config only warns. A failing issuer counts only in an update without steps, so that a repair can succeed.
  */
 async function findOutages(
   ports: ProviderPorts,
@@ -213,15 +218,15 @@ async function findOutages(
   spec: EtcdSpec,
   isIdle: boolean,
 ): Promise<{ outages?: NearOutages }> {
-  const [terms, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
+  const [lifetimes, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
     const cluster = new Cluster(viewOf(ports), spec);
     const asksIssuers = isIdle && same(last, spec);
     return Promise.all([
-      readTerms(cluster).catch(tolerate("forbidden", "invalid")),
-      asksIssuers ? deadIssuers(cluster) : [],
+      readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid")),
+      asksIssuers ? failingIssuers(cluster) : [],
     ]);
   });
-  const lines = [...issuers, ...nearOutages(spec, terms ?? [], ports.clock.now())];
+  const lines = [...issuers, ...nearOutages(spec, lifetimes ?? [], ports.clock.now())];
   if (lines.length > 0 && same(last, spec)) return { outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
   return {};

@@ -21,12 +21,12 @@ import type { Timeline } from "../state/outputs";
 import type { EngineReport } from "./report";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
-export interface Page extends Findings {
+export interface PlanSummary extends Findings {
   cost: Cost;
 }
 
 /** Adds the cost, and the warnings about who can connect. */
-export function pageOf(plan: Findings, previous: EtcdSpec | undefined, spec: EtcdSpec): Page {
+export function summarizePlan(plan: Findings, previous: EtcdSpec | undefined, spec: EtcdSpec): PlanSummary {
   const warnings = [...(plan.warnings ?? []), ...accessAfter(previous, spec).warnings];
   const cost = costOf(plan.steps, plan.lockouts);
   return { ...plan, warnings, cost: plan.isPartial ? { ...cost, mayBeMore: true } : cost };
@@ -37,18 +37,18 @@ const UNJUDGED =
   /^(auth|networkPolicy|service(?!\.(stable(Peers|Endpoints)|labels))|migrate|extraArgs|tls\..*\.commonName)\b/;
 
 /** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
-export function pageLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
+export function summaryLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const changes = previous ? changeLines(previous, spec) : [];
   const access = accessAfter(previous, spec).notes;
-  if (changes.length + page.steps.length === 0) return [...access, ...page.notes];
-  const cost = costLine(page.steps, page.lockouts, page.outage !== undefined);
+  if (changes.length + plan.steps.length === 0) return [...access, ...plan.notes];
+  const cost = costLine(plan.steps, plan.lockouts, plan.outage !== undefined);
   return [
-    `Plan: ${headline(page)}`,
-    ...section("Clients:", [...clientLines(page, previous, spec), ...access]),
+    `Plan: ${headline(plan)}`,
+    ...section("Clients:", [...clientLines(plan, previous, spec), ...access]),
     ...section("Config:", changes),
     ...(previous ? certificateLines(previous, spec) : []),
-    ...section("Steps:", stepLines(page.steps)),
-    ...section("Notes:", [...(cost ? [cost] : []), ...page.notes]),
+    ...section("Steps:", stepLines(plan.steps)),
+    ...section("Notes:", [...(cost ? [cost] : []), ...plan.notes]),
   ];
 }
 
@@ -56,7 +56,7 @@ function section(title: string, lines: string[]): string[] {
   return lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
 }
 
-function headline({ steps, cost }: Page): string {
+function headline({ steps, cost }: PlanSummary): string {
   if (steps.some(({ kind }) => kind === "start-over")) return "the cluster is created again";
   const all = rollingRestartsIn(steps);
   const count = all.filter(([first]) => first!.rolling.reason !== "repair").length;
@@ -76,8 +76,8 @@ function headline({ steps, cost }: Page): string {
   return parts.join("; ") || "no member restarts";
 }
 
-function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
-  const { steps, cost, outage, lockouts = [] } = page;
+function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
+  const { steps, cost, outage, lockouts = [] } = plan;
   const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
   const isAnyLikely = outage !== undefined || lockouts.some(({ warning }) => warning);
   const risks = [
@@ -89,7 +89,7 @@ function clientLines(page: Page, previous: EtcdSpec | undefined, spec: EtcdSpec)
     ...(cost.pausesWrites ? ["all clients must wait or retry while writes pause"] : []),
   ];
   const nobody =
-    cost.mayBeMore || page.warnings?.length ? "no client is known to lose access" : "no client loses access";
+    cost.mayBeMore || plan.warnings?.length ? "no client is known to lose access" : "no client loses access";
   const awaitsClients =
     spec.tls?.pauseCAChange && previous?.tls && steps.some(({ kind }) => kind === "add-ca" || kind === "drop-ca");
   const keepsOld =
@@ -139,7 +139,7 @@ function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
 }
 
 /** Prints the warnings, loss of data and of access first. */
-export function warnOf(
+export function printWarnings(
   report: Pick<EngineReport, "warn">,
   { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
 ): void {

@@ -3,7 +3,6 @@ import { trustRevision } from "../../manifests";
 import {
   Cluster,
   type Cost,
-  carryOut,
   early,
   forgetCluster,
   isGone,
@@ -15,23 +14,24 @@ import {
   readBundle,
   readPodDefaults,
   recordedText,
+  runRollout,
   unforeseenCost,
   withLiveBackupClaim,
   withLiveMigration,
   withoutMember,
 } from "../../rollout";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
+import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { same } from "../state/same";
-import { declaredSpec, type WalkedSpec } from "../state/walked-spec";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites } from "./base";
 import { isReconnected } from "./connection";
-import { type LastRun, lastRun, pageLines, pageOf, warnOf } from "./plan-text";
+import { type LastRun, lastRun, printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import type { ProviderPorts } from "./ports";
 import type { Session } from "./session";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
-  spec: WalkedSpec;
+  spec: RolloutSpec;
   owner: string;
   /** The owner from which to take over the cluster. */
   adopt?: string;
@@ -39,7 +39,7 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   settled?: string;
   /** The cluster's own CA, PEM. */
   ca?: string;
-  /** Identifies its key. */
+  /** Identifies the private key of that CA. */
   caKey?: string;
   /**
    * Fingerprints of the certificates that cert-manager does not issue. A preview does not know those that are reissued.
@@ -72,7 +72,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
     const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
     const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
-    const missing = await notYet(ports, news);
+    const missing = await pendingPrerequisites(ports, news);
     if (missing.length > 0) {
       ports.report.plan(missing);
       return {};
@@ -88,27 +88,27 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       request,
       previous,
     );
-    const page = pageOf(joinHalves(firstHalf, found), last, news.spec);
-    session.whole = { ...page, tokens, startsOver: startsOver !== undefined };
+    const summary = summarizePlan(joinHalves(firstHalf, found), last, news.spec);
+    session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
     // In an update, TrustBundle has warned of its own steps before it did them.
-    const own = { steps: found.steps, lockouts: page.lockouts?.slice(firstHalf?.lockouts?.length) };
-    warnOf(ports.report, news.dryRun ? page : { ...page, ...own });
+    const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
+    printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own });
     // An update reports its steps one by one, so only a preview prints the plan.
-    if (news.dryRun) ports.report.plan(pageLines(page, last, news.spec));
-    session.previewsRestarts = news.dryRun && page.cost.restarts > 0;
-    const getsNewTemplate = page.steps.some(({ kind }) => kind === "template" || kind === "start-over");
+    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec));
+    session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
+    const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
     const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
     const workloadUid = (await cluster.workload())?.uid;
-    // An interrupted update may have deleted it, and not created the next one.
+    // An interrupted update may have deleted the workload, and not created the next one.
     const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
     const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
     const inputs = {
       spec,
       operation,
       plan,
-      wholePlan: page.steps.map(recordedText),
-      cost: page.cost,
+      wholePlan: summary.steps.map(recordedText),
+      cost: summary.cost,
       workloadUid,
       replacedWorkload,
     };
@@ -134,7 +134,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), holder, planned: news.operation, firstRecord: session.firstRecord };
     const { tokens, startsOver } = session.whole ?? {};
-    const { timeline, ...outcome } = await carryOut(ports, { ...request, tokens, startsOver }, previous);
+    const { timeline, ...outcome } = await runRollout(ports, { ...request, tokens, startsOver }, previous);
     const completedAt = new Date(ports.clock.now()).toISOString();
     const record: LastOperation = { ...outcome, completedAt, __timeline: timeline };
     const [{ now: podDefaults }, workload] = await cluster.retry("the workload to be read", () =>

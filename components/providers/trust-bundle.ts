@@ -4,19 +4,19 @@ import {
   awaitOwnIssuer,
   Cluster,
   early,
+  extendTrust,
   markInstance,
   previewTrust,
   readBundle,
   releaseTrustBundle,
   type TrustRequest,
-  widenTrust,
   withLiveBackupClaim,
 } from "../../rollout";
 import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, notYet } from "./base";
-import { warnOf } from "./plan-text";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites } from "./base";
+import { printWarnings } from "./plan-text";
 import type { ProviderPorts } from "./ports";
 import type { Session } from "./session";
 
@@ -49,7 +49,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
 
   async check(ports, olds, news, session) {
     // The row of Rollout reports what is missing.
-    if ((await notYet(ports, news)).length > 0) return { present: false };
+    if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
     if (ports.isReadOnly) {
       // Rollout plans both halves then.
       const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
@@ -72,7 +72,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
-    if (!news.dryRun) warnOf(ports.report, { steps: isDue ? part.steps : [], lockouts });
+    if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts });
     return {
       plan: isDue ? plan : [],
       ...found,
@@ -83,7 +83,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
   diff: differs,
 
   async apply(ports, olds, news, session) {
-    const outcome = await widenTrust(ports, {
+    const outcome = await extendTrust(ports, {
       ...(await requestOf(ports, olds, news, session)),
       startsOver: session.firstHalf?.startsOver,
       holder,

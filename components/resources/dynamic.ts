@@ -12,7 +12,7 @@ import { ownerText } from "../../manifests";
 import type { FormerRoute, ProviderRef } from "../providers";
 import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } from "../state/outputs";
 import { renamedText } from "../state/renamed";
-import type { WalkedSpec } from "../state/walked-spec";
+import type { RolloutSpec } from "../state/rollout-spec";
 import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
 import { ifPresent } from "./known";
 import { aboutProgram } from "./other-resources";
@@ -22,7 +22,7 @@ import { recordedObjects } from "./recorded-objects";
 export type { DynamicOptions };
 
 /** What all children of a component need. */
-export interface Place extends Pick<DynamicOptions, "connection"> {
+export interface ChildContext extends Pick<DynamicOptions, "connection"> {
   /** The component's name. The children's names begin with it. */
   name: string;
   parent: pulumi.Resource;
@@ -135,7 +135,7 @@ export class TrustBundle extends EtcdDynamicResource {
 }
 
 /** Outputs that a preview does not know. */
-const WALK_RECORD = {
+const ROLLOUT_OUTPUTS = {
   operation: undefined,
   plan: undefined,
   steps: undefined,
@@ -148,7 +148,7 @@ const WALK_RECORD = {
 };
 
 /** A resource that restarts members, on Kubernetes or on hosts. */
-class WalkResource extends EtcdDynamicResource {
+class RolloutResource extends EtcdDynamicResource {
   declare readonly operation: pulumi.Output<LastOperation["operation"]>;
   declare readonly steps: pulumi.Output<string[]>;
   declare readonly conditions: pulumi.Output<Condition[]>;
@@ -176,16 +176,16 @@ export interface RolloutArgs {
 }
 
 /** Restarts the members one at a time until they match the spec. */
-export class Rollout extends WalkResource {
+export class Rollout extends RolloutResource {
   constructor(name: string, args: RolloutArgs, opts: DynamicOptions) {
     const secrets = args.formerLeaf && { additionalSecretOutputs: ["__formerLeaf"] };
-    const outputs = { ...WALK_RECORD, workloadChange: undefined, replacedWorkload: undefined };
+    const outputs = { ...ROLLOUT_OUTPUTS, workloadChange: undefined, replacedWorkload: undefined };
     const inputs = { ...args, ...aboutProgram(args) };
     super("rollout", "Rollout", name, { ...inputs, ...outputs }, { ...opts, ...secrets, hideDiffs: ["cost"] });
   }
 
   /** The spec that all members match. */
-  get spec(): pulumi.Output<WalkedSpec> {
+  get spec(): pulumi.Output<RolloutSpec> {
     return this.output("spec");
   }
 
@@ -345,12 +345,12 @@ export interface HostRolloutArgs {
 }
 
 /** Installs, restarts and verifies the members on hosts. */
-export class HostRollout extends WalkResource {
+export class HostRollout extends RolloutResource {
   declare readonly endpoints: pulumi.Output<string[]>;
   declare readonly members: pulumi.Output<Member[]>;
 
   constructor(name: string, args: HostRolloutArgs, opts: DynamicOptions) {
-    const outputs = { ...WALK_RECORD, endpoints: undefined, members: undefined, caBundle: undefined };
+    const outputs = { ...ROLLOUT_OUTPUTS, endpoints: undefined, members: undefined, caBundle: undefined };
     super("hosts", "HostRollout", name, { ...args, ...outputs }, { ...opts, hideDiffs: ["cost"] });
   }
 

@@ -32,9 +32,9 @@ export interface Condition {
 /** What the restart of one member took. */
 export interface RestartRecord {
   member: string;
-  /** The pass as the steps name it, such as `pass 1/2`. */
+  /** The rolling restart as the steps name it, such as `pass 1/2`. */
   pass: string;
-  /** From the eviction until the gate was open again, in milliseconds. */
+  /** From the eviction until the cluster was healthy again, in milliseconds. */
   durationMs: number;
   wasLeader: boolean;
 }
@@ -46,7 +46,7 @@ export interface TimedStep {
   /** The end of the step before, RFC 3339. */
   startedAt: string;
   durationMs: number;
-  /** The pass that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
   pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;

@@ -12,7 +12,7 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   needsKubernetes?: true;
   /** The same for what only hosts have. */
   needsHosts?: true;
-  /** What speaks against it. */
+  /** The reasons to refuse it. */
   problems?(planning: Planning<P>, input: In): Promise<CodedProblem[]>;
   /** Its steps, and the state after them. Changes nothing. */
   plan(planning: Planning<P>, input: In): Promise<Planned<Out>>;
@@ -46,7 +46,7 @@ export function kubeCheck<In = void>(check: (planning: Planning<KubePorts>, inpu
     isOnKubernetes(planning.cluster) ? check(planning as Planning<KubePorts>, input) : {};
 }
 
-/** Their types demand the flag, so that they never meet other ports. */
+/** These types require the flag, so that such an action never runs on the other platform. */
 export type KubeAction<In = void, Out = void> = Action<In, Out, KubePorts> & { needsKubernetes: true };
 export type KubeOperation<Work> = Operation<Work, KubePorts> & { needsKubernetes: true };
 export type HostsOperation<Work> = Operation<Work, HostsPorts> & { needsHosts: true };
@@ -64,8 +64,8 @@ export interface Part {
   warnings?: string[] | undefined;
   /** See `Findings`. */
   outage?: string;
-  /** Where its notes and warnings stand, if not in the order of the steps. Of the passes, only the last one's are shown. */
-  place?: "first" | "pass" | "last";
+  /** Where its notes and warnings stand, if not in the order of the steps. Only the last rolling restart shows its notes. */
+  place?: "first" | "rolling-restart" | "last";
   /** What is different afterwards. */
   after?: Partial<State>;
   /** What the update is called if the config has not changed. `none`: its steps do not count. */

@@ -50,7 +50,7 @@ export interface UpdateRequest extends Claim {
 
 /** The cluster between two actions. */
 export interface State<P extends Ports = Ports> extends Foreseen {
-  /** Its `cluster` restarts members with the etcd release that they run; only the last walk changes the release. */
+  /** Its `cluster` restarts members with the etcd release that they run; only `rollToConfig` changes the release. */
   observation: Observation<P>;
   /** What the trust bundle holds, or held before somebody deleted it; absent if there is none. */
   bundle?: Trust | undefined;
@@ -103,7 +103,7 @@ function isWritten({ workload }: Observation, spec: EtcdSpec, previous: EtcdSpec
 }
 
 /**
- * Renders the present number of members: it changes after the last walk. `keepsHeld`: whether members that serve a copy of their
+ * Renders the present number of members: it changes after the last restart. `keepsHeld`: whether members that serve a copy of their
  * old server certificate go on doing so.
  */
 export function renderingOf(

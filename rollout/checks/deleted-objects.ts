@@ -10,7 +10,7 @@ import {
 import type { KubePorts } from "../ports";
 
 /** The objects that Pulumi creates before the members, apart from those for TLS. */
-export function surroundingsOf(spec: EtcdSpec): KubeObject[] {
+export function supportingObjectsOf(spec: EtcdSpec): KubeObject[] {
   return [
     ...renderServices(spec),
     ...renderMemberServices(spec),

@@ -16,7 +16,7 @@ import {
 } from "../../manifests";
 import { managersOf, refuse } from "../cluster";
 import { type KubePorts, tolerate } from "../ports";
-import { surroundingsOf } from "./deleted-objects";
+import { supportingObjectsOf } from "./deleted-objects";
 import { MARK } from "./field-owners";
 import { at } from "./field-sets";
 
@@ -65,7 +65,7 @@ export function objectsOf(spec: EtcdSpec): KubeObject[] {
   const metadata = { name, namespace, labels: labels(spec, "member"), annotations: { [OWNER]: "" } };
   return [
     ...(spec.createNamespace ? [renderNamespace(spec)] : []),
-    ...surroundingsOf(spec),
+    ...supportingObjectsOf(spec),
     ...renderBackupClaim(spec),
     ...renderCertificates(spec),
     { apiVersion: WORKLOAD_API_VERSION[workload.kind], kind: workload.kind, metadata },

@@ -82,7 +82,7 @@ export const TOO_SHORT_MS = DAY_MS;
  * The note of a preview. `urgent`: an update is needed within two weeks. For short-lived leaves, it is a third of the
  * time between renewals.
  */
-export function horizonNote(leaves: LeafTerm[], now: number): { text: string; urgent: boolean } | undefined {
+export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string; urgent: boolean } | undefined {
   const horizon = holdsUntil(leaves);
   const leaf = leaves.find((each) => horizonsOf(each).some(({ at }) => at === horizon?.at));
   if (!horizon || !leaf) return undefined;
@@ -105,7 +105,7 @@ export function horizonNote(leaves: LeafTerm[], now: number): { text: string; ur
   };
 }
 
-/** Takes the place of `horizonNote` while an issuer is down: the renewals that it counts on do not come. */
+/** Takes the place of `trustExpiryNote` while an issuer is down: the renewals that it counts on do not come. */
 export function unrenewedNote(leaves: LeafTerm[]): string | undefined {
   const [first] = leaves.filter(({ loaded }) => !loaded).sort((a, b) => a.ends - b.ends);
   return (

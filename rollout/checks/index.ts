@@ -2,7 +2,7 @@ export { demandAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
-export { deletedObjects, surroundingsOf } from "./deleted-objects";
+export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
 export {
   type ExistingObject,
   type ExistingObjects,
@@ -13,7 +13,7 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export { horizonNote, unrenewedNote, WARN_MS } from "./horizon";
+export { trustExpiryNote, unrenewedNote, WARN_MS } from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {
@@ -51,4 +51,4 @@ export {
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
 export { deletedWorkloadNote, demandRightContext, findTraces, isGone, wrongContextProblem } from "./traces";
-export { readTerms, trustOutputs } from "./trust-horizon";
+export { readCertificateLifetimes, trustOutputs } from "./trust-horizon";

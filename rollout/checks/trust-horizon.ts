@@ -38,7 +38,7 @@ export interface TrustOutputs {
 /** Reads the outputs. If something is forbidden or damaged, the update does not fail: the outputs contain the error. */
 export async function trustOutputs(cluster: KubeCluster): Promise<TrustOutputs> {
   try {
-    return outputsOf(await readTerms(cluster));
+    return outputsOf(await readCertificateLifetimes(cluster));
   } catch (error) {
     return { trustHoldsUntil: "", trust: [`not known: ${expected(error, "forbidden", "invalid").message}`] };
   }
@@ -53,7 +53,7 @@ function outputsOf(leaves: LeafTerm[]): TrustOutputs {
 }
 
 /** Reads the terms of every leaf, its present CA, and the CA that will sign the next leaf. */
-export async function readTerms(cluster: KubeCluster): Promise<LeafTerm[]> {
+export async function readCertificateLifetimes(cluster: KubeCluster): Promise<LeafTerm[]> {
   const { spec } = cluster;
   const bundle = (await readBundle(cluster)) ?? "";
   const cas = new Map<string, Promise<CaTerm>>();

@@ -35,7 +35,7 @@ export const CALL_DEADLINE_MS = 3000;
  * One etcd cluster: its spec, its Kubernetes objects and its members.
  *
  * Every call uses the scheme of the stage on which the member's pod was started, never that of the spec: in the middle
- * of a walk, members are on different stages.
+ * of a rolling restart, members are on different stages.
  */
 export class Cluster<P extends Ports = Ports> {
   readonly platform: Platform;

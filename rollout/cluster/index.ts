@@ -35,4 +35,4 @@ export {
 } from "./trust-bundle";
 export { readTrustedCas } from "./trusted-cas";
 export { DeadlineError, early, FatalError, failedStep, lastingProblem, overdue, type Work, waitFor } from "./wait";
-export { dataSize, followingMembers, timeFor } from "./work";
+export { dataSize, timeFor, watchingMemberProgress } from "./work";

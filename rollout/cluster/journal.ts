@@ -13,9 +13,9 @@ import type { Condition, ConditionType, Ports, WorkloadEvent, WorkloadPlace } fr
 /** The restart of one member. */
 export interface RestartRecord {
   member: string;
-  /** The pass, in the words of the steps, such as `pass 1/2`. */
+  /** The rolling restart, in the words of the steps, such as `pass 1/2`. */
   pass: string;
-  /** Time from the eviction until the gate was open again, in milliseconds. */
+  /** Time from the eviction until the cluster was healthy again, in milliseconds. */
   durationMs: number;
   wasLeader: boolean;
 }
@@ -26,7 +26,7 @@ export interface TimedStep {
   /** The end of the step before, RFC 3339. */
   startedAt: string;
   durationMs: number;
-  /** The pass that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
+  /** The rolling restart that the step belongs to, such as `pass 1/2`. Absent in records of earlier releases. */
   pass?: string;
   /** Present if the step was a restart. */
   restart?: RestartRecord;
@@ -37,7 +37,7 @@ export interface TimedStep {
 /** When an update did what. */
 export interface Timeline {
   steps: TimedStep[];
-  /** Every leader that the walk has seen, and since when, RFC 3339. */
+  /** Every leader that the update has seen, and since when, RFC 3339. */
   leaders: { member: string; since: string }[];
 }
 

@@ -3,7 +3,7 @@ import { displayText, type PlanStep } from "../plan";
 import type { ConditionType } from "../ports";
 import type { Cluster } from "./cluster";
 import type { Journal } from "./journal";
-import { followingMembers } from "./work";
+import { watchingMemberProgress } from "./work";
 
 /** A change of the members that is done one step at a time. `Seen`: the members at one moment. */
 export interface StepwiseChange<Seen, Step> {
@@ -57,7 +57,7 @@ async function perform<Seen, Step>(
     "ETCD_MEMBERSHIP_BLOCKED",
     `this step: ${displayText(planned)}`,
     look,
-    followingMembers(cluster),
+    watchingMemberProgress(cluster),
   );
   if (isDone) journal.note(planned, change.conditionOf(step));
 }

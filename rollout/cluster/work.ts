@@ -26,7 +26,7 @@ export async function dataSize(cluster: Cluster): Promise<number> {
 }
 
 /** The option of a wait that members may hold up with work on their data. `member`: one that may still count as ready. */
-export function followingMembers(cluster: Cluster, member?: string): { work: () => Promise<Work | undefined> } {
+export function watchingMemberProgress(cluster: Cluster, member?: string): { work: () => Promise<Work | undefined> } {
   return {
     async work() {
       const pods = (await cluster.allPods()).filter((pod) => !pod.terminating && (!pod.ready || pod.name === member));

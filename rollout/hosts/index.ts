@@ -10,4 +10,4 @@ export { settleHosts, uninstallDropped } from "./release";
 export { schedule, toolProblems } from "./schedule";
 export { readStanding, type Standing } from "./standing";
 export { checkHosts } from "./takeover";
-export { type HandedLeaf, handedProblems, proveHanded, withCas } from "./tls";
+export { checkGivenCertificates, type HandedLeaf, handedProblems, withCas } from "./tls";

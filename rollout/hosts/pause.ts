@@ -1,6 +1,6 @@
 import { certificateOf, codedProblem } from "../../config";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
-import { anchorsOf, beyond, chainsTo, firstEnding, union } from "../x509";
+import { anchorsOf, casNotIn, chainsTo, firstEnding, union } from "../x509";
 import type { HostsRequest } from "./actions";
 import { type HandedLeaf, leafProblem } from "./tls";
 
@@ -28,7 +28,7 @@ export async function withOldServer(cluster: HostsCluster, request: HostsRequest
     .map(({ certificate }) => anchorsOf(certificate, bundle).join(""))
     .find((pem) => pem !== "" && !chainsTo(leaves.server!.certificate, pem));
   if (cas === undefined) {
-    if (live.length === 0 && beyond({ pem: bundle }, { pem: ca }).length > 0) throw cannotKeep("no host has it");
+    if (live.length === 0 && casNotIn({ pem: bundle }, { pem: ca }).length > 0) throw cannotKeep("no host has it");
     return unchanged;
   }
   const old = [...formerLeaves, ...live].filter(({ certificate }) => chainsTo(certificate, cas));

@@ -152,7 +152,7 @@ export function leafProblem(
  * Throws `Refusal` if the engine could not connect to the members on the way to these certificates. Returns warnings about
  * other clients.
  */
-export async function proveHanded(
+export async function checkGivenCertificates(
   cluster: Cluster<HostsPorts>,
   { spec, ca, leaves }: HandedTls,
   runs: boolean,

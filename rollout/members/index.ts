@@ -4,7 +4,7 @@ export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./h
 export { HealthCheck } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";
-export { awaitNames, awaitWayBack } from "./links";
+export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";

@@ -47,7 +47,7 @@ interface Handover {
   followers: Voter[];
 }
 
-/** Waits until the heir can take over. Otherwise the result is that of `moveLeader`. */
+/** Waits until the next leader can take over. Otherwise the result is that of `moveLeader`. */
 async function prepare(
   health: HealthCheck,
   { member, heir }: { member: string; heir: string },

@@ -91,7 +91,7 @@ export function awaitDialled(
 }
 
 /** With two voters, writes pause until the restarted one finds the other again. So it must resolve that before it stops. */
-export async function awaitWayBack(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
+export async function awaitPeerResolvable(cluster: Cluster, { voters = [] }: Verdict, name: string): Promise<void> {
   const [member, other] = [voters.find(({ pod }) => pod.name === name), voters.find(({ pod }) => pod.name !== name)];
   if (voters.length !== 2 || !member || !other || !reportsPeers(member)) return;
   await awaitDialled(cluster, [member], other, RESOLVED_WITHIN_MS);

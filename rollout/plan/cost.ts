@@ -4,9 +4,9 @@ import type { PlanStep, RestoreStep } from "./step";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
-  /** Members that are restarted, stopped or replaced, once for each pass. */
+  /** Members that are restarted, stopped or replaced, once for each rolling restart or other operation. */
   restarts: number;
-  /** Number of passes that restart members. */
+  /** Number of rolling restarts, and of other operations that restart members. */
   passes: number;
   /** Whether the cluster accepts no writes for some time. */
   pausesWrites: boolean;
@@ -53,7 +53,7 @@ const RESTORE_EFFECTS: Partial<Record<RestoreStep["kind"], Effect>> = {
   "delete-others": "delete-volume",
 };
 
-/** Scaling has none: a member starts before it votes, stops after it has left, and keeps its volume. */
+/** Scaling has no effect: a member starts before it votes, stops after it has left, and keeps its volume. */
 export function effectOf(step: PlanStep): Effect {
   if (step.during === "restore" || step.during === "recover")
     return step.isNewCluster ? "none" : (RESTORE_EFFECTS[step.kind] ?? "none");
@@ -162,12 +162,12 @@ function having(steps: PlanStep[], effect: Effect): PlanStep[] {
   return steps.filter((step) => effectOf(step) === effect);
 }
 
-/** A step that names nobody must not be free of cost. */
+/** A step without a member counts as one member, so that its cost is not zero. */
 function membersOf({ member = "a member", members = [member] }: PlanStep): string[] {
   return members;
 }
 
-/** A member that is stopped, loses its volume and starts again in one pass counts once. */
+/** A member that is stopped, loses its volume and starts again in one operation counts once. */
 function countMembers(steps: PlanStep[]): number {
   return new Set(steps.flatMap((step) => membersOf(step).map((member) => `${recordedPass(step)}/${member}`))).size;
 }

@@ -56,7 +56,7 @@ export function stepLines(steps: PlanStep[]): string[] {
   });
 }
 
-/** The steps of each. If an interrupted update has left only a registration, that is no rolling restart. */
+/** Groups the steps by rolling restart. If an interrupted update has left only a registration, that is no rolling restart. */
 export function rollingRestartsIn(steps: PlanStep[]): RollingStep[][] {
   const own = steps.filter((step) => step.during === "rolling-restart");
   const restarting = new Set(own.flatMap(({ kind, rolling }) => (kind === "restart" ? rolling : [])));

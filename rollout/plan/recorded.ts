@@ -14,7 +14,7 @@ import type {
 } from "./step";
 
 /*
- * The strings of outputs and Events. Programs of earlier releases read them, so they never change, and a snapshot has each one.
+ * The strings of outputs and Events. Programs of earlier releases read them, so they never change, and a Jest snapshot has each one.
  * To reword a step for people, see display.ts.
  */
 

@@ -42,13 +42,13 @@ export async function carryOutRepair(
   previous?: EtcdSpec,
 ): Promise<void> {
   await keepClosed(observation.cluster);
-  const walker = new RepairWalker(owner, observation, repair, journal);
-  await walker.run().catch(async (error) => {
-    throw await walker.fallBack(error, previous);
+  const restarter = new RepairRestarter(owner, observation, repair, journal);
+  await restarter.run().catch(async (error) => {
+    throw await restarter.fallBack(error, previous);
   });
 }
 
-class RepairWalker {
+class RepairRestarter {
   private readonly cluster: Cluster;
   private readonly rolling: RollingRestart;
   /** Those that restart for their settings. */

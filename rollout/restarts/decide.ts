@@ -6,7 +6,7 @@ import { type NextStep, nextStep, type RestartState, type RestartTarget } from "
 import type { LiveVersions } from "./versions";
 
 /** The members at one moment. */
-export interface Snapshot {
+export interface RestartObservation {
   workload: LiveWorkload | undefined;
   pods: LivePod[];
   members: Member[];
@@ -16,7 +16,7 @@ export interface Snapshot {
   state: RestartState;
   /** The only member that is down, if a restart may bring it back. */
   down: string | undefined;
-  /** The health of all others. */
+  /** The health of all members except `down`. */
   health: Verdict;
 }
 
@@ -27,30 +27,31 @@ export type Wait =
 export type Decision = { do: RestartAction } | { wait: Wait } | { isComplete: true };
 
 /** What a rolling restart does at this moment. `last`: the step before, unless it is known to be complete. */
-export function decide(seen: Snapshot, target: RestartTarget, last: RestartAction | undefined): Decision {
+export function decide(observed: RestartObservation, target: RestartTarget, last: RestartAction | undefined): Decision {
   // A restart is complete only when the whole cluster is healthy again.
-  if (last?.kind === "restart" && !isWhole(seen)) return { wait: { for: seen.down ? "member-down" : "health" } };
-  const next = nextStep(seen.state, target);
-  if (!next) return seen.silence ? { wait: { for: "member-list" } } : { isComplete: true };
+  if (last?.kind === "restart" && !isFullyHealthy(observed))
+    return { wait: { for: observed.down ? "member-down" : "health" } };
+  const next = nextStep(observed.state, target);
+  if (!next) return observed.silence ? { wait: { for: "member-list" } } : { isComplete: true };
   const { when, ...step } = next;
-  const wait = when === "immediately" ? undefined : waitForHealth(seen, next);
+  const wait = when === "immediately" ? undefined : waitForHealth(observed, next);
   if (wait) return { wait };
   // A member list that lags behind would otherwise have the registration repeated for ever.
   const registers = step.kind === "register-both" || step.kind === "register-final";
   return registers && isDeepStrictEqual(step, last) ? { wait: { for: "registration", step } } : { do: step };
 }
 
-export function isWhole({ health, down }: Snapshot): boolean {
+export function isFullyHealthy({ health, down }: RestartObservation): boolean {
   return health.isHealthy && down === undefined;
 }
 
-function waitForHealth({ state, down, health, silence }: Snapshot, step: NextStep): Wait | undefined {
+function waitForHealth({ state, down, health, silence }: RestartObservation, step: NextStep): Wait | undefined {
   // While a member is down, nothing may change, unless the step may bring that member back.
   const mayHelp = step.when === "before the template" || (step.kind !== "template" && step.member === down);
   if (down !== undefined && !mayHelp) return { for: "member-down" };
   if (!health.isHealthy) return { for: "health" };
   if (silence) return { for: "member-list" };
-  // With no member ready, the step leaves out a registration, which is possible if somebody has answered.
+  // With no pod ready, `nextStep` skips the registration. If a member has answered since, that is outdated: observe again.
   return health.members.length > 0 && !state.members.some(({ ready }) => ready)
     ? { for: "next-observation" }
     : undefined;

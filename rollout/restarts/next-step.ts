@@ -49,8 +49,8 @@ export function nextStep(state: RestartState, target: RestartTarget): NextStep |
     const action: RestartAction = first ? { kind: "register-both", member: first.name } : { kind: "template" };
     return { ...action, when: "before the template" };
   }
-  const unsettled = members.find((member) => hasTemplate(member, target) && !hasOnlyTargetUrl(member, target));
-  if (unsettled) return { kind: "register-final", member: unsettled.name, when: "immediately" };
+  const withExtraUrl = members.find((member) => hasTemplate(member, target) && !hasOnlyTargetUrl(member, target));
+  if (withExtraUrl) return { kind: "register-final", member: withExtraUrl.name, when: "immediately" };
   const next = nextToRestart(pending, leader);
   return next && { ...turnOf(next, state, target), when: "in turn" };
 }

@@ -34,7 +34,7 @@ export interface Plan {
   rollingRestarts: PlannedRestart[];
   steps: PlanStep[];
   notes: string[];
-  /** The one of the notes that names the present leader. */
+  /** The note that names the present leader. */
   leaderNote?: string;
   /** The members after the plan, and the expected leader; absent if nothing is planned, or if it is not known. */
   members?: MemberState[];
@@ -87,7 +87,7 @@ function needsRestart(input: PlanInput, to: Stage): boolean {
 }
 
 function targetOf({ hashOf, peerUrl }: PlanInput, to: Stage): RestartTarget {
-  // No pod has a template that is not known yet.
+  // An unknown hash gets a placeholder that matches no pod, so that every member is planned to restart.
   return { to, hash: hashOf(to) ?? `not known yet: ${to.peer} ${to.client}`, peerUrl };
 }
 
@@ -128,14 +128,14 @@ function notesFor(
   return { notes: [leaderNote, ...pause], leaderNote };
 }
 
-/** For restarts in a cluster that needs every voter. */
+/** The note for a cluster of one or two voters, which loses its quorum at each restart. */
 export function pauseNote(voters: number): string {
   return voters === 1
     ? "one member: reads and writes pause briefly while it restarts"
     : "two members: reads and writes pause briefly at each restart";
 }
 
-/** For notes that are read when another member may lead. */
+/** Leaves out the note about the leader, for steps before which the leader may change. */
 export function notesWithoutLeader({ notes, leaderNote }: Pick<Plan, "notes" | "leaderNote">): string[] {
   return notes.filter((note) => note !== leaderNote);
 }

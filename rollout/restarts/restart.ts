@@ -1,5 +1,5 @@
 import type { Stage } from "../../manifests";
-import { type Cluster, DeadlineError, FatalError, followingMembers, restoreFromCopy } from "../cluster";
+import { type Cluster, DeadlineError, FatalError, restoreFromCopy, watchingMemberProgress } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
 import type { HealthCheck, Verdict } from "../members";
 import type { LivePod, LiveWorkload } from "../ports";
@@ -60,7 +60,7 @@ export function awaitNewPod(
     return { done: undefined };
   };
   return cluster
-    .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, followingMembers(cluster))
+    .wait("ETCD_MEMBER_NOT_READY", `${name} to be ready`, look, watchingMemberProgress(cluster))
     .catch(async (error: Error) => {
       if (!(error instanceof DeadlineError) || !(await isUnknownMember(cluster, name))) throw error;
       throw new DeadlineError(

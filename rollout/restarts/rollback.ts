@@ -21,19 +21,19 @@ export class CannotStart extends FatalError {
   }
 }
 
-interface WayBack {
+interface RollbackTarget {
   manifest: KubeObject;
   /** A pod that has served with it. */
   witness: LivePod;
   members: string[];
 }
 
-/** Gives members that cannot start on a new template the former one, so that a failed update leaves the cluster whole. */
+/** Gives members that cannot start on a new template the former one, so that a failed update leaves no member down. */
 export class Rollback {
   private readonly failures: FailureWatch;
   /** The last pod that was seen serving with another template, and whether its etcd was of the new release. */
   private served: { pod: LivePod; isSameRelease: boolean } | undefined;
-  /** That of the new template; absent until it is set. */
+  /** The revision of the new template; absent until it is set. */
   private revision: string | undefined;
 
   constructor(
@@ -82,7 +82,7 @@ export class Rollback {
     return error;
   }
 
-  private wayBack(pods: LivePod[]): WayBack | undefined {
+  private wayBack(pods: LivePod[]): RollbackTarget | undefined {
     const { served, revision } = this;
     const updated = pods.filter((pod) => pod.revision === revision);
     const failed = updated.filter((pod) => isStuck(pod) || (isFailing(pod) && !pod.starting));
@@ -104,7 +104,7 @@ export class Rollback {
     return platform.recreatesMembers ? all.filter((name) => !pods.some((pod) => pod.name === name)) : [];
   }
 
-  private async goBack({ manifest, members, witness }: WayBack): Promise<void> {
+  private async goBack({ manifest, members, witness }: RollbackTarget): Promise<void> {
     const { cluster } = this;
     const { template } = cluster.platform.words;
     cluster.ports.report.progress?.(

@@ -1,12 +1,12 @@
 import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
-import { type Cluster, early, FatalError, followingMembers, type Journal } from "../cluster";
+import { type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
 import { fixedByRestart } from "../data";
-import { awaitWayBack, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
+import { awaitPeerResolvable, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
 import { expected, type LivePod, type LiveWorkload } from "../ports";
 import { awaitPodObjects } from "../scheduling";
-import { decide, isWhole, type Snapshot, type Wait } from "./decide";
+import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
 import { isDown, keepsVolume, restartUnready } from "./down";
 import { memberStates } from "./member-states";
 import type { RestartTarget } from "./next-step";
@@ -17,13 +17,13 @@ import { templateHash } from "./render";
 import { awaitNewPod, evictMember } from "./restart";
 import type { Rollback } from "./rollback";
 import { awaitTemplate, refuseForeignTemplate } from "./template";
-import { SILENT_MS } from "./version-steps";
+import { NO_ANSWER_TIMEOUT_MS } from "./version-steps";
 import { type LiveVersions, readVersions, startProblem } from "./versions";
 
 /** A step, and the observation on which it was decided. */
 interface Turn {
   step: RestartAction;
-  seen: Snapshot;
+  observed: RestartObservation;
   health: HealthCheck;
 }
 
@@ -61,7 +61,7 @@ export class RollingRestarter {
         "ETCD_QUORUM_AT_RISK",
         "the cluster to be healthy",
         () => this.nextTurn(),
-        followingMembers(cluster),
+        watchingMemberProgress(cluster),
       );
       if (!turn) return;
       this.last = turn.step;
@@ -71,24 +71,24 @@ export class RollingRestarter {
 
   private async nextTurn(): Promise<{ done: Turn | undefined } | string> {
     const health = new HealthCheck(this.cluster);
-    const seen = await this.observe(health);
-    if (seen.health.isHealthy) this.journal.leads(seen.health.leader);
-    if (isWhole(seen)) this.completeRestart();
-    const decision = decide(seen, this.target, this.last);
-    await this.watch(seen.pods, "wait" in decision, seen.versions);
-    if ("wait" in decision) return this.explain(decision.wait, seen);
+    const observed = await this.observe(health);
+    if (observed.health.isHealthy) this.journal.leads(observed.health.leader);
+    if (isFullyHealthy(observed)) this.completeRestart();
+    const decision = decide(observed, this.target, this.last);
+    await this.handleFailingPods(observed.pods, "wait" in decision, observed.versions);
+    if ("wait" in decision) return this.explain(decision.wait, observed);
     if ("isComplete" in decision) return { done: undefined };
     const step = decision.do;
     const connected =
-      step.kind === "restart" && step.member !== seen.down && (await health.askLinksWithout(step.member));
-    return typeof connected === "string" ? connected : { done: { step, seen, health } };
+      step.kind === "restart" && step.member !== observed.down && (await health.askLinksWithout(step.member));
+    return typeof connected === "string" ? connected : { done: { step, observed, health } };
   }
 
   /**
-   * The new template may be the cause of a failure, or its cure. Once a member runs with it, those that keep crashing with the
-   * former one need not wait for a turn that their absence would hold up.
+   * Lets `Rollback` look for members that fail on the new template. Once a member runs on it, this also restarts those that keep
+   * crashing on the old one: the health check fails while they are down, so their turn would never come.
    */
-  private async watch(pods: LivePod[], isHeldUp: boolean, versions?: LiveVersions): Promise<void> {
+  private async handleFailingPods(pods: LivePod[], isHeldUp: boolean, versions?: LiveVersions): Promise<void> {
     const { cluster, plan } = this;
     const revision = this.workload?.updateRevision;
     if (revision === undefined) return;
@@ -102,7 +102,7 @@ export class RollingRestarter {
     }
   }
 
-  private async observe(check: HealthCheck): Promise<Snapshot> {
+  private async observe(check: HealthCheck): Promise<RestartObservation> {
     const { cluster } = this;
     const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
     const listed = early(cluster.members(pods));
@@ -121,7 +121,7 @@ export class RollingRestarter {
     return { workload, pods, members: members ?? [], silence, versions: await versions, state, down, health };
   }
 
-  private explain(wait: Wait, { health, pods, silence }: Snapshot): string {
+  private explain(wait: Wait, { health, pods, silence }: RestartObservation): string {
     switch (wait.for) {
       case "health":
         return health.reasons.join("; ");
@@ -148,25 +148,30 @@ export class RollingRestarter {
     turn: Turn,
     code: FailureCode,
     what: string,
-    act: (seen: Snapshot) => Promise<{ done: T } | string>,
+    act: (observed: RestartObservation) => Promise<{ done: T } | string>,
   ): Promise<T> {
     let attempts = 0;
     return this.cluster.wait(code, what, async () =>
-      act(attempts++ === 0 ? turn.seen : await this.observe(turn.health)),
+      act(attempts++ === 0 ? turn.observed : await this.observe(turn.health)),
     );
   }
 
-  /** No pod restarts because of it, since the update strategy is OnDelete. */
+  /** Setting the template restarts no pod, since the update strategy is OnDelete. */
   private async setTemplate(turn: Turn): Promise<void> {
     const { cluster, plan } = this;
-    const patientUntil = cluster.ports.clock.monotonic() + SILENT_MS;
-    await this.attempt(turn, "ETCD_VERSION_MISMATCH", "the members to accept the new etcd version", async (seen) => {
-      return startProblem(cluster, seen.pods, seen.versions, patientUntil) ?? { done: undefined };
-    });
+    const answerDeadline = cluster.ports.clock.monotonic() + NO_ANSWER_TIMEOUT_MS;
+    await this.attempt(
+      turn,
+      "ETCD_VERSION_MISMATCH",
+      "the members to accept the new etcd version",
+      async (observed) => {
+        return startProblem(cluster, observed.pods, observed.versions, answerDeadline) ?? { done: undefined };
+      },
+    );
     await cluster.platform.members.setTemplate(this.manifest);
     this.workload = await awaitTemplate(cluster);
     const { generation, updateRevision } = this.workload;
-    if (plan.steps.some(({ kind }) => kind === "template") || turn.seen.workload?.generation !== generation)
+    if (plan.steps.some(({ kind }) => kind === "template") || turn.observed.workload?.generation !== generation)
       this.journal.note(
         rollingStep(plan.rolling, { kind: "template" }),
         "UpdateEtcdPetSet",
@@ -177,8 +182,8 @@ export class RollingRestarter {
   /** Registers the member's peer URLs. The call is repeated until it succeeds, because a raft proposal can be dropped. */
   private async register(step: RestartAction & { member: string }, turn: Turn): Promise<void> {
     const { cluster, target } = this;
-    const { ordinal } = turn.seen.state.members.find(({ name }) => name === step.member)!;
-    const member = turn.seen.members.find(({ name }) => name === step.member)!;
+    const { ordinal } = turn.observed.state.members.find(({ name }) => name === step.member)!;
+    const member = turn.observed.members.find(({ name }) => name === step.member)!;
     const schemes = step.kind === "register-both" ? BOTH_SCHEMES : [peerScheme(target.to)];
     const urls = urlsWith(cluster, ordinal, member, schemes);
     await this.attempt(
@@ -200,28 +205,33 @@ export class RollingRestarter {
   }
 
   private async restart(member: string, turn: Turn): Promise<void> {
-    const { pods, health: before } = turn.seen;
+    const { pods, health: before } = turn.observed;
     const { spec, ports } = this.cluster;
     const workload = this.workload!;
     if (before.leader === member && spec.replicas > 1)
       throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} leads, and no other ready voter can take over`);
-    await awaitWayBack(this.cluster, before, member);
+    await awaitPeerResolvable(this.cluster, before, member);
     const updated = pods.filter(({ revision }) => revision === workload.updateRevision);
     this.journal.beginRestart(member, updated.length + 1, spec.replicas);
     const startedAt = ports.clock.monotonic();
     const pod = pods.find(({ name }) => name === member);
     if (pod && !pod.terminating) {
-      const outcome = await this.attempt(turn, "ETCD_RESTART_BLOCKED", `the eviction of ${member}`, async (seen) => {
-        const tooNew = startProblem(this.cluster, seen.pods, seen.versions, startedAt + SILENT_MS);
-        return tooNew ?? evictMember(turn.health, pod, workload);
-      });
+      const outcome = await this.attempt(
+        turn,
+        "ETCD_RESTART_BLOCKED",
+        `the eviction of ${member}`,
+        async (observed) => {
+          const tooNew = startProblem(this.cluster, observed.pods, observed.versions, startedAt + NO_ANSWER_TIMEOUT_MS);
+          return tooNew ?? evictMember(turn.health, pod, workload);
+        },
+      );
       if (outcome === "leads") {
         this.last = undefined;
         return;
       }
     }
     await awaitNewPod(this.cluster, { name: member, uid: pod?.uid }, workload.updateRevision, this.target.to, (now) =>
-      this.watch(now, true),
+      this.handleFailingPods(now, true),
     );
     this.restarted = { member, startedAt };
   }

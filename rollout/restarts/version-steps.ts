@@ -36,7 +36,7 @@ export async function prepareVersion(
 }
 
 /** How long to wait for an answer of a cluster that this update has not changed, in milliseconds. */
-export const SILENT_MS = 30_000;
+export const NO_ANSWER_TIMEOUT_MS = 30_000;
 
 /** Each look asks every member, so the pause is longer than the default. */
 const POLL = { intervalMs: 500 };
@@ -65,7 +65,7 @@ export async function awaitAnswer(cluster: Cluster): Promise<LiveVersions | unde
     return live.members.length > 0 ? { done: live } : "no member answers";
   };
   return cluster
-    .wait("ETCD_NO_ANSWER", "a member to answer", look, { ...POLL, deadlineMs: SILENT_MS })
+    .wait("ETCD_NO_ANSWER", "a member to answer", look, { ...POLL, deadlineMs: NO_ANSWER_TIMEOUT_MS })
     .catch((error) => void overdue(error));
 }
 

@@ -92,18 +92,18 @@ export function expectedRelease(live: LiveVersions, target: Minor): Minor {
 /**
  * Why a member must not be started with the spec's version now; undefined if it may. While an upgrade is being
  * reverted, every pod may be recreated from the newer template; the cluster version then rises, and older members
- * cannot join. `patientUntil` (monotonic): how long to wait for a member that reports its version.
+ * cannot join. `answerDeadline` (monotonic): how long to wait for a member that reports its version.
  */
 export function startProblem(
   cluster: Cluster,
   pods: LivePod[],
   live: LiveVersions,
-  patientUntil: number,
+  answerDeadline: number,
 ): string | undefined {
   const target = minorOf(cluster.spec.version);
   if (live.members.length === 0) {
     const hopeless = pods.length > 0 && pods.every(({ trouble }) => trouble !== undefined);
-    if (hopeless || cluster.ports.clock.monotonic() >= patientUntil) return undefined;
+    if (hopeless || cluster.ports.clock.monotonic() >= answerDeadline) return undefined;
     return "no member has reported its etcd version yet";
   }
   const release = expectedRelease(live, target);

@@ -20,8 +20,8 @@ import type { PlanStep } from "../plan";
 import type { KubePorts } from "../ports";
 import { comingWrite, type Write } from "../sources";
 import { accountStep, changeAccount, newPasswords } from "../users";
-import { beyond, type Trust } from "../x509";
-import { lackingSecrets, mendCaFiles } from "./ca-files";
+import { casNotIn, type Trust } from "../x509";
+import { lackingSecrets, repairCaFiles } from "./ca-files";
 import { caReaders, judgeCaReaders } from "./ca-readers";
 import { copyOldServerCert, replacesServerCa } from "./held-server";
 import { reissueCertificates } from "./leaves";
@@ -106,10 +106,12 @@ async function foreseeRestarts(planning: Planning<KubePorts>, settled: Trust | u
   const isReissued = (await writeOf(certificateOf(cluster.spec.tls, "server")!)) === "certificate";
   const found = await readStakes(observation, { bundle: bundle?.pem ?? "", settled: staying }, isReissued);
   const changesCa = found.changesCa || planning.did(copyOldServerCert);
-  const stakes: Stakes = { ...found, changesCa, drops: beyond(bundle, settled ?? bundle).length > 0 };
+  const stakes: Stakes = { ...found, changesCa, drops: casNotIn(bundle, settled ?? bundle).length > 0 };
   const getsNewCa =
     isReissued && (planning.did(copyOldServerCert) || classify(planning.previous, cluster.spec).issuerChanged);
-  const mended = planning.partsOf(mendCaFiles).some(({ steps }) => steps?.length) ? await lackingSecrets(planning) : [];
+  const mended = planning.partsOf(repairCaFiles).some(({ steps }) => steps?.length)
+    ? await lackingSecrets(planning)
+    : [];
   const restarts = applications.map(async (application) => {
     const writes = await Promise.all(application.leaves.map(writeOf));
     // Without a stamp, any write to the Secret counts as a new certificate.

@@ -23,11 +23,11 @@ import {
   toleratedOutages,
 } from "../sources";
 import type { Trust } from "../x509";
-import { beyond, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
+import { casNotIn, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
-export const learnCas: Action<EtcdSpec, Trust | undefined> = {
+export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
   keepsState: true,
 
   async plan(planning, spec) {
@@ -118,10 +118,10 @@ const UNKNOWN_CA =
 function bundleSteps(state: Pick<State, "bundle" | "lacksBundle">, bundle: Trust): PlanStep[] {
   const live = state.lacksBundle ? undefined : state.bundle;
   const [before, after] = [subjectsIn(live), subjectsIn(bundle)];
-  const added = beyond(bundle, live).map(
+  const added = casNotIn(bundle, live).map(
     ({ subject }): PlanStep => ({ kind: "add-ca", subject, isRenewed: before.includes(subject) }),
   );
-  const dropped = beyond(live, bundle).map((ca, _, gone): PlanStep => {
+  const dropped = casNotIn(live, bundle).map((ca, _, gone): PlanStep => {
     const { subject, validUntil = 0 } = ca;
     const hasOther = after.includes(subject) || gone.some((other) => other !== ca && other.subject === subject);
     return { kind: "drop-ca", subject, ...(hasOther && { validUntil }) };

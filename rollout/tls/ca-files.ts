@@ -18,7 +18,7 @@ import { serverLeaf, servesOldServerCert } from "./held-server";
 const MANAGER = "pulumi-etcd-trust";
 
 /** Between two updates of one change of the CA, cert-manager may have written such a Secret again. */
-export const mendCaFiles: KubeAction = {
+export const repairCaFiles: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({}),

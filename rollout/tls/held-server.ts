@@ -6,7 +6,7 @@ import { demandSecretRights } from "../checks";
 import { type Cluster, FatalError, isOnKubernetes, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
 import type { KubePorts, SecretMaterial } from "../ports";
-import { beyond, chainsTo, type Trust } from "../x509";
+import { casNotIn, chainsTo, type Trust } from "../x509";
 
 /*
  * The rolling restart that adds a CA also moves the members to a copy of their server certificate, and the one that drops the old
@@ -24,7 +24,7 @@ export async function replacesServerCa(update: Update, settled: Trust): Promise<
   const served = liveTls && (await serverLeaf(cluster, liveTls));
   if (!served && !(liveTls && update.request.isReadOnly)) return false;
   if (settled.coming) return !settled.coming.keepsKey;
-  if (!served) return beyond(bundle, settled).length > 0;
+  if (!served) return casNotIn(bundle, settled).length > 0;
   if (!chainsTo(served.certificate, settled.server || settled.pem!)) return true;
   // The issuer returns no CA, and `tls.trustedCAs` has both.
   return settled.server === "" && classify(update.previous, update.request.spec).issuerChanged;
@@ -43,8 +43,8 @@ export const mustHold: KubeAction<Trust, boolean | undefined> = {
     } = planning;
     const { bundle } = await planning.live();
     // Nobody can read the server certificate. A CA that is only added to `tls.trustedCAs` replaces none.
-    const replaces = beyond(bundle, settled).length > 0 || classify(previous, spec).issuerChanged;
-    return { result: declaredWorkloads(spec).length > 0 && beyond(settled, bundle).length > 0 && replaces };
+    const replaces = casNotIn(bundle, settled).length > 0 || classify(previous, spec).issuerChanged;
+    return { result: declaredWorkloads(spec).length > 0 && casNotIn(settled, bundle).length > 0 && replaces };
   },
 
   run: hasWaitingClients,

@@ -1,6 +1,6 @@
 export { checkApplications, restartApplications } from "./applications";
-export { learnCas, restoreBundle, setBundle } from "./bundle";
-export { mendCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
+export { discoverCas, restoreBundle, setBundle } from "./bundle";
+export { repairCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreOldServerCert } from "./deleted-held";
 export { foreseeCas } from "./foreseen-cas";
 export {
@@ -12,19 +12,25 @@ export {
   servesOldServerCert,
   switchServerCert,
 } from "./held-server";
-export { awaitNewCertificates, deleteTestCertificates, dropSecrets, mustServe, reissueCertificates } from "./leaves";
+export {
+  awaitNewCertificates,
+  deleteTestCertificates,
+  dropSecrets,
+  mustAwaitNewCertificates,
+  reissueCertificates,
+} from "./leaves";
 export { syncMetadata } from "./metadata";
-export { mountsWanted } from "./mounts";
-export { mentionOldCa } from "./old-ca";
+export { mountsSpecSecrets } from "./mounts";
+export { warnOfOldCa } from "./old-ca";
 export { keptTrust, renewOldServerCert } from "./pause";
 export {
-  findDistrust,
+  ensureTrust,
+  findBrokenTrust,
   isTrustIntact,
-  mendTrust,
   readTrustAhead,
   renewExpired,
   renewForRemoval,
   repairTrust,
-  withUnknown,
+  withMissingCas,
 } from "./repair";
-export { planFinal, rollToConfig, rollToNewSecrets, rollToTrustBundle } from "./walks";
+export { planFinal, rollToConfig, rollToNewSecrets, rollToTrustBundle } from "./rolling-restarts";

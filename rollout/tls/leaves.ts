@@ -137,7 +137,7 @@ async function isServing(update: Update): Promise<boolean> {
  * Whether to wait until members serve new certificates. Certificates that cert-manager renewed by itself need no wait,
  * unless their old CA is about to be dropped.
  */
-export async function mustServe(
+export async function mustAwaitNewCertificates(
   update: Update,
   { isNew, drops }: { isNew: boolean; drops: boolean },
 ): Promise<boolean> {

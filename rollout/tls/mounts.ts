@@ -29,7 +29,7 @@ export async function mountsFor(observation: Observation, { pem = "" }: Trust): 
 }
 
 /** Whether every member mounts the Secrets of the spec. Which Secrets a pod mounts follows from its template. */
-export function mountsWanted(observation: Observation): boolean {
+export function mountsSpecSecrets(observation: Observation): boolean {
   return movedSecrets(observation).length === 0 && runsTemplate(observation);
 }
 

@@ -11,11 +11,11 @@ import type { KubeAction, Update } from "../action";
 import { readTrustedCas } from "../cluster";
 import type { KubePorts } from "../ports";
 import { peekCa, peekIssuer, wantedCopy } from "../sources";
-import { beyond, certificatesOf, haveSameSigner, issued, oldCaWarnings, type Trust } from "../x509";
+import { casNotIn, certificatesOf, haveSameSigner, issued, oldCaWarnings, type Trust } from "../x509";
 import { foreseeCas } from "./foreseen-cas";
 
 /** Warns if members will accept the certificates of a CA that the update replaces. The input: the CAs that stay. */
-export const mentionOldCa: KubeAction<Trust | undefined> = {
+export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({}),
@@ -61,7 +61,7 @@ async function ifReplaced(
     return stays ? undefined : present;
   }
   if (hasOtherOrigin(update, leaf)) return present;
-  const mayChange = tls.rotate !== previous?.tls?.rotate || beyond(settled, bundle).length > 0;
+  const mayChange = tls.rotate !== previous?.tls?.rotate || casNotIn(settled, bundle).length > 0;
   const seen = mayChange && leaf.issuerRef ? await peekIssuer(cluster.ports, namespace, leaf.issuerRef) : undefined;
   const [signer] = certificatesOf(seen?.certificate ?? "");
   return signer && !issued(signer, certificate) ? present : undefined;

@@ -16,7 +16,7 @@ import {
 } from "../repair";
 import { sourceOf } from "../sources";
 import { mergeTrust, type Trust } from "../x509";
-import { learnCas, setBundle } from "./bundle";
+import { discoverCas, setBundle } from "./bundle";
 import { issueTemporary, type LastLeaves, lastLeaves, temporarySteps } from "./last-leaves";
 
 /** Replaces expired leaf certificates in Secrets that members mount and nobody renews. */
@@ -38,7 +38,7 @@ export const renewExpired: KubeAction<RenewalPhase> = {
 };
 
 /** Looks for members that do not trust the certificates in their own Secrets. `wanted`: the CAs of those to come. */
-export const findDistrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
+export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
 
   async plan(planning, { wanted, phase }) {
@@ -62,7 +62,7 @@ export async function isTrustIntact(update: Update): Promise<boolean> {
   return (await findRepair((await update.live()).observation, undefined)) === undefined;
 }
 
-/** Reads and parses the certificates that `findDistrust` will look at. */
+/** Reads and parses the certificates that `findBrokenTrust` will look at. */
 export async function readTrustAhead(observation: Observation): Promise<void> {
   await findRepair(observation, undefined);
 }
@@ -83,7 +83,7 @@ async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): 
   return { repair: found.repair };
 }
 
-/** Restarts these members onto the trust bundle, without the gate, which could not open. */
+/** Restarts these members onto the trust bundle, without the health check, which could not succeed. */
 export const repairTrust: Action<Repair> = {
   async plan(planning, repair) {
     const { after, ...part } = await planRepair(planning.request.owner, (await planning.live()).observation, repair);
@@ -137,24 +137,24 @@ export async function renewForRemoval(update: Update): Promise<Trust | undefined
   if (!last) return undefined;
   const { spec, ca } = last;
   // The issuer may have another CA now.
-  const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(learnCas, spec))!;
+  const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(discoverCas, spec))!;
   await update.do(setBundle, wide);
   await (ca ? update.do(issueLast, { spec, ca }) : update.do(reissueLast, { spec, settled: wide.pem }));
   return wide;
 }
 
 /** With the certificates in place: repairs the members that do not trust them, or adds the CAs that the bundle lacks. */
-export async function mendTrust(update: Update, wanted: Trust | undefined): Promise<void> {
-  const found = await update.do(findDistrust, { wanted, phase: "after certificates" });
+export async function ensureTrust(update: Update, wanted: Trust | undefined): Promise<void> {
+  const found = await update.do(findBrokenTrust, { wanted, phase: "after certificates" });
   const { bundle } = await update.look();
   if (found?.repair && found.blocked === undefined) {
     await update.do(setBundle, { ...bundle, pem: found.repair.bundle });
     await update.do(repairTrust, found.repair);
-  } else if (found?.unknown !== undefined) await update.do(setBundle, withUnknown(bundle, found)!);
+  } else if (found?.unknown !== undefined) await update.do(setBundle, withMissingCas(bundle, found)!);
 }
 
 /** The trust bundle with the CAs that it lacks: otherwise no member could be asked. */
-export function withUnknown(bundle: Trust | undefined, found: Finding): Trust | undefined {
+export function withMissingCas(bundle: Trust | undefined, found: Finding): Trust | undefined {
   return found?.unknown === undefined ? bundle : mergeTrust(bundle, { pem: found.unknown });
 }
 

@@ -16,7 +16,7 @@ import type { EtcdPort, KubePort, KubePorts, LivePod, LiveWorkload } from "../po
 import { runningRelease } from "../restarts";
 
 /** The workload after an update to this spec, without an owner. `bundle`: the trust bundle, PEM, if it is known. */
-export function settledWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
+export function finalWorkload(spec: EtcdSpec, bundle: string | undefined): KubeObject {
   const revision = spec.tls && bundle !== undefined ? { trustRevision: trustRevision(bundle) } : {};
   const template = { stage: finalStage(spec), ...revision, defaults: offlinePodDefaults(spec) };
   return renderWorkload(spec, template, { intermediate: true });
@@ -27,14 +27,14 @@ export function certManagerObjects(spec: EtcdSpec): KubeObject[] {
   return [...renderIssuer(ownIssuerOf(spec)), ...renderCertificates(spec)];
 }
 
-/** Whether members of another StatefulSet are in the cluster, only the cluster knows. */
+/** Leaves `migrate` out, because the progress of a migration can only be read from the live cluster. */
 export function assumedSpec({ migrate: _, ...spec }: EtcdSpec): EtcdSpec {
   return spec;
 }
 
 /**
- * The state of a cluster that nobody asks: every member is healthy and runs `workload`, which was rendered from the
- * spec `from`. The first member leads.
+ * The state that a plan for GitOps assumes, since it has no access to the cluster: every member is healthy and runs `object`,
+ * the workload that was rendered from the spec `from`. The first member leads.
  */
 export function assumedState(from: EtcdSpec, to: EtcdSpec, object: KubeObject, bundle: string | undefined): State {
   const { template } = object.spec as { template: { metadata: { annotations: Record<string, string> } } };

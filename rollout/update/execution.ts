@@ -56,7 +56,7 @@ export class Execution implements Running {
     const configs = { spec: this.request.spec, previous: this.previous };
     const review = async () => reviewRequests(REQUEST_RULES, (await this.look()).observation, configs, kinds);
     const others = Object.entries(this.review.due).filter(([kind]) => !kinds.includes(kind as RequestKind));
-    // An election must not cost the user a request.
+    // A one-time request must not be declined only because a leader election is under way.
     await lastingProblem(this.cluster.ports.clock, async () => {
       this.review = await this.cluster.retry("the record of one-time requests to be read", review);
       if (!this.review.ends) return undefined;

@@ -7,7 +7,7 @@ export interface Findings {
   /** Empty if there is nothing to do. */
   steps: PlanStep[];
   notes: string[];
-  /** The one of the notes that names the present leader. */
+  /** The note that names the present leader. */
   leaderNote?: string;
   /** What the user must see even if there are no steps, and in an update without a preview. */
   warnings?: string[];
@@ -21,17 +21,17 @@ export interface Findings {
 
 /** The findings of the parts that a preview shows. It has the warnings of all. */
 export function findingsOf(shown: Part[], all: Part[]): Findings {
-  const pass = shown.findLast(({ place, notes = [] }) => place === "pass" && notes.length > 0);
+  const lastRestart = shown.findLast(({ place, notes = [] }) => place === "rolling-restart" && notes.length > 0);
   const placed = (parts: Part[]): Part[] => {
     const at = (place: Part["place"]): Part[] => parts.filter((part) => part.place === place);
-    return [...at("first"), ...at(undefined), ...(pass ? [pass] : []), ...at("last")];
+    return [...at("first"), ...at(undefined), ...(lastRestart ? [lastRestart] : []), ...at("last")];
   };
   const warnings = placed(all).flatMap((part) => part.warnings ?? []);
   const outage = all.find((part) => part.outage)?.outage;
   return {
     steps: shown.flatMap(({ steps = [] }) => steps),
     notes: placed(shown).flatMap(({ notes = [] }) => notes),
-    ...(pass?.leaderNote && { leaderNote: pass.leaderNote }),
+    ...(lastRestart?.leaderNote && { leaderNote: lastRestart.leaderNote }),
     ...(warnings.length > 0 && { warnings }),
     ...(outage && { outage }),
   };

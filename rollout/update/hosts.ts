@@ -4,6 +4,7 @@ import { Cluster, Journal, refuse, withLease } from "../cluster";
 import {
   afterGathering,
   blameLostData,
+  checkGivenCertificates,
   checkHosts,
   close,
   demandAnswers,
@@ -19,7 +20,6 @@ import {
   keptOldCa,
   memberTroubles,
   PAUSE_IS_SET,
-  proveHanded,
   readStanding,
   type Standing,
   schedule,
@@ -134,7 +134,8 @@ export async function previewHosts(
   refuse(await toolProblems(cluster));
   const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
-  if (!isEarly) rehearsal.add({ warnings: await proveHanded(cluster, request, standing.start === "continue") });
+  if (!isEarly)
+    rehearsal.add({ warnings: await checkGivenCertificates(cluster, request, standing.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
   rehearsal.add({ notes, warnings: held.warnings, place: "first" });
   if (!isEarly) rehearsal.add({ warnings: endingChains(request, ports.clock.now()) });
@@ -142,12 +143,12 @@ export async function previewHosts(
   const work = { cluster, request: held.request, standing, isEarly };
   const preview = await previewOf(rehearsal, () => hostsSequence(rehearsal, work));
   const handed = { leaves: isEarly ? undefined : held.request.leaves, ownServer: request.ownServer };
-  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, handedTrust(request), handed));
+  const lockouts = standing.start === "continue" && (await findLockouts(rehearsal, givenTrust(request), handed));
   return { ...withLockouts(preview, lockouts || {}), discards: standing.discards };
 }
 
 /** Undefined as long as the CA does not exist. */
-function handedTrust({ ca = "", leaves }: HostsRequest): Trust | undefined {
+function givenTrust({ ca = "", leaves }: HostsRequest): Trust | undefined {
   if (certificatesOf(ca).length === 0) return undefined;
   return { pem: ca, server: anchorsOf(leaves.server?.certificate ?? "", ca).join("") || undefined };
 }
@@ -179,7 +180,7 @@ export async function carryOutHosts(
       previous,
       journal,
     );
-    await proveHanded(cluster, request, standing.start === "continue");
+    await checkGivenCertificates(cluster, request, standing.start === "continue");
     const held = await withOldServer(cluster, request);
     const { operation } = await hostsSequence(execution, { cluster, request: held.request, standing });
     return outcomeOf(execution, operation);

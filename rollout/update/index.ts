@@ -1,12 +1,12 @@
-export { withoutMember } from "./anew";
-export { certManagerObjects, settledWorkload } from "./assumed";
+export { certManagerObjects, finalWorkload } from "./assumed";
+export { extendTrust, previewTrust, type TrustRequest } from "./extend-trust";
+export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
 export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
 export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";
-export { carryOut, type Outcome, type Preview, previewRollout, type RolloutRequest } from "./rollout";
+export { type Outcome, type Preview, previewRollout, type RolloutRequest, runRollout } from "./rollout";
 export type { TokenWork } from "./tokens";
 export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";
-export { previewTrust, type TrustRequest, widenTrust } from "./widen";

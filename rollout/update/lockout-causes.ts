@@ -13,7 +13,7 @@ import type { Planning } from "../action";
 import { startedWithNewFiles, type VisibleClient } from "../applications";
 import { isOnKubernetes, type Observation } from "../cluster";
 import { replacesServerCa, servesOldServerCert } from "../tls";
-import { beyond, certificatesBeyond, certificatesOf, describeOldCas, inOneLine, type Trust } from "../x509";
+import { casNotIn, certificatesBeyond, certificatesOf, describeOldCas, inOneLine, type Trust } from "../x509";
 import { type Cause, usesOurFiles, usesPlaintext, usesTls } from "./narrowing/cause";
 import { givenUserCauses, type Handed, readServerChange, serverCauses } from "./narrowing/certificates";
 import { networkCauses } from "./narrowing/network";
@@ -122,7 +122,7 @@ async function caCauses(planning: Planning, trust: ComingTrust): Promise<Cause[]
   const { cluster, previous } = planning;
   const { observation, bundle } = await planning.live();
   if (!trust) return [unknownCa(planning)];
-  const [added, dropped] = [beyond(trust, bundle), beyond(bundle, trust)];
+  const [added, dropped] = [casNotIn(trust, bundle), casNotIn(bundle, trust)];
   const isIdle = added.length + dropped.length === 0 && !planning.parts.some(({ steps }) => steps?.length);
   if (isIdle && !servesOldServerCert(observation)) return [];
   if (!(await replacesServerCa(planning, trust))) return droppedCas(planning, bundle, trust);

@@ -1,38 +1,37 @@
 import { appliesTo, hasTlsMembers, type Operation, type Update } from "../action";
-import { prepareFirst } from "../operations/create";
+import { prepareNewCluster } from "../operations/create";
 import { DEFRAGMENT, defragment, disarm } from "../operations/defragment";
 import { grow } from "../operations/grow";
 import { join } from "../operations/join";
 import { leave } from "../operations/leave";
-import { joinOld, removeOld } from "../operations/migrate";
+import { joinOldCluster, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { addPeerServices, dropPeerServices } from "../operations/peers";
-import { addUsersFirst } from "../operations/qualify";
+import { addUsersBeforeRestarts } from "../operations/qualify";
 import { REPLACE, replace } from "../operations/replace";
 import { resize, scaleBack } from "../operations/resize";
 import { RECOVER, RESTORE, restore } from "../operations/restore";
 import { revive, reviveLearner } from "../operations/revive";
-import { saveFirst } from "../operations/snapshot";
+import { takeSafetySnapshot } from "../operations/snapshot";
 import { DESTRUCTIVE, EVERY_REQUEST, type RequestRule } from "../requests";
 import { isFailing } from "../restarts";
 import {
   awaitNewCertificates,
   checkApplications,
   deleteTestCertificates,
-  findDistrust,
+  discoverCas,
+  ensureTrust,
+  findBrokenTrust,
   isTrustIntact,
   keepsOldServerCert,
   keptTrust,
-  learnCas,
-  mendCaFiles,
-  mendTrust,
-  mentionOldCa,
-  mountsWanted,
-  mustServe,
+  mountsSpecSecrets,
+  mustAwaitNewCertificates,
   reissueCertificates,
   renewExpired,
   renewForRemoval,
   renewOldServerCert,
+  repairCaFiles,
   repairTrust,
   restartApplications,
   restoreBundle,
@@ -44,10 +43,11 @@ import {
   setBundle,
   switchServerCert,
   syncCaFiles,
+  warnOfOldCa,
   withCaFiles,
-  withUnknown,
+  withMissingCas,
 } from "../tls";
-import { beyond, mergeTrust, type Trust } from "../x509";
+import { casNotIn, mergeTrust, type Trust } from "../x509";
 import { shareFieldOwnership } from "./field-managers";
 
 /*
@@ -61,9 +61,9 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
   if (hasTlsMembers((await update.look()).observation)) {
     if ((await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
     await update.do(shareFieldOwnership);
-    await operate(update, [restore]);
+    await runDueOperations(update, [restore]);
     await bringMembersUp(update);
-  } else await operate(update, [joinOld]);
+  } else await runDueOperations(update, [joinOldCluster]);
   return trustNewCa(update);
 }
 
@@ -77,72 +77,75 @@ export async function afterCertificates(update: Update, finalCas: Trust | undefi
 
   const keptCas = await keptTrust(update, finalCas);
   const { observation, bundle } = await update.look();
-  const dropsOldCa = keptCas !== undefined && beyond(bundle, keptCas).length > 0;
+  const dropsOldCa = keptCas !== undefined && casNotIn(bundle, keptCas).length > 0;
   // Another source of certificates has other Secrets, which members must mount while they still trust both CAs.
-  const needsNewSecrets = dropsOldCa && !mountsWanted(observation);
+  const needsNewSecrets = dropsOldCa && !mountsSpecSecrets(observation);
   if (needsNewSecrets) await rollToNewSecrets(update);
   if (update.request.spec.tls)
     await switchCertificates(
       update,
       finalCas,
-      needsNewSecrets || (await mustServe(update, { isNew: hasNewCertificates, drops: dropsOldCa })),
+      needsNewSecrets || (await mustAwaitNewCertificates(update, { isNew: hasNewCertificates, drops: dropsOldCa })),
     );
   await dropOldCa(update, keptCas);
   await rollToConfig(update, dropsOldCa);
-  // New members start on the template that the others have by now. One may find a smaller claim that was left.
-  await operate(update, [disarm, resize, move, grow, removeOld, addPeerServices]);
+  // New members start on the template that the others have by now. One may reuse an old, smaller claim, so `grow` follows.
+  await runDueOperations(update, [disarm, resize, move, grow, removeOld, addPeerServices]);
 }
 
-/** Hosts come and go before both halves: the certificates to come lack the names of those that leave. */
+/** Hosts are added and removed before both halves, because the new certificates lack the names of those that leave. */
 export function reconcileHosts(update: Update): Promise<void> {
-  return operate(update, [restore, leave, reviveLearner, replace, join]);
+  return runDueOperations(update, [restore, leave, reviveLearner, replace, join]);
 }
 
-/** There must be a workload, with the right data. `stop`: Pulumi has yet to create it, or a declined request ends the update. */
+/**
+ * Prepares a new cluster, and restores data if that is requested. Returns `stop` if Pulumi has yet to create the workload, or if a
+ * declined request ends the update.
+ */
 async function prepareData(update: Update, finalCas: Trust | undefined): Promise<"go on" | "stop"> {
   if (!(await hasWorkload(update, finalCas)) || (await update.reviewRequests(EVERY_REQUEST)).ends) return "stop";
   await update.do(shareFieldOwnership);
   await update.do(restoreOldServerCert);
-  await operate(update, [restore]);
+  await runDueOperations(update, [restore]);
   // A new cluster whose restore was cancelled begins again.
   return (await hasWorkload(update, finalCas)) ? "go on" : "stop";
 }
 
-/** No member may restart while another one is down. */
+/** Brings back the members that are down, because no other member may restart until then. */
 async function bringMembersUp(update: Update): Promise<void> {
-  await operate(update, [joinOld]);
+  await runDueOperations(update, [joinOldCluster]);
   await restoreBundle(update);
-  // No template helps against a full disk, or against certificates that are refused. Those are mended in `prepareRestarts`.
-  if ((await update.look()).observation.pods.some(isFailing)) await operate(update, [grow]);
-  if ((await revive.due(update)) && (await isTrustIntact(update))) await operate(update, [grow, revive]);
-  await operate(update, [scaleBack, reviveLearner, replace, dropPeerServices]);
+  // A new template cannot fix a full disk, so volumes grow first. Refused certificates are left to `prepareRestarts`.
+  if ((await update.look()).observation.pods.some(isFailing)) await runDueOperations(update, [grow]);
+  if ((await revive.due(update)) && (await isTrustIntact(update))) await runDueOperations(update, [grow, revive]);
+  await runDueOperations(update, [scaleBack, reviveLearner, replace, dropPeerServices]);
 }
 
-/** Adds the CAs of the certificates to come to the trust bundle, and restarts the members, which read it only when they start. */
+/** Adds the CAs of the new certificates to the trust bundle, and restarts the members, which read it only when they start. */
 async function trustNewCa(update: Update): Promise<Trust | undefined> {
   await update.do(deleteTestCertificates);
   await restoreBundle(update);
-  const finalCas = await update.do(learnCas, update.request.spec);
+  const finalCas = await update.do(discoverCas, update.request.spec);
   await update.check(checkApplications, finalCas);
   await update.do(renewExpired, "before certificates");
-  const [distrust] = await Promise.all([
-    update.do(findDistrust, { wanted: finalCas, phase: "before certificates" }),
-    update.do(mentionOldCa, finalCas),
+  const [brokenTrust] = await Promise.all([
+    update.do(findBrokenTrust, { wanted: finalCas, phase: "before certificates" }),
+    update.do(warnOfOldCa, finalCas),
   ]);
   const before = await update.look();
   // The trust bundle of a repair has no expired CAs.
-  const known = distrust?.repair ? { pem: distrust.repair.bundle } : withUnknown(before.bundle, distrust);
-  // What members and certificates may still need is kept. A cluster without TLS needs nothing of an older bundle.
+  const known = brokenTrust?.repair ? { pem: brokenTrust.repair.bundle } : withMissingCas(before.bundle, brokenTrust);
+  // The old CAs stay while members use TLS. A cluster without TLS needs none of a bundle that was left behind.
   const bundle = hasTlsMembers(before.observation) ? mergeTrust(known, finalCas) : finalCas;
   if (bundle) await update.do(setBundle, bundle);
-  // Unusable certificates come first: a member that restarts now could not connect to any other.
-  if (distrust?.blocked !== undefined) return finalCas;
-  if (distrust?.repair) {
+  // Unusable certificates must be reissued first: a member that restarts now could not connect to any other.
+  if (brokenTrust?.blocked !== undefined) return finalCas;
+  if (brokenTrust?.repair) {
     await update.do(restoreOldServerCert);
-    await update.do(repairTrust, distrust.repair);
+    await update.do(repairTrust, brokenTrust.repair);
   }
-  await update.do(mendCaFiles);
-  await update.do(addUsersFirst);
+  await update.do(repairCaFiles);
+  await update.do(addUsersBeforeRestarts);
   if (finalCas && bundle) await rollToTrustBundle(update, bundle, finalCas);
   return finalCas;
 }
@@ -157,8 +160,8 @@ async function issueCertificates(update: Update, finalCas: Trust | undefined): P
 async function prepareRestarts(update: Update, finalCas: Trust | undefined): Promise<void> {
   await update.do(renewExpired, "after certificates");
   const lastCas = await renewForRemoval(update);
-  await mendTrust(update, finalCas ?? lastCas);
-  await operate(update, [grow, revive, defragment]);
+  await ensureTrust(update, finalCas ?? lastCas);
+  await runDueOperations(update, [grow, revive, defragment]);
 }
 
 /** Members serve their new certificates, and applications restart. If the CA changes, the applications come first. */
@@ -177,29 +180,29 @@ async function switchCertificates(update: Update, finalCas: Trust | undefined, a
   await update.do(syncCaFiles);
 }
 
-/** Takes it out of the trust bundle. Members stop trusting it with the rolling restart that follows. */
+/** Removes the old CA from the trust bundle. Members stop trusting it with the rolling restart that follows. */
 async function dropOldCa(update: Update, keptCas: Trust | undefined): Promise<void> {
   if (update.request.spec.tls && keptCas) await update.do(setBundle, keptCas);
 }
 
-async function operate(update: Update, operations: Operation[]): Promise<void> {
+async function runDueOperations(update: Update, operations: Operation[]): Promise<void> {
   for (const operation of operations.filter((each) => appliesTo(update.cluster, each))) {
     const work = await operation.due(update);
     if (work === undefined) continue;
-    if (operation.risksData) await saveFirst(update);
+    if (operation.risksData) await takeSafetySnapshot(update);
     await update.do(operation, work);
   }
 }
 
-/** False if Pulumi creates the workload after this half. */
+/** Prepares a new cluster if there is no workload. Returns false if Pulumi creates the workload after this half. */
 async function hasWorkload(update: Update, finalCas: Trust | undefined): Promise<boolean> {
-  if (!(await update.look()).observation.workload) await update.do(prepareFirst, finalCas);
+  if (!(await update.look()).observation.workload) await update.do(prepareNewCluster, finalCas);
   return (await update.look()).observation.workload !== undefined;
 }
 
 export const OPERATIONS: Operation[] = [
   restore,
-  joinOld,
+  joinOldCluster,
   revive,
   scaleBack,
   reviveLearner,

@@ -4,11 +4,11 @@ import type { Action, ChangingObjects, Planned, Script, State } from "../action"
 import { leaseRisks, type PlanStep } from "../plan";
 import { notesWithoutLeader } from "../restarts";
 import { copyOldServerCert, heldStep } from "../tls";
-import { assumedSpec, assumedState, certManagerObjects, settledWorkload } from "./assumed";
+import { assumedSpec, assumedState, certManagerObjects, finalWorkload } from "./assumed";
 import { afterCertificates, beforeCertificates, OPERATIONS } from "./order";
 import { Rehearsal } from "./rehearsal";
 
-/** The update of a cluster that nobody asks: its members run the spec `from`, and are healthy. */
+/** An update that is planned without access to the cluster. Its members are assumed to be healthy, and to run `from`. */
 export interface OutlineRequest {
   from: EtcdSpec;
   to: EtcdSpec;
@@ -30,7 +30,7 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   const { from, cas } = asked;
   const to = assumedSpec(asked.to);
   const bundle = from.tls ? cas.from : undefined;
-  const workload = settledWorkload(from, bundle);
+  const workload = finalWorkload(from, bundle);
   const trustBundle = bundle === undefined ? undefined : renderTrustBundle(from, bundle);
   const stages = new Stages(from, to, { workload, trustBundle, certificates: certManagerObjects(from) });
   const outline = new Outline(assumedState(from, to, workload, bundle), stages, cas.to);
@@ -39,14 +39,14 @@ export async function outlineUpdate(asked: OutlineRequest): Promise<{ stages: Ou
   applyCertificates(stages);
   await afterCertificates(outline, settled);
   if (outline.did(copyOldServerCert)) stages.tell(heldStep("drop-held", to));
-  // Nobody knows which member leads.
+  // The leader is not known without access to the cluster.
   return {
     stages: stages.all,
     notes: [...notesWithoutLeader(outline.findings), ...leaseRisks(outline.findings.steps)],
   };
 }
 
-/** A rehearsal that asks nobody, and has each action write down what people apply and do. */
+/** A rehearsal without access to the cluster, in which each action writes its objects and manual steps for GitOps. */
 class Outline extends Rehearsal {
   constructor(
     private readonly assumed: State,

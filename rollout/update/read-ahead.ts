@@ -6,10 +6,10 @@ import {
   deletedObjects,
   demandRights,
   lastBackup,
+  readCertificateLifetimes,
   readPolicy,
-  readTerms,
   spreadNotes,
-  surroundingsOf,
+  supportingObjectsOf,
 } from "../checks";
 import { CALL_DEADLINE_MS, type KubeCluster, observe, readBundle, runningUpdate } from "../cluster";
 import { bootstrapDrift, readClaim } from "../data";
@@ -33,7 +33,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     demandRights(cluster),
     readBundle(cluster),
     runningUpdate(ports, spec),
-    deletedObjects(ports, [...surroundingsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),
+    deletedObjects(ports, [...supportingObjectsOf(spec), ...renderIssuer(ownIssuerOf(spec))]),
     readLedger(cluster, undefined),
     bootstrapDrift(cluster),
     lastBackup(cluster),
@@ -41,7 +41,7 @@ export async function readAhead(cluster: KubeCluster): Promise<void> {
     hasProbes(cluster),
     unusedSecrets(cluster, spec),
     sourceOf(spec).problems(cluster),
-    readTerms(cluster),
+    readCertificateLifetimes(cluster),
     readApplications(cluster),
     ...ownCertificates(spec.tls).map(({ secretName }) => cluster.secret(secretName)),
     ...issued.map(({ alias }) => cluster.get(CERT_MANAGER, "Certificate", certificateName(spec, alias))),

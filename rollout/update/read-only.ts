@@ -4,7 +4,7 @@ import type { Action, AnyAction, Planned, State } from "../action";
 import { checkOwnership, checkReplacement } from "../checks";
 import { Cluster, isMigrated, type KubeCluster, refuse } from "../cluster";
 import { defragment } from "../operations/defragment";
-import { joinOld, removeOld } from "../operations/migrate";
+import { joinOldCluster, removeOld } from "../operations/migrate";
 import { move } from "../operations/move";
 import { replace } from "../operations/replace";
 import { scaleBack } from "../operations/resize";
@@ -13,10 +13,10 @@ import { revive, reviveLearner } from "../operations/revive";
 import type { Lockout } from "../plan";
 import { Failure, type KubePorts } from "../ports";
 import { NO_REQUESTS, type Review } from "../requests";
-import { keepsOldServerCert, learnCas, mustHold } from "../tls";
+import { discoverCas, keepsOldServerCert, mustHold } from "../tls";
 import type { Trust } from "../x509";
-import { overriding } from "./anew";
 import { assumedCas, unlessHidden } from "./assumed-cas";
+import { overriding } from "./failed-creation";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
@@ -32,10 +32,10 @@ const UNSEEN: Lockout = {
   summary: "this preview cannot tell whether every client keeps its access",
 };
 
-/** Their steps depend on what members answer. */
+/** Actions that a read-only preview cannot plan, because it cannot connect to the members. */
 const NEED_MEMBERS: AnyAction[] = [
   restore,
-  joinOld,
+  joinOldCluster,
   removeOld,
   revive,
   reviveLearner,
@@ -84,7 +84,7 @@ export async function previewReadOnly(
 ): Promise<Preview> {
   const { spec } = request;
   const { kind } = classify(previous, spec);
-  const reading = new Reading(new Cluster(ports, spec), { ...request, isReadOnly: true }, previous);
+  const reading = new ReadOnlyRehearsal(new Cluster(ports, spec), { ...request, isReadOnly: true }, previous);
   const { workload } = (await reading.live()).observation;
   if (workload)
     refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
@@ -103,7 +103,7 @@ export async function previewReadOnly(
   });
 }
 
-async function rehearseAll(reading: Reading): Promise<Lockout[]> {
+async function rehearseAll(reading: ReadOnlyRehearsal): Promise<Lockout[]> {
   const { spec, settled, renewed } = reading.request as RolloutRequest;
   const cas = spec.tls && (await beforeCertificates(reading));
   const found = await unlessHidden(findLockouts(reading, cas));
@@ -111,7 +111,7 @@ async function rehearseAll(reading: Reading): Promise<Lockout[]> {
   return found?.lockouts ?? [];
 }
 
-/** The keys that can cost data must not pass for harmless because they have no steps. */
+/** Warns of keys that can delete data. This preview cannot plan their steps, so they would look harmless. */
 function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
   const keysOf = ({ backup, rollout, storage, migrate }: EtcdSpec): Record<string, unknown> => ({
     "backup.restore": backup?.restore,
@@ -130,8 +130,8 @@ function unplannedWarnings(previous: EtcdSpec | undefined, spec: EtcdSpec): stri
 }
 
 /** A rehearsal that plans as for GitOps, but from the objects that Kubernetes has. */
-class Reading extends Rehearsal {
-  /** The members are not silent: nobody has asked them. */
+class ReadOnlyRehearsal extends Rehearsal {
+  /** The members were not asked, so the lack of an answer is no failure. */
   override async live(): Promise<State> {
     const state = await super.live();
     const { silence: _, ...observation } = state.observation;
@@ -146,8 +146,8 @@ class Reading extends Rehearsal {
 
   protected override async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {
     if (NEED_MEMBERS.includes(action as AnyAction)) return {} as Planned<Out>;
-    if ((action as AnyAction) === learnCas) return (await this.cas()) as Planned<Out>;
-    // Its assumption for GitOps knows no pause.
+    if ((action as AnyAction) === discoverCas) return (await this.cas()) as Planned<Out>;
+    // The plan for GitOps ignores `tls.pauseCAChange`.
     const plan = (action as AnyAction) === mustHold ? action.plan : (action.assume ?? action.plan);
     const part = await plan(this, input);
     const observation = part.after?.observation;

@@ -30,7 +30,7 @@ export class Rehearsal implements Planning {
   private first: Promise<State> | undefined;
   /** What the plan so far changes. */
   private state: Partial<State> = {};
-  /** So many parts are in the preview of another resource. */
+  /** The number of leading parts that are hidden, because the preview of another resource shows them. */
   private leftOut = 0;
 
   constructor(
@@ -52,7 +52,7 @@ export class Rehearsal implements Planning {
     return find((await this.look()).observation);
   }
 
-  /** Each kind once, in the half that asks first. */
+  /** Reviews each kind of request only once, in the half of the update that comes to it first. */
   async reviewRequests(kinds: readonly RequestKind[]): Promise<Review> {
     if (this.review.ends) return this.review;
     const open = kinds.filter((kind) => !this.reviewed.includes(kind));

@@ -7,8 +7,8 @@ import { startOver } from "../operations/create";
 import type { KubePorts } from "../ports";
 import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
-import { afterAttempt, rehearse } from "./anew";
 import { type Execution, execute } from "./execution";
+import { rehearse, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
@@ -54,14 +54,14 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
   await skew;
   const { rehearsal, attempt } = await begun;
   let lockouts: Promise<Pick<Findings, "lockouts">> | undefined;
-  const rehearseWidening = async (): Promise<Trust | undefined> => {
+  const rehearseFirstHalf = async (): Promise<Trust | undefined> => {
     const settled = request.spec.tls && (await beforeCertificates(rehearsal));
     // The preview of TrustBundle shows these steps. Here only the resulting state counts.
     rehearsal.leaveOut();
     return settled;
   };
   const firstHalf = async (): Promise<Trust | undefined> => {
-    const settled = request.settled === undefined ? await rehearseWidening() : { pem: request.settled };
+    const settled = request.settled === undefined ? await rehearseFirstHalf() : { pem: request.settled };
     lockouts = early(findLockouts(rehearsal, settled));
     return settled;
   };
@@ -104,12 +104,17 @@ export async function previewOf<T extends Pick<Preview, "operation">>(
 }
 
 /** Updates the running members to the spec. If there are none yet, no member is restarted. */
-export function carryOut(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
+export function runRollout(ports: KubePorts, request: RolloutRequest, previous?: EtcdSpec): Promise<Outcome> {
   const { settled, renewed, tokens } = request;
   const firstHalf = async () => (settled === undefined ? undefined : { pem: settled });
   const run = async (execution: Execution): Promise<Outcome> =>
     outcomeOf(execution, await execution.do(wholeUpdate, { firstHalf, renewed, tokens }));
-  return execute(ports, request, previous, request.startsOver ? (each) => afterAttempt(each, true, run) : run);
+  return execute(
+    ports,
+    request,
+    previous,
+    request.startsOver ? (each) => runAfterFailedCreation(each, true, run) : run,
+  );
 }
 
 export async function outcomeOf({ cluster, journal }: Execution, operation: OperationKind): Promise<Outcome> {

@@ -59,22 +59,22 @@ export interface Inspection {
   /** All differences between the cluster and its spec. */
   reasons: string[];
   facts?: MembershipFacts;
-  /** The reason that says that the workload was changed after the walk. Waiting does not fix that. */
+  /** The reason that says that the workload was changed after the rollout. Waiting does not fix that. */
   changed?: string;
   isCorrupt?: true;
 }
 
 /**
- * Whether something other than a walk changed the template: it still has the hash of the pod's template, but another
+ * Whether something other than a rollout changed the template: it still has the hash of the pod's template, but another
  * revision.
  */
-function isChangedAfterWalk({ annotations }: LivePod, { templateAnnotations }: LiveWorkload): boolean {
+function isChangedAfterRollout({ annotations }: LivePod, { templateAnnotations }: LiveWorkload): boolean {
   return annotations[TEMPLATE_HASH] === templateAnnotations[TEMPLATE_HASH];
 }
 
 function outdated(pod: LivePod, workload: LiveWorkload): string {
   const what = `${pod.name}: was created from another template than the workload has now`;
-  if (!isChangedAfterWalk(pod, workload)) return `${what}; run the update again`;
+  if (!isChangedAfterRollout(pod, workload)) return `${what}; run the update again`;
   return `${what}; this one was changed after the rolling restart, by a transform or a policy of the program, or by hand. Exclude the workload from transforms and policies (the config has keys for its flags, variables, resources and image), and run the update again`;
 }
 
@@ -90,7 +90,7 @@ export async function inspectMembership(cluster: Cluster, knocks = true): Promis
   const { workload, pods } = verdict.seen!;
   const old = pods.filter(({ revision }) => revision !== workload.updateRevision);
   const reasons = old.map((pod) => outdated(pod, workload));
-  const changed = old.find((pod) => isChangedAfterWalk(pod, workload));
+  const changed = old.find((pod) => isChangedAfterRollout(pod, workload));
   for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
     const name = memberName(spec, ordinal);
     const member = verdict.members.find((candidate) => candidate.name === name);

@@ -3,7 +3,7 @@ import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
 import { checkOwnership, checkPrerequisites, checkReplacement, issuerWarnings, refuseForeign } from "../checks";
 import { type Cluster, early, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
-import { planFirst } from "../operations/create";
+import { planNewCluster } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
 import { planSize, sizePlanStep } from "../operations/resize";
 import { displayText } from "../plan";
@@ -57,7 +57,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);
     if (start !== "new") {
-      await demandSettled(cluster, request);
+      await demandNoStepsLeft(cluster, request);
       // Every member runs with the newest revision of the trust bundle now, so the earlier ones can go.
       if (spec.tls) await pruneBundle(cluster);
       running.forget();
@@ -86,7 +86,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
     const { workload } = observation;
     // With TLS, the preview of the first half has done so.
     if (!request.spec.tls) await warnWithoutQuorum(observation);
-    if (!workload) return { ...(await planFirst(planning)), result: "new" };
+    if (!workload) return { ...(await planNewCluster(planning)), result: "new" };
     refuse(checkOwnership(request.spec, request, workload, previous));
     refuse(checkReplacement(request.spec, workload, previous));
     return { warnings: await warnings, result: "running" };
@@ -129,10 +129,11 @@ function unknownTls({ namespace, name }: EtcdSpec): string {
 }
 
 /**
- * Throws if steps are left: somebody may have changed the workload or the members during the last pass. A member whose
+ * Throws if steps are left: somebody may have changed the workload or the members during the last rolling restart.
+ * A member whose
  * pod somebody else has just removed is awaited: it comes back from the new template.
  */
-async function demandSettled(cluster: Cluster, request: UpdateRequest): Promise<void> {
+async function demandNoStepsLeft(cluster: Cluster, request: UpdateRequest): Promise<void> {
   const left = await cluster.wait("ETCD_MEMBER_NOT_READY", "every member to be back after the last step", async () => {
     const state = await lookAt(cluster, request);
     const { observation } = state;

@@ -10,4 +10,4 @@ export { endOf, firstEnding, firstEndingCa, haveSameSigner, isAmong } from "./pa
 export { exchangedFrom, refusedCas, withTrusted } from "./same-key";
 export { unservableKey } from "./served-key";
 export { TemporaryCa } from "./temporary-ca";
-export { beyond, describeOldCas, mergeTrust, revisionOf, subjectsIn, type Trust } from "./trust";
+export { casNotIn, describeOldCas, mergeTrust, revisionOf, subjectsIn, type Trust } from "./trust";

@@ -35,7 +35,7 @@ export interface NamedCa {
 }
 
 /** The CA certificates in `trust` that `other` lacks. */
-export function beyond(trust: Trust | undefined, other: Trust | undefined): NamedCa[] {
+export function casNotIn(trust: Trust | undefined, other: Trust | undefined): NamedCa[] {
   const coming = trust?.coming !== undefined && other?.coming === undefined ? [{ subject: trust.coming.subject }] : [];
   const made = trust?.pem === undefined ? [] : certificatesBeyond(trust.pem, other?.pem);
   const named = made.map((ca) => ({ subject: subjectsOf([ca])[0]!, validUntil: Date.parse(ca.validTo) }));

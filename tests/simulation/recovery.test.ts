@@ -1,6 +1,6 @@
 import "./world/quick";
 import type { EtcdSpec } from "../../config";
-import { carryOut, previewRollout } from "../../rollout";
+import { previewRollout, runRollout } from "../../rollout";
 import { type Fault, killEverywhere, OWNER, plainSpec, Scenario, tlsSpec } from "./world";
 import { QUICK_STRIDE } from "./world/killed";
 import { searchVolumes } from "./world/search";
@@ -59,7 +59,7 @@ describe("nothing is stopped", () => {
     const scenario = await Scenario.settled(plainSpec());
     const before = scenario.world.pods.map(({ uid }) => uid);
     const request = { spec: recovering(plainSpec(), "db-1"), owner: OWNER };
-    const update = scenario.faults.run((ports) => carryOut(ports, request, plainSpec()));
+    const update = scenario.faults.run((ports) => runRollout(ports, request, plainSpec()));
     expect((await update).steps).toEqual(["record as declined: etcd:rollout.recover: db-1"]);
     expect(scenario.world.pods.map(({ uid }) => uid)).toEqual(before);
   });

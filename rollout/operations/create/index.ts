@@ -32,9 +32,9 @@ export { startOver };
 
 /**
  * Makes what the first members need before there is a workload. A cluster whose data comes from elsewhere gets its
- * workload, too, without members. `planFirst` has planned that. The input: what the trust bundle will hold.
+ * workload, too, without members. `planNewCluster` has planned that. The input: what the trust bundle will hold.
  */
-export const prepareFirst: KubeAction<Trust | undefined> = {
+export const prepareNewCluster: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   plan: async () => ({}),
 
@@ -52,7 +52,7 @@ export const prepareFirst: KubeAction<Trust | undefined> = {
  * The preview of a cluster without a workload: it is new, or somebody deleted that. There are no steps before Pulumi creates
  * it, unless the cluster gets its data from elsewhere.
  */
-export async function planFirst(planning: Planning<KubePorts>): Promise<Part> {
+export async function planNewCluster(planning: Planning<KubePorts>): Promise<Part> {
   const { previous } = planning;
   const { observation } = await planning.live();
   const { cluster } = observation;

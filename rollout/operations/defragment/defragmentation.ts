@@ -4,10 +4,10 @@ import {
   CALL_DEADLINE_MS,
   type Cluster,
   FatalError,
-  followingMembers,
   type Journal,
   timeFor,
   untilAnswered,
+  watchingMemberProgress,
 } from "../../cluster";
 import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
@@ -49,7 +49,7 @@ export class Defragmentation {
         "ETCD_QUORUM_AT_RISK",
         "the next step of the maintenance",
         () => this.next(),
-        followingMembers(this.cluster),
+        watchingMemberProgress(this.cluster),
       )
     );
     const { token: value } = this.task;
@@ -158,7 +158,7 @@ export class Defragmentation {
       "ETCD_NO_ANSWER",
       `${member} to answer again`,
       answer,
-      followingMembers(this.cluster, member),
+      watchingMemberProgress(this.cluster, member),
     );
     if (failure && after.defragmentations <= before.defragmentations) throw failure;
     await this.keep([...(this.defragmented ?? []), member]);

@@ -24,7 +24,7 @@ export { hasVoted, ordinalInAnyDomain, withLiveMigration } from "./resumption";
 export { createStopped } from "./workload";
 
 /** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */
-export const joinOld: KubeOperation<true> = {
+export const joinOldCluster: KubeOperation<true> = {
   needsKubernetes: true,
   due: async (update) => joinsOld((await update.look()).observation, update.request.spec) || undefined,
 
@@ -65,7 +65,7 @@ export const removeOld: KubeOperation<true> = {
       steps,
       notes: migrationNotes(spec, true),
       after,
-      ...(!planning.did(joinOld) && { kind: "scale", health: {} }),
+      ...(!planning.did(joinOldCluster) && { kind: "scale", health: {} }),
     };
   },
 

@@ -73,7 +73,7 @@ function compacts(retention = ""): boolean {
   return !/^(0+[a-z]*)?$/.test(retention);
 }
 
-/** A value in the config is a decision. */
+/** The limits of the old members that the config lacks. A limit that the user has set may differ on purpose. */
 async function limits(spec: EtcdSpec, flag: Flag): Promise<Lack> {
   const open = PLAIN.filter(([name]) => chosenFlags(spec)[name] === undefined);
   const values = await Promise.all(open.map(([name]) => flag(name)));

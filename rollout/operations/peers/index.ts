@@ -66,7 +66,7 @@ export const dropPeerServices: KubeOperation<true> = {
  * What the operations leave for the verified cluster: members that did not exist or answer at their turn, and another trial
  * once TLS is added, because only then does etcd check the source address of a peer. Returns whether there was any of that.
  */
-export async function settlePeerServices(
+export async function reconcilePeerServices(
   cluster: KubeCluster,
   members: Pick<Member, "name" | "peerUrls">[],
   last: EtcdSpec | undefined,

@@ -8,7 +8,7 @@ import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps
  * etcd must know a user before a client, or the update itself, signs in with it: those of applications, and those of
  * `tls.qualifiedNamesOnly`. Whatever takes access away waits for the resource of the users, which comes last.
  */
-export const addUsersFirst: KubeAction = {
+export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
   assume: async () => ({}),

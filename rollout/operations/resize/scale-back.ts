@@ -1,6 +1,6 @@
 import { memberName } from "../../../config";
 import type { KubeOperation } from "../../action";
-import { followingMembers, ordinalOf } from "../../cluster";
+import { ordinalOf, watchingMemberProgress } from "../../cluster";
 import type { PlanStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { scale } from "../restore";
@@ -56,7 +56,7 @@ export const scaleBack: KubeOperation<Shortfall> = {
       const missing = ordinals.find((ordinal) => !settled.some((pod) => pod.ordinal === ordinal));
       return missing === undefined ? { done: undefined } : `${memberName(cluster.spec, missing)} is not ready`;
     };
-    await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be back", look, followingMembers(cluster));
+    await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to be back", look, watchingMemberProgress(cluster));
     journal.note(step, "UpdateEtcdPetSet");
   },
 };

@@ -12,11 +12,11 @@ import type { TrialSource } from "../../../manifests";
 import { closedBootstrap, PLAIN, peerScheme, stageOf, writeFlags } from "../../../manifests";
 import {
   FatalError,
-  followingMembers,
   type HostsCluster,
   namedOrdinal,
   timeFor,
   untilAnswered,
+  watchingMemberProgress,
   writeReplacement,
 } from "../../cluster";
 import { claimName, claimNames } from "../../data";
@@ -108,7 +108,7 @@ export const ON_HOSTS: Site<HostsPorts> = {
       const pod = (await cluster.pods()).find((each) => each.name === name);
       return pod?.ready ? { done: await cluster.members([pod]) } : (pod?.trouble ?? "it is not ready yet");
     };
-    await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${name} to serve the data`, look, followingMembers(cluster));
+    await cluster.wait("ETCD_RESTORE_INCOMPLETE", `${name} to serve the data`, look, watchingMemberProgress(cluster));
   },
 
   run(cluster, members, first) {

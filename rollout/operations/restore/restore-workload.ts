@@ -2,10 +2,10 @@ import { type EtcdSpec, memberName } from "../../../config";
 import { type KubeObject, OWNER, PLAIN, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import {
   type Cluster,
-  followingMembers,
   type KubeCluster,
   type KubeObservation,
   type Observation,
+  watchingMemberProgress,
   withTemplateStorage,
   writeReplacement,
 } from "../../cluster";
@@ -94,7 +94,7 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     "ETCD_RESTORE_INCOMPLETE",
     `${memberName(spec, 0)} to serve the data`,
     look,
-    followingMembers(cluster),
+    watchingMemberProgress(cluster),
   );
 }
 

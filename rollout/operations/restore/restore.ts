@@ -4,10 +4,10 @@ import {
   DeadlineError,
   FatalError,
   failedStep,
-  followingMembers,
   type Journal,
   type Observation,
   refuse,
+  watchingMemberProgress,
 } from "../../cluster";
 import { claimName, claimNames } from "../../data";
 import { displayText, effectOf, type RestoreStep } from "../../plan";
@@ -150,7 +150,7 @@ export class DataRestore {
         "ETCD_NO_ANSWER",
         "the members to answer",
         answer,
-        wereHealthy ? followingMembers(cluster) : { deadlineMs: START_MS },
+        wereHealthy ? watchingMemberProgress(cluster) : { deadlineMs: START_MS },
       )
       .catch((error: Error) => {
         if (wereHealthy || !(error instanceof DeadlineError)) throw error;

@@ -1,6 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
-import { type Cluster, followingMembers, type Journal, type Observation, overdue } from "../../cluster";
+import { type Cluster, type Journal, type Observation, overdue, watchingMemberProgress } from "../../cluster";
 import { guardBootstrap } from "../../data";
 import { CACHED_MS, HealthCheck, heirAmong, moveLeader, readHealth, unreadyPods } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
@@ -56,9 +56,9 @@ export class Reviver {
     if (isNew) journal.note(rollingStep(rolling, { kind: "template" }), "UpdateEtcdPetSet");
     const what = "the members to be back";
     try {
-      await cluster.wait("ETCD_MEMBER_NOT_READY", what, () => this.advance(workload), followingMembers(cluster));
+      await cluster.wait("ETCD_MEMBER_NOT_READY", what, () => this.advance(workload), watchingMemberProgress(cluster));
       // A member that stays unready beside a quorum is a matter for the steps that follow.
-      const patience = { ...followingMembers(cluster), deadlineMs: CACHED_MS };
+      const patience = { ...watchingMemberProgress(cluster), deadlineMs: CACHED_MS };
       await cluster.wait("ETCD_MEMBER_NOT_READY", what, () => this.advance(workload, true), patience).catch(overdue);
     } catch (error) {
       throw await this.rollback.after(error);

@@ -22,6 +22,6 @@ const snapshot: Action = {
 };
 
 /** Takes a snapshot if the config asks for it, and this update has none yet. */
-export async function saveFirst(update: Update): Promise<void> {
+export async function takeSafetySnapshot(update: Update): Promise<void> {
   if (update.request.spec.backup?.before && !update.did(snapshot)) await update.do(snapshot);
 }

@@ -1,5 +1,5 @@
 import { UNKNOWN } from "../../../components/providers/base";
-import { declaredSpec, mountedSpec } from "../../../components/state/walked-spec";
+import { declaredSpec, mountedSpec } from "../../../components/state/rollout-spec";
 import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../../config";
 import {
   finalStage,

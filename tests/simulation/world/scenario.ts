@@ -1,4 +1,4 @@
-import { mountedSpec } from "../../../components/state/walked-spec";
+import { mountedSpec } from "../../../components/state/rollout-spec";
 import {
   bootstrapName,
   type EtcdSpec,

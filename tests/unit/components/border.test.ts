@@ -1,6 +1,6 @@
 import { identity, rollout, trustBundle } from "../../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../../components/providers/connection";
-import { lastRun, pageLines, pageOf } from "../../../components/providers/plan-text";
+import { lastRun, summarizePlan, summaryLines } from "../../../components/providers/plan-text";
 import { Command } from "../../../components/providers/session";
 import { toWire } from "../../../components/state/wire";
 import { finalStage } from "../../../manifests";
@@ -175,7 +175,11 @@ describe("the preview", () => {
   };
 
   test("has the plans of both resources and the cost of both", () => {
-    const page = pageOf(joinHalves(restarting("trust-new-ca", "db-0"), restarting("drop-old-ca", "db-1")), spec, spec);
+    const page = summarizePlan(
+      joinHalves(restarting("trust-new-ca", "db-0"), restarting("drop-old-ca", "db-1")),
+      spec,
+      spec,
+    );
     expect(page.steps.map(({ rolling }) => rolling.reason)).toEqual(["trust-new-ca", "drop-old-ca"]);
     expect(page.cost).toEqual({
       restarts: 2,
@@ -190,7 +194,7 @@ describe("the preview", () => {
   });
 
   test("is empty without changes", () => {
-    expect(pageLines(pageOf({ steps: [], notes: [] }, spec, spec), spec, spec)).toEqual([]);
+    expect(summaryLines(summarizePlan({ steps: [], notes: [] }, spec, spec), spec, spec)).toEqual([]);
   });
 
   test("has the duration of the last operation if that had restarts", () => {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { demandTrusted } from "../../../components/cluster/certificates";
-import { demandWalked } from "../../../components/cluster/workload";
+import { demandRolledOut } from "../../../components/cluster/workload";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { type EtcdSpec, parseSpec } from "../../../config";
 import { renderCertificates } from "../../../manifests";
@@ -193,12 +193,14 @@ test("the user's Secrets are copied between trust bundle and rollout", async () 
 
 test("the program fails if Rollout did not run for the workload's spec", () => {
   const { spec } = parseSpec({ name: "walked" });
-  expect(() => demandWalked(structuredClone(spec), spec)).not.toThrow();
+  expect(() => demandRolledOut(structuredClone(spec), spec)).not.toThrow();
   const shuffled = Object.fromEntries(Object.entries(spec).reverse()) as unknown as EtcdSpec;
-  expect(() => demandWalked(shuffled, spec)).not.toThrow();
+  expect(() => demandRolledOut(shuffled, spec)).not.toThrow();
   const wrong = { ...spec, storage: { size: "1Ti" } };
-  expect(() => demandWalked(wrong, spec)).toThrow(pulumi.RunError);
-  expect(() => demandWalked(wrong, spec)).toThrow(/StatefulSet etcd\/walked: .* have not been updated to this config/);
+  expect(() => demandRolledOut(wrong, spec)).toThrow(pulumi.RunError);
+  expect(() => demandRolledOut(wrong, spec)).toThrow(
+    /StatefulSet etcd\/walked: .* have not been updated to this config/,
+  );
 });
 
 /** Types of the resources that are declared with Pulumi's option `protect`. */

@@ -1,5 +1,5 @@
 import { planRestarts } from "../../../commands/synth/walk";
-import { pageLines, pageOf } from "../../../components/providers/plan-text";
+import { summarizePlan, summaryLines } from "../../../components/providers/plan-text";
 import { accessAfter, changeLines, classify, parseFormerSpec, parseHosts, parseSpec } from "../../../config";
 import { settledObjects } from "../../../construct/objects";
 import { problemsOf } from "./problems-of";
@@ -130,7 +130,7 @@ test("the preview lists what the key changes, and what clients notice", () => {
     "settings.autoCompaction.mode",
     "settings.autoCompaction.retention",
   ]);
-  const page = pageLines(pageOf({ steps: [], notes: [] }, old, next), old, next).join("\n");
+  const page = summaryLines(summarizePlan({ steps: [], notes: [] }, old, next), old, next).join("\n");
   expect(page).toContain("clients can no longer read or watch revisions that are older than 1h");
   expect(page).not.toContain("check that your clients");
 });
@@ -139,7 +139,7 @@ test.each([{ defaults: 1 }, { settings: { autoCompaction: { retention: 0 } } }])
   "%j says that history grows",
   (more) => {
     const [old, next] = [specOf({}), specOf(more)];
-    expect(pageLines(pageOf({ steps: [], notes: [] }, old, next), old, next).join()).toContain(
+    expect(summaryLines(summarizePlan({ steps: [], notes: [] }, old, next), old, next).join()).toContain(
       "keeps its whole history",
     );
   },

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { carryOut, previewRollout } from "../../../../rollout";
+import { previewRollout, runRollout } from "../../../../rollout";
 import { releaseSecret } from "../../../../rollout/certificates";
 import { unusedSecrets, writePlaceholders } from "../../../../rollout/certificates/placeholders";
 import { Cluster } from "../../../../rollout/cluster/cluster";
@@ -49,7 +49,7 @@ describe("unused placeholders", () => {
     const request = { spec, owner: OWNER, settled: scenario.state.trust!.settled };
     const { plan } = await scenario.faults.run((ports) => previewRollout(ports, request, spec));
     expect(plan).toEqual(["delete the Secrets that an earlier update made and no member needs"]);
-    const { steps } = await scenario.faults.run((ports) => carryOut(ports, request, spec));
+    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request, spec));
     expect(steps).toEqual(plan);
     expect(placeholders(scenario)).toEqual([]);
   });

@@ -1,5 +1,11 @@
 import fc from "fast-check";
-import { type CaTerm, holdsUntil, horizonNote, type LeafTerm, trustLines } from "../../../../rollout/checks/horizon";
+import {
+  type CaTerm,
+  holdsUntil,
+  type LeafTerm,
+  trustExpiryNote,
+  trustLines,
+} from "../../../../rollout/checks/horizon";
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -106,7 +112,7 @@ describe("the note in a preview", () => {
   const rekeyed = (caDays: number) => [leaf(ca({ renewal: { at: at(caDays), rekeys: true } }))];
 
   test("says when to run an update, and how to make it unnecessary", () => {
-    const note = horizonNote(rekeyed(130), NOW);
+    const note = trustExpiryNote(rekeyed(130), NOW);
     expect(note?.urgent).toBe(false);
     expect(note?.text).toBe(
       "the members' certificates stay trusted until 2026-06-30T00:00Z without an update: Issuer data/ca renews its CA with another key on 2026-05-11T00:00Z, and cert-manager then renews the peer certificate with it. Run an update between 2026-05-11T00:00Z and 2026-06-30T00:00Z, or give the CA a longer duration or privateKey.rotationPolicy: Never (docs/certificates.md, When an update is due)",
@@ -114,7 +120,7 @@ describe("the note in a preview", () => {
   });
 
   test("is urgent if there is no time for an update between the two renewals", () => {
-    const note = horizonNote(rekeyed(60), NOW);
+    const note = trustExpiryNote(rekeyed(60), NOW);
     expect(note?.urgent).toBe(true);
     expect(note?.text).toContain(
       "There is not enough time for an update between the two: give the CA a longer duration",
@@ -125,45 +131,45 @@ describe("the note in a preview", () => {
     const untrusted = (days: number, every: number) => [
       leaf(ca({ trusted: false }), { renewal: { at: at(days), everyMs: every * DAY, by: ca({ trusted: false }) } }),
     ];
-    expect(horizonNote(untrusted(13, 60), NOW)?.urgent).toBe(true);
-    expect(horizonNote(untrusted(15, 60), NOW)?.urgent).toBe(false);
-    expect(horizonNote(untrusted(2, 3), NOW)?.urgent).toBe(false);
-    expect(horizonNote(untrusted(0.9, 3), NOW)?.urgent).toBe(true);
+    expect(trustExpiryNote(untrusted(13, 60), NOW)?.urgent).toBe(true);
+    expect(trustExpiryNote(untrusted(15, 60), NOW)?.urgent).toBe(false);
+    expect(trustExpiryNote(untrusted(2, 3), NOW)?.urgent).toBe(false);
+    expect(trustExpiryNote(untrusted(0.9, 3), NOW)?.urgent).toBe(true);
   });
 
   test("says that the CA is not known until it signs", () => {
-    expect(horizonNote([leaf({ label: "ClusterIssuer vault" })], NOW)?.text).toMatch(
+    expect(trustExpiryNote([leaf({ label: "ClusterIssuer vault" })], NOW)?.text).toMatch(
       /^the members' certificates stay trusted at least until 2026-03-02T00:00Z without an update: .* CA of ClusterIssuer vault is not known until it signs/,
     );
   });
 
   test("says that only an update renews a leaf without cert-manager", () => {
-    const note = horizonNote([{ alias: "server", ends: at(90) }], NOW);
+    const note = trustExpiryNote([{ alias: "server", ends: at(90) }], NOW);
     expect(note?.text).toContain("the server certificate expires then, and only an update renews it");
     expect(note?.urgent).toBe(false);
-    expect(horizonNote([{ alias: "server", ends: at(13) }], NOW)?.urgent).toBe(true);
+    expect(trustExpiryNote([{ alias: "server", ends: at(13) }], NOW)?.urgent).toBe(true);
   });
 
   test("says that the CA expires if that is the earliest event", () => {
-    expect(horizonNote([leaf(ca(), { caEnds: at(40) })], NOW)?.text).toContain(
+    expect(trustExpiryNote([leaf(ca(), { caEnds: at(40) })], NOW)?.text).toContain(
       "the CA certificate by which members trust the peer certificate expires then. Run an update before that",
     );
   });
 
   test("says from when an update replaces the CA's old certificate, if the CA was renewed with the same key", () => {
-    const note = horizonNote([leaf(ca({ exchangedFrom: at(30) }), { caEnds: at(40) })], NOW);
+    const note = trustExpiryNote([leaf(ca({ exchangedFrom: at(30) }), { caEnds: at(40) })], NOW);
     expect(note?.text).toMatch(/Run an update between 2026-01-31T00:00Z and 2026-02-10T00:00Z$/);
-    expect(horizonNote([leaf(ca({ exchangedFrom: at(-1) }), { caEnds: at(10) })], NOW)?.text).toMatch(
+    expect(trustExpiryNote([leaf(ca({ exchangedFrom: at(-1) }), { caEnds: at(10) })], NOW)?.text).toMatch(
       /Run an update before that$/,
     );
   });
 
   test("is one short line if nothing is to be done for half a year", () => {
     const text = "the members' certificates stay trusted until 2032-07-28T00:00Z without an update";
-    expect(horizonNote(rekeyed(2400), NOW)).toEqual({ text, urgent: false });
+    expect(trustExpiryNote(rekeyed(2400), NOW)).toEqual({ text, urgent: false });
   });
 
-  test("is absent if nothing expires", () => expect(horizonNote([leaf(ca())], NOW)).toBeUndefined());
+  test("is absent if nothing expires", () => expect(trustExpiryNote([leaf(ca())], NOW)).toBeUndefined());
 });
 
 test("the outputs have a line for each leaf and each CA", () => {

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config/types";
-import { readTerms, trustOutputs } from "../../../../rollout/checks/trust-horizon";
+import { readCertificateLifetimes, trustOutputs } from "../../../../rollout/checks/trust-horizon";
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import { Failure, type Ports } from "../../../../rollout/ports";
 import { ownCaSpec, plainSpec, tlsSpec } from "../../../simulation/world";
@@ -55,7 +55,7 @@ function portsOf({
 }
 
 const terms = async (spec: EtcdSpec, surroundings: Surroundings) =>
-  (await readTerms(new Cluster(portsOf(surroundings), spec)))[0];
+  (await readCertificateLifetimes(new Cluster(portsOf(surroundings), spec)))[0];
 const caOf = async (surroundings: Surroundings) => (await terms(tlsSpec(3), surroundings))?.renewal?.by;
 const renewed = { status: { renewalTime: "2034-01-01T00:00:00Z" } };
 
@@ -124,13 +124,13 @@ test("a leaf without a known renewal has none in its terms", async () => {
   const get = async (...[, kind]: Parameters<Ports["kube"]["get"]>) =>
     kind === "Certificate" ? undefined : ({} as never);
   const silent = { ...ports, kube: { ...ports.kube, get } } as unknown as Ports;
-  expect((await readTerms(new Cluster(silent, tlsSpec(3))))[0]).not.toHaveProperty("renewal");
+  expect((await readCertificateLifetimes(new Cluster(silent, tlsSpec(3))))[0]).not.toHaveProperty("renewal");
 });
 
 test("a missing Secret, or one without a certificate, has no terms", async () => {
   for (const material of [undefined, { certificate: "", key: "" }]) {
     const kube = { ...portsOf({}).kube, secretMaterial: async () => material, configMapData: async () => undefined };
-    expect(await readTerms(new Cluster({ kube } as unknown as Ports, tlsSpec(3)))).toEqual([]);
+    expect(await readCertificateLifetimes(new Cluster({ kube } as unknown as Ports, tlsSpec(3)))).toEqual([]);
   }
 });
 

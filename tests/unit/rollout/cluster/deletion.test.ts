@@ -1,4 +1,4 @@
-import { carryOut, type Ports, previewRollout } from "../../../../rollout";
+import { type Ports, previewRollout, runRollout } from "../../../../rollout";
 import { OWNER, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 
@@ -36,12 +36,12 @@ describe("a workload that is being deleted", () => {
     const scenario = await Scenario.settled(spec);
     const without = deleted(scenario, 20_000);
     const before = scenario.world.workload?.applied;
-    const outcome = await scenario.faults.run((ports) => carryOut(without(ports), { spec: again, owner: OWNER }));
+    const outcome = await scenario.faults.run((ports) => runRollout(without(ports), { spec: again, owner: OWNER }));
     expect(outcome.restarts).toEqual([]);
     expect(scenario.world.workload?.applied).toBe(before);
   });
 
-  test.each([previewRollout, carryOut])("but never disappears is refused with the reason: %p", async (update) => {
+  test.each([previewRollout, runRollout])("but never disappears is refused with the reason: %p", async (update) => {
     const scenario = await Scenario.settled(spec);
     const without = deleted(scenario, Number.POSITIVE_INFINITY);
     const refused = scenario.faults.run<unknown>((ports) =>

@@ -1,7 +1,7 @@
 import { parseSpec } from "../../../../config";
 import { vitalsIn } from "../../../../rollout/adapters/etcd/metrics";
 import { livePod } from "../../../../rollout/adapters/kubernetes/pod";
-import { Cluster, followingMembers } from "../../../../rollout/cluster";
+import { Cluster, watchingMemberProgress } from "../../../../rollout/cluster";
 import { awaitJob } from "../../../../rollout/operations/snapshot";
 import { Failure } from "../../../../rollout/ports";
 
@@ -31,7 +31,7 @@ function clusterWith({ size = 4 * GI, pod = {}, vitals = (_: number): object | u
   return {
     shown,
     waitFor: (seconds: number) =>
-      cluster.wait("ETCD_MEMBER_NOT_READY", "it", lookUntil(seconds), followingMembers(cluster)).catch(String),
+      cluster.wait("ETCD_MEMBER_NOT_READY", "it", lookUntil(seconds), watchingMemberProgress(cluster)).catch(String),
     waitForJob: (seconds: number) => awaitJob(cluster as never, "job", "it", lookUntil(seconds)).catch(String),
   };
 }

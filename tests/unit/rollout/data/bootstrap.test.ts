@@ -2,11 +2,11 @@ import { closedBootstrap, finalStage, openBootstrap } from "../../../../manifest
 import {
   bootstrapDrift,
   Cluster,
-  carryOut,
   closeBootstrap,
   forgetCluster,
   guardBootstrap,
   Refusal,
+  runRollout,
 } from "../../../../rollout";
 import { beginBootstrap, keepClosed } from "../../../../rollout/data/bootstrap";
 import { PEER_SCHEME } from "../../../../rollout/data/volumes";
@@ -43,7 +43,7 @@ const guard = (scenario: Scenario) => scenario.faults.run((ports) => guardBootst
 
 test("the bootstrap ConfigMap is open for the first members, and closed when every member was seen", async () => {
   const scenario = new Scenario(spec);
-  await scenario.faults.run((ports) => carryOut(ports, { spec, owner: OWNER }));
+  await scenario.faults.run((ports) => runRollout(ports, { spec, owner: OWNER }));
   expect(live(scenario)).toEqual(open);
   await scenario.until(spec);
   expect(live(scenario)).toEqual(closed);
@@ -182,7 +182,7 @@ describe("a member that lost its volume", () => {
     world.timeline.advance(20_000);
     const uids = world.pods.map(({ uid }) => uid);
     const request = { spec: { ...spec, image: `${spec.image}-1` }, owner: OWNER };
-    await expect(scenario.faults.run((ports) => carryOut(ports, request, spec))).rejects.toThrow(
+    await expect(scenario.faults.run((ports) => runRollout(ports, request, spec))).rejects.toThrow(
       /waited 30 s for the cluster to be healthy: db-2: is not ready \(.*its data is gone/s,
     );
     expect(world.pods.map(({ uid }) => uid)).toEqual(uids);

@@ -1,6 +1,6 @@
 import { peerUrl } from "../../../../config";
 import { closedBootstrap, joiningBootstrap } from "../../../../manifests";
-import { carryOut } from "../../../../rollout";
+import { runRollout } from "../../../../rollout";
 import { exitCause } from "../../../../rollout/adapters/exit-reason";
 import { livePod } from "../../../../rollout/adapters/kubernetes/pod";
 import { Cluster } from "../../../../rollout/cluster/cluster";
@@ -129,7 +129,7 @@ describe("a restarted member that does not become ready", () => {
       }),
     });
     return scenario.faults
-      .run((ports) => carryOut(without(ports), { spec: at("now"), owner: OWNER }, at()))
+      .run((ports) => runRollout(without(ports), { spec: at("now"), owner: OWNER }, at()))
       .then(
         () => "done",
         (error: Error) => error.message,

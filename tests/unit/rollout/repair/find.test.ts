@@ -5,7 +5,7 @@ import { Journal } from "../../../../rollout/cluster/journal";
 import { observe } from "../../../../rollout/cluster/observe";
 import type { LivePod, Ports } from "../../../../rollout/ports";
 import { type Finding, findRepair, type Repair } from "../../../../rollout/repair/find";
-import { findDistrust, repairTrust, setBundle } from "../../../../rollout/tls";
+import { findBrokenTrust, repairTrust, setBundle } from "../../../../rollout/tls";
 import { Execution } from "../../../../rollout/update/execution";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
@@ -182,7 +182,7 @@ describe("a repair", () => {
         const repair = { ...found!.repair!, ...other };
         before(scenario);
         const update = new Execution(new Cluster(ports, spec), { spec, owner: OWNER }, spec, new Journal(ports, spec));
-        await update.do(findDistrust, { phase: "after certificates" });
+        await update.do(findBrokenTrust, { phase: "after certificates" });
         await update.do(setBundle, { pem: repair.bundle });
         return update.do(repairTrust, repair);
       })

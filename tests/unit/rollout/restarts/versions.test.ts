@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { carryOut, type Ports, previewRollout, previewTrust, widenTrust } from "../../../../rollout";
+import { extendTrust, type Ports, previewRollout, previewTrust, runRollout } from "../../../../rollout";
 import { recordedText } from "../../../../rollout/plan";
 import type { MemberVersions } from "../../../../rollout/ports";
 import {
@@ -218,7 +218,7 @@ describe("if members restart for another CA and with another release, the cluste
 
   test.each<[string, (ports: Ports) => Promise<string[]>]>([
     ["in the preview", async (ports) => (await previewTrust(ports, request)).plan],
-    ["in the update", async (ports) => (await widenTrust(ports, request)).steps],
+    ["in the update", async (ports) => (await extendTrust(ports, request)).steps],
   ])("%s", async (_, engine) => {
     const before = tlsSpec(3, { version: "3.7.3" });
     const scenario = new Scenario(before);
@@ -236,7 +236,7 @@ test("a downgrade waits for a single member that is restarting", async () => {
   const [before, after] = [plainSpec(1, { version: "3.7.3" }), plainSpec(1, { version: "3.6.17" })];
   const scenario = await Scenario.settled(before);
   scenario.world.deletePod(scenario.world.pods[0]!);
-  const { steps } = await scenario.faults.run((ports) => carryOut(ports, { spec: after, owner: OWNER }, before));
+  const { steps } = await scenario.faults.run((ports) => runRollout(ports, { spec: after, owner: OWNER }, before));
   expect(steps[0]).toContain("enable the downgrade to etcd 3.6");
   scenario.verify();
 });

@@ -1,4 +1,4 @@
-import { Cluster, horizonNote, readTerms, trustOutputs } from "../../../../rollout";
+import { Cluster, readCertificateLifetimes, trustExpiryNote, trustOutputs } from "../../../../rollout";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 
 const DAY = 86_400_000;
@@ -24,7 +24,7 @@ describe.each(["ca", "vault"] as const)("an intermediate of a %s issuer that exp
     await scenario.faults.run(async (ports) => {
       const cluster = new Cluster(ports, spec);
       expect((await trustOutputs(cluster)).trustHoldsUntil).toBe(end.toISOString());
-      const note = horizonNote(await readTerms(cluster), ports.clock.now());
+      const note = trustExpiryNote(await readCertificateLifetimes(cluster), ports.clock.now());
       expect(note).toEqual({ urgent: true, text: expect.stringContaining("intermediate CA CN=mid") });
     });
   });

@@ -1,5 +1,5 @@
 import { certificateName } from "../../../../config";
-import { carryOut } from "../../../../rollout";
+import { runRollout } from "../../../../rollout";
 import { Scenario, tlsSpec } from "../../../simulation/world";
 import { authority } from "../../../simulation/world/leaves";
 import { OWNER } from "../../../simulation/world/program";
@@ -22,7 +22,7 @@ const leaves = ({ world }: Scenario) => [...world.certManager.secrets.values()].
 /** Updates only the Rollout resource, as `pulumi up --target` does. */
 function walkAlone(scenario: Scenario, spec = rotated) {
   const { settled } = scenario.state.trust!;
-  return scenario.faults.run((ports) => carryOut(ports, { spec, owner: OWNER, settled }, before));
+  return scenario.faults.run((ports) => runRollout(ports, { spec, owner: OWNER, settled }, before));
 }
 
 describe("an issuer that does not show its CA, and now signs with another one,", () => {

@@ -1,6 +1,6 @@
 import "../../../simulation/world/hosts/commands";
 import type { EtcdSpec } from "../../../../config";
-import { type HostsRequest, previewHosts, previewTrust, widenTrust } from "../../../../rollout";
+import { extendTrust, type HostsRequest, previewHosts, previewTrust } from "../../../../rollout";
 import { nodeTls } from "../../../../rollout/adapters";
 import { rootWarnings } from "../../../../rollout/certificates";
 import type { TlsPort } from "../../../../rollout/ports";
@@ -43,7 +43,7 @@ test("the preview refuses a new CA that OpenSSL cannot tell from the old one", a
 test("an issuer's probe is tried before the trust bundle is written", async () => {
   const { faults, world } = new Scenario(tlsSpec());
   const tls: TlsPort = { tryHandshake: async (server) => server && { of: "server", why: "key too weak" } };
-  const widening = faults.run((ports) => widenTrust({ ...ports, tls }, { spec: tlsSpec(), owner: OWNER }));
+  const widening = faults.run((ports) => extendTrust({ ...ports, tls }, { spec: tlsSpec(), owner: OWNER }));
   await expect(widening).rejects.toThrow(/etcd:tls.issuerRef.*key too weak/s);
   expect([...world.configMaps.keys()].filter((name) => name.includes("trust"))).toEqual([]);
 });
@@ -53,7 +53,7 @@ test("a CA with the subject of the server certificate is named as the cause, and
   scenario.world.certManager.addIssuer("Issuer", "db");
   const widen = (certificates: object[]): Promise<unknown> => {
     const asked = tlsSpec(3, { tls: { issuerRef: { name: "db", kind: "Issuer" }, certificates } });
-    return scenario.faults.run((ports) => widenTrust({ ...ports, tls: nodeTls }, { spec: asked, owner: OWNER }));
+    return scenario.faults.run((ports) => extendTrust({ ...ports, tls: nodeTls }, { spec: asked, owner: OWNER }));
   };
   await expect(widen([])).rejects.toThrow(/same subject as its CA, CN=db.*\{alias: server, commonName: server-db\}/s);
   await widen([{ alias: "server", commonName: "server-db" }]);

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { carryOut, type Ports, Refusal } from "../../../../rollout";
+import { type Ports, Refusal, runRollout } from "../../../../rollout";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { up } from "../../../simulation/world/program";
 
@@ -56,7 +56,7 @@ test("a refused update writes no Event: the cluster belongs to another stack", a
   const { events } = scenario.world;
   events.length = 0;
   const request = { spec: plainSpec(), owner: "organization/etcd/other 1" };
-  await expect(scenario.faults.run((ports) => carryOut(ports, request))).rejects.toThrow(Refusal);
+  await expect(scenario.faults.run((ports) => runRollout(ports, request))).rejects.toThrow(Refusal);
   expect(events).toEqual([]);
 });
 

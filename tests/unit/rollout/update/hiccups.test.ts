@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { carryOut, type Ports, previewRollout, Refusal } from "../../../../rollout";
+import { type Ports, previewRollout, Refusal, runRollout } from "../../../../rollout";
 import { Failure } from "../../../../rollout/ports";
 import { OWNER, plainSpec, Scenario, tlsSpec, up } from "../../../simulation/world";
 
@@ -100,7 +100,7 @@ describe("this machine's wall clock", () => {
         return ports.kube.evict(...args);
       };
       const request = { spec: restart, owner: OWNER, settled: scenario.state.trust!.settled };
-      return carryOut({ ...ports, kube: { ...ports.kube, evict } }, request, tls);
+      return runRollout({ ...ports, kube: { ...ports.kube, evict } }, request, tls);
     });
     expect(durationMs).toBeGreaterThan(0);
     expect(durationMs).toBeLessThanOrEqual(scenario.world.now() - before);

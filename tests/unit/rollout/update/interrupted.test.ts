@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../../../config";
-import { carryOut, previewRollout, previewTrust } from "../../../../rollout";
+import { previewRollout, previewTrust, runRollout } from "../../../../rollout";
 import { EngineKilled, OWNER, plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 
 const SWEEP = "delete the throwaway certificate that an interrupted update left behind";
@@ -22,7 +22,7 @@ describe("an update is killed while it asks the issuer for its CA, and is revert
     const request = { spec: plain, owner: OWNER };
     const { plan } = await scenario.faults.run((ports) => previewRollout(ports, request, plain));
     expect(plan).toEqual([SWEEP]);
-    const { steps } = await scenario.faults.run((ports) => carryOut(ports, request, plain));
+    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request, plain));
     expect(steps).toEqual(plan);
     expect(probes(scenario)).toEqual([]);
   });
@@ -72,7 +72,7 @@ describe("when no member answers", () => {
     const { plan } = await preview(scenario, before, before);
     expect(plan).toEqual(["ask the members for their etcd version, which none reports now"]);
     const request = { spec: before, owner: OWNER, settled: scenario.state.trust!.settled };
-    const { steps } = await scenario.faults.run((ports) => carryOut(ports, request, before));
+    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request, before));
     expect(steps.slice(-2)).toEqual(["cancel the downgrade to etcd 3.6", "wait until the cluster speaks etcd 3.7"]);
     expect(versions.downgradeTo).toBeUndefined();
   });

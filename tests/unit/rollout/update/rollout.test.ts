@@ -1,6 +1,6 @@
 import { bundleCopyName, certificateName, type EtcdSpec, trustBundleName } from "../../../../config";
 import { BRIDGE, PLAIN, renderWorkload, TLS } from "../../../../manifests";
-import { carryOut, type Ports, previewRollout, previewTrust, widenTrust } from "../../../../rollout";
+import { extendTrust, type Ports, previewRollout, previewTrust, runRollout } from "../../../../rollout";
 import { Cluster } from "../../../../rollout/cluster/cluster";
 import { observe } from "../../../../rollout/cluster/observe";
 import { FatalError } from "../../../../rollout/cluster/wait";
@@ -26,7 +26,7 @@ describe("an update is refused, and nothing changes, for", () => {
     const scenario = await Scenario.settled(tls);
     const foreign = { spec: tls, owner: "organization/other/test" };
     const before = scenario.world.workload?.applied;
-    for (const update of [previewRollout, carryOut]) {
+    for (const update of [previewRollout, runRollout]) {
       const message = await fails(scenario, (ports) => update(ports, foreign, tls));
       expect(message).toContain(`belongs to ${OWNER}`);
     }
@@ -45,7 +45,7 @@ describe("an update is refused, and nothing changes, for", () => {
         },
       }),
     });
-    for (const update of [previewRollout, carryOut]) {
+    for (const update of [previewRollout, runRollout]) {
       const message = await fails(scenario, (ports) => update(without(ports), request(tls), tls));
       expect(message).toContain("somebody has recreated its StatefulSet data/db without the annotations of this stack");
       expect(message).toContain("kubectl -n data delete statefulset db --cascade=orphan");
@@ -93,7 +93,7 @@ describe("in addition to Pulumi's own resources, an update handles", () => {
     const { settled: ca } = scenario.state.trust!;
     const preview = await scenario.faults.run((ports) => previewRollout(ports, request(tls, { settled: ca }), tls));
     expect(preview.plan).toContain(`restore Certificate ${name}`);
-    const { steps } = await scenario.faults.run((ports) => carryOut(ports, request(tls, { settled: ca }), tls));
+    const { steps } = await scenario.faults.run((ports) => runRollout(ports, request(tls, { settled: ca }), tls));
     expect(steps).toContain(`restore Certificate ${name}`);
     expect(scenario.world.certManager.certificates.has(name)).toBe(true);
     scenario.verify();
@@ -300,7 +300,7 @@ describe("a walk that is stopped", () => {
         disturb(scenario);
         return answer;
       };
-      return carryOut({ ...ports, kube: { ...ports.kube, [call]: changed } }, request(other), plain);
+      return runRollout({ ...ports, kube: { ...ports.kube, [call]: changed } }, request(other), plain);
     });
   }
 
@@ -321,14 +321,14 @@ describe("a walk that is stopped", () => {
     const { raft } = scenario.world;
     for (const member of raft.members) member.isLearner = member !== raft.leader;
     raft.changed();
-    const message = await fails(scenario, (ports) => carryOut(ports, request(other), plain));
+    const message = await fails(scenario, (ports) => runRollout(ports, request(other), plain));
     expect(message).toMatch(/db-\d leads, and no other ready voter can take over/);
   });
 });
 
 test("widening the trust bundle to the same CAs again does nothing", async () => {
   const scenario = await Scenario.settled(tls);
-  const { steps, caBundle, settled: ca } = await scenario.faults.run((ports) => widenTrust(ports, request(tls)));
+  const { steps, caBundle, settled: ca } = await scenario.faults.run((ports) => extendTrust(ports, request(tls)));
   expect(steps).toEqual(["ask Issuer ca-a for its CA"]);
   expect(caBundle).toBe(ca);
 });

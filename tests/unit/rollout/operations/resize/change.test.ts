@@ -1,4 +1,4 @@
-import { carryOut, previewRollout } from "../../../../../rollout";
+import { previewRollout, runRollout } from "../../../../../rollout";
 import { EngineKilled, OWNER, plainSpec, Scenario, tlsSpec } from "../../../../simulation/world";
 
 const spec = (replicas: number) => plainSpec(replicas, { rollout: { stepTimeout: "60s" } });
@@ -41,7 +41,7 @@ test("volumes of members that have left are refused, and new members start once 
   expect(await preview(scenario, 1, 3)).toContain("(`kubectl -n data delete pvc data-db-1 data-db-2`)");
   // An update without preview changes nothing, either.
   const request = { spec: spec(3), owner: OWNER };
-  await expect(scenario.faults.run((ports) => carryOut(ports, request, spec(1)))).rejects.toThrow(
+  await expect(scenario.faults.run((ports) => runRollout(ports, request, spec(1)))).rejects.toThrow(
     "delete pvc data-db-1",
   );
   expect(scenario.world.raft.members).toHaveLength(1);

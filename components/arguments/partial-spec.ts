@@ -11,7 +11,7 @@ export const NOT_KNOWN = "not-known-in-this-preview";
  * What a preview knows of a spec with unknown values. Without it, the name of every object would be unknown, and Pulumi would
  * plan to replace them all.
  */
-export interface Sketch {
+export interface PartialSpec {
   args: Args;
   spec: EtcdSpec;
   /** The keys at the top that were left out, because `NOT_KNOWN` is no valid value in them. */
@@ -19,8 +19,8 @@ export interface Sketch {
 }
 
 /** Undefined if all is known, or not even the namespace. `outline`: the arguments that decide which resources exist. */
-export function sketchOf(given: Args, outline: Args): pulumi.Output<Sketch | undefined> {
-  return pulumi.output(withPlaceholders(given) as Promise<Args>).apply((args: Args): Sketch | undefined => {
+export function partialSpecOf(given: Args, outline: Args): pulumi.Output<PartialSpec | undefined> {
+  return pulumi.output(withPlaceholders(given) as Promise<Args>).apply((args: Args): PartialSpec | undefined => {
     const unknown = Object.keys(args).filter((key) => JSON.stringify(args[key])?.includes(NOT_KNOWN));
     if (unknown.length === 0 || unknown.includes("namespace")) return undefined;
     const all = Object.keys(args).filter((key) => key !== "namespace");
@@ -53,7 +53,7 @@ const FIXED =
   /^(selector|serviceName|podManagementPolicy|revisionHistoryLimit|volumeClaimTemplates|clusterIP|accessModes|storageClassName)$/;
 
 /** The object with `NOT_KNOWN` in every field of its spec that an update could change. */
-export function blurred(object: KubeObject): KubeObject {
+export function withUnknownFields(object: KubeObject): KubeObject {
   if (!object.spec) return object;
   const fields = Object.entries(object.spec).map(([key, value]) => [key, FIXED.test(key) ? value : NOT_KNOWN]);
   return { ...object, spec: Object.fromEntries(fields) };

@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Place } from "./dynamic";
+import type { ChildContext } from "./dynamic";
 import { ObjectParent } from "./object-parent";
 
 /** A component under `EtcdCluster` that only groups resources. */
-export class Part extends ObjectParent {
+export class ResourceGroup extends ObjectParent {
   /** Options for its children. In earlier releases they were children of the cluster itself. */
   readonly within: Pick<pulumi.ResourceOptions, "aliases"> & { parent: pulumi.Resource };
 
-  constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent, first }: Place) {
+  constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent, first }: ChildContext) {
     super(`etcd:index:${type}`, name, {}, { parent });
     this.within = { parent: this, aliases: [{ parent }] };
     // If a check fails while this call waits in the engine, Pulumi prints a stack trace below the reason.

@@ -1,7 +1,7 @@
 import { classify } from "../../config";
 import { finalStage, withHeldServer } from "../../manifests";
 import { type Action, hasTlsMembers, renderingOf, type State, type Update, type UpdateRequest } from "../action";
-import { saveFirst } from "../operations/snapshot";
+import { takeSafetySnapshot } from "../operations/snapshot";
 import { type RollingRestart, rollingLabel } from "../plan";
 import { currentStage } from "../repair";
 import {
@@ -16,16 +16,16 @@ import {
   rollMembers,
   sameStage,
 } from "../restarts";
-import { beyond, revisionOf, type Trust } from "../x509";
+import { casNotIn, revisionOf, type Trust } from "../x509";
 import { admitsAlready, admittingBoth } from "./admission";
 import { restoreOldServerCert } from "./deleted-held";
 import { copyOldServerCert, mustHold, servesOldServerCert } from "./held-server";
 import { copyLeaves } from "./leaves";
-import { mountsFor, mountsWanted, runsTemplate, trustsAlready } from "./mounts";
+import { mountsFor, mountsSpecSecrets, runsTemplate, trustsAlready } from "./mounts";
 import { withPurposes } from "./purposes";
 import { afterVersion, beforeVersion } from "./version";
 
-interface Walk {
+interface RestartWork {
   plan: Plan;
   rendering: Rendering;
   /** Whether its last template is the one that Pulumi applies as well. */
@@ -33,14 +33,14 @@ interface Walk {
 }
 
 /** Restarts the members by a plan. */
-const restartMembers: Action<Walk> = {
+const restartMembers: Action<RestartWork> = {
   async plan(planning, { plan, rendering }) {
     const { observation, hasOtherLeader } = await planning.look();
     const { notes, leaderNote } = plan;
     const after = { observation: afterPlan(observation, plan, rendering) };
     return {
       steps: withPurposes(plan, { observation, rendering, previous: planning.previous }),
-      place: "pass",
+      place: "rolling-restart",
       ...(hasOtherLeader ? { notes: notesWithoutLeader(plan) } : { notes, leaderNote }),
       ...(restarts(plan)
         ? { after: { ...after, answers: true }, health: { restarts: true }, kind: "template" }
@@ -76,7 +76,7 @@ export async function rollToTrustBundle(update: Update, bundle: Trust, settled: 
   const { owner } = update.request;
   const { spec } = observation.cluster;
   const mounts = await mountsFor(observation, bundle);
-  const mustMove = beyond(bundle, settled).length > 0 && mounts.asWanted && !mountsWanted(observation);
+  const mustMove = casNotIn(bundle, settled).length > 0 && mounts.asWanted && !mountsSpecSecrets(observation);
   const holds = await update.do(mustHold, settled);
   const isInPlace = !mustMove && (!holds || (servesOldServerCert(observation) && runsTemplate(observation)));
   if (isInPlace && admitsAlready(observation) && (await trustsAlready(observation, bundle, settled))) return;
@@ -100,20 +100,20 @@ export async function rollToNewSecrets(update: Update): Promise<void> {
 }
 
 /**
- * Restarts members before the last walk, with the etcd release that they run. After a reverted upgrade that is not the release
+ * Restarts members ahead of `rollToConfig`, with the etcd release that they run. After a reverted upgrade that is not the release
  * of the spec: the cluster has to be prepared for it before the first restart.
  */
-async function rollEarly(update: Update, { plan, rendering }: Walk): Promise<void> {
-  if (restarts(plan)) await saveFirst(update);
+async function rollEarly(update: Update, { plan, rendering }: RestartWork): Promise<void> {
+  if (restarts(plan)) await takeSafetySnapshot(update);
   const isWanted = rendering.spec.version === update.request.spec.version;
   if (plan.steps.length > 0 && isWanted) await update.do(beforeVersion, plan);
   await update.do(restartMembers, { plan, rendering });
 }
 
-/** The last walk. `drops`: whether members stop trusting a CA. */
+/** The last rolling restarts of an update. `drops`: whether members stop trusting a CA. */
 export async function rollToConfig(update: Update, drops: boolean): Promise<void> {
   const { plan, rendering } = planFinal(update.request, await update.look(), drops ? "drop-old-ca" : undefined);
-  if (restarts(plan) && (drops || changesTlsOrVersion(update))) await saveFirst(update);
+  if (restarts(plan) && (drops || changesTlsOrVersion(update))) await takeSafetySnapshot(update);
   const left = await update.do(beforeVersion, plan);
   await update.do(restartMembers, { plan, rendering, isFinal: true });
   await update.do(afterVersion, left);
@@ -126,7 +126,7 @@ function changesTlsOrVersion({ previous, request: { spec } }: Update): boolean {
 }
 
 /** What is left to do until every member runs the template of the spec. */
-export function planFinal(request: UpdateRequest, state: State, reason?: RollingRestart["reason"]): Walk {
+export function planFinal(request: UpdateRequest, state: State, reason?: RollingRestart["reason"]): RestartWork {
   const rendering = renderingOf(request, state);
   return { rendering, plan: planRestarts(state.observation, rendering, finalStage(request.spec), reason) };
 }

@@ -1,10 +1,13 @@
 import { FOR_PULUMI, type KubeObject } from "../../manifests";
-import type { Place } from "../resources/dynamic";
+import type { ChildContext } from "../resources/dynamic";
 
 const FORCE = "pulumi.com/patchForce";
 
-/** The update takes fields back from other tools, but its preview would already fail on the conflicts. */
-export function forcedIfContested(object: KubeObject, { first }: Pick<Place, "first">): KubeObject {
+/**
+ * Forces the server-side apply if another tool owns fields of the workload. The update takes these fields back, but without this
+ * its preview would fail on the conflicts.
+ */
+export function withForceOnConflict(object: KubeObject, { first }: Pick<ChildContext, "first">): KubeObject {
   const { contested } = first!;
   const own = object.metadata.annotations;
   const annotations: unknown = own

@@ -8,9 +8,9 @@ import { awaitAddedPodObjects } from "../scheduling";
 import { demandGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, toleratedOutages } from "../sources";
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
-import { afterAttempt, rehearse } from "./anew";
 import { checkMembers, warnWithoutQuorum } from "./checks";
 import { type Execution, execute } from "./execution";
+import { rehearse, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
@@ -48,7 +48,7 @@ export interface TrustOutcome extends UpdateRecord {
   settled: string;
 }
 
-/** Previews widening the trust bundle, without changing anything. Throws `Refusal`. */
+/** Previews adding CAs to the trust bundle, without changing anything. Throws `Refusal`. */
 export async function previewTrust(ports: KubePorts, request: TrustRequest): Promise<TrustPreview> {
   const { spec } = request;
   const cluster = new Cluster(ports, spec);
@@ -95,9 +95,14 @@ async function willIssue(cluster: KubeCluster, request: LeafRequest): Promise<bo
  * Adds the CAs of the spec's certificates to the trust bundle, and restarts the members that must read it. A leaf
  * certificate of a new CA may be issued only afterwards.
  */
-export function widenTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
+export function extendTrust(ports: KubePorts, request: TrustRequest): Promise<TrustOutcome> {
   const run = (execution: Execution): Promise<TrustOutcome> => runFirstHalf(execution, request);
-  return execute(ports, request, request.previous, request.startsOver ? (each) => afterAttempt(each, false, run) : run);
+  return execute(
+    ports,
+    request,
+    request.previous,
+    request.startsOver ? (each) => runAfterFailedCreation(each, false, run) : run,
+  );
 }
 
 async function runFirstHalf(execution: Execution, request: TrustRequest): Promise<TrustOutcome> {

@@ -57,7 +57,7 @@ export async function rehearse(
  * Runs a half of the update for a new cluster, if the attempt that its check has found is still there. `clears`: whether
  * this half replaces the members.
  */
-export async function afterAttempt<T>(
+export async function runAfterFailedCreation<T>(
   execution: Execution,
   clears: boolean,
   run: (execution: Execution) => Promise<T>,

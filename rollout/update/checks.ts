@@ -74,7 +74,7 @@ function unreadyMemberWarnings({ cluster, pods }: Observation, parts: readonly P
 }
 
 /** Without this, the plan would say that all is well for clients, because the update itself cuts nobody off. */
-async function mentionOutage(planning: Planning): Promise<Part> {
+export async function mentionOutage(planning: Planning): Promise<Part> {
   const { observation } = await planning.live();
   if (observation.blamed) return { outage: "all clients are refused while the alarm CORRUPT is raised" };
   if (observation.alarms?.includes(NO_SPACE))

@@ -33,6 +33,7 @@ import {
 import type { HostsPorts } from "../ports";
 import { DESTRUCTIVE } from "../requests";
 import { anchorsOf, certificatesOf, type Trust } from "../x509";
+import { mentionOutage } from "./checks";
 import { Execution } from "./execution";
 import { withLockouts } from "./findings";
 import { findLockouts } from "./lockout";
@@ -96,6 +97,8 @@ const updateMembers: Action<HostsWork, Result> = {
     const drift = ended || standing.start === "bootstrap" ? [] : await memberTroubles(cluster, standing);
     planning.add({ warnings: drift, place: "first" });
     const operation = ended ?? (await updateHosts(planning, work));
+    // The preview may have ended before the checks of the whole plan.
+    if (standing.start === "continue") await planning.check(mentionOutage);
     const hasComparedCas = !ended && planning.did(handOverLeaves);
     return {
       warnings: cluster.spec.tls?.pauseCAChange && !hasComparedCas ? [PAUSE_IS_SET] : [],

@@ -25,3 +25,14 @@ describe.each([
     expect([...world.databases.alarms]).toEqual([]);
   });
 });
+
+test("a preview that ends with the replacement of a member also reports the alarm NOSPACE", async () => {
+  const scenario = new HostsScenario(3, []);
+  await scenario.until({});
+  scenario.world.databases.write(3000);
+  scenario.world.loseDisk(scenario.world.machines[2], true);
+  scenario.world.timeline.advance(60_000);
+  scenario.nameLostMember();
+  const { operation, outage } = await scenario.preview({ quota: "8Gi" });
+  expect([operation, outage]).toEqual(["replace", "clients cannot write while the alarm NOSPACE is raised"]);
+});

@@ -4,9 +4,9 @@ import type { PlanStep, RestoreStep } from "./step";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {
-  /** Members that are restarted, stopped or replaced, once for each pass. */
+  /** Members that are restarted, stopped or replaced, once for each rolling restart or other operation. */
   restarts: number;
-  /** Number of passes that restart members. */
+  /** Number of rolling restarts, and of other operations that restart members. */
   passes: number;
   /** Whether the cluster accepts no writes for some time. */
   pausesWrites: boolean;
@@ -53,7 +53,7 @@ const RESTORE_EFFECTS: Partial<Record<RestoreStep["kind"], Effect>> = {
   "delete-others": "delete-volume",
 };
 
-/** Scaling has none: a member starts before it votes, stops after it has left, and keeps its volume. */
+/** Scaling has no effect: a member starts before it votes, stops after it has left, and keeps its volume. */
 export function effectOf(step: PlanStep): Effect {
   if (step.during === "restore" || step.during === "recover")
     return step.isNewCluster ? "none" : (RESTORE_EFFECTS[step.kind] ?? "none");
@@ -100,8 +100,8 @@ export function costOf(steps: PlanStep[], lockouts: Lockout[] = []): Cost {
   };
 }
 
-/** A line for people; undefined if the plan costs nothing. */
-export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | undefined {
+/** A line for people; undefined if the plan costs nothing. `hasOutage`: whether writes fail already. */
+export function costLine(steps: PlanStep[], lockouts: Lockout[] = [], hasOutage = false): string | undefined {
   const { restarts, deletedVolumes } = costOf(steps);
   const held = countMembers(having(steps, "unresponsive"));
   const pace = steps.filter(isOfDownMember).length > 1 ? ", one at a time unless they are down" : ", one at a time";
@@ -112,7 +112,8 @@ export function costLine(steps: PlanStep[], lockouts: Lockout[] = []): string | 
     ...counted(held, "member holds requests", "members hold requests, one at a time"),
     ...counted(deletedVolumes, `${volume} is deleted`, `${volumes} are deleted`),
   ];
-  return parts.length > 0 ? `costs: ${[...parts, writesText(steps, lockouts.length > 0)].join("; ")}` : undefined;
+  const writes = hasOutage && !steps.some(pauses) ? [] : [writesText(steps, lockouts.length > 0)];
+  return parts.length > 0 ? `costs: ${[...parts, ...writes].join("; ")}` : undefined;
 }
 
 /** What the steps destroy, the worst first. */
@@ -161,12 +162,12 @@ function having(steps: PlanStep[], effect: Effect): PlanStep[] {
   return steps.filter((step) => effectOf(step) === effect);
 }
 
-/** A step that names nobody must not be free of cost. */
+/** A step without a member counts as one member, so that its cost is not zero. */
 function membersOf({ member = "a member", members = [member] }: PlanStep): string[] {
   return members;
 }
 
-/** A member that is stopped, loses its volume and starts again in one pass counts once. */
+/** A member that is stopped, loses its volume and starts again in one operation counts once. */
 function countMembers(steps: PlanStep[]): number {
   return new Set(steps.flatMap((step) => membersOf(step).map((member) => `${recordedPass(step)}/${member}`))).size;
 }

@@ -1,7 +1,6 @@
 import type { EtcdSpec } from "../../../config";
 import { wrap, wrapWarning } from "../../../config";
 import { displayText } from "../../../rollout/plan";
-import { planDifference, planLines } from "../../e2e/harness/program/plan-lines";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { up } from "../../simulation/world/program";
 
@@ -22,7 +21,7 @@ async function printed(from: EtcdSpec, to: EtcdSpec, prepare?: (scenario: Scenar
   await prepare?.(scenario);
   const { preview, recorded } = await scenario.faults.run((ports) => up(ports, to, scenario.state));
   const { notes, warnings } = preview;
-  expect(planDifference(planLines(notes.join("\n")), recorded, false)).toBeUndefined();
+  expect(recorded).toEqual(preview.planned);
   const text = notes.map((line) => (warnings.includes(line) ? `warning: ${wrapWarning(line)}` : wrap(line))).join("\n");
   expect(text).not.toMatch(/.{97}|\b(bridge|widen|settle|pass|passes|walk|template|grow)\b/);
   return text;

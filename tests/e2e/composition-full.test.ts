@@ -4,9 +4,9 @@ import { describeOnCluster, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
 import { lockedVersion } from "./harness/program/locked";
-import { planLines } from "./harness/program/plan-lines";
 import { Project } from "./harness/program/project";
 import { small } from "./harness/program/small";
+import { plannedRecord } from "./harness/program/step-log";
 
 const INSTALL_MS = 600_000;
 const UPDATE_MS = 600_000;
@@ -148,7 +148,7 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       const { deployment } = JSON.parse(await project.pulumi("stack", "export"));
       const { urn } = deployment.resources.find(({ type }: { type: string }) => type.endsWith(":Rollout"));
       await project.pulumi("state", "delete", urn, "--target-dependents", "--yes");
-      expect(planLines(await project.pulumi("preview"))).toEqual([]);
+      expect(plannedRecord(await project.preview())).toEqual([]);
       await project.pulumi("up", "--yes");
       await expectNothingLeft();
     },
@@ -171,7 +171,7 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
       project.rename("market");
       // The CLI remembers the selected stack for each project.
       await project.pulumi("stack", "select", "pets");
-      expect(planLines(await project.pulumi("preview"))).toEqual([]);
+      expect(plannedRecord(await project.preview())).toEqual([]);
       await project.pulumi("up", "--yes");
       await expectNothingLeft();
     },

@@ -1,10 +1,10 @@
 import { describeOnCluster, eventually, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
-import { planLines } from "./harness/program/plan-lines";
 import { Project } from "./harness/program/project";
 import { readmeBlock } from "./harness/program/readme";
 import { small } from "./harness/program/small";
+import { plannedRecord } from "./harness/program/step-log";
 
 const INSTALL_MS = 600_000;
 const UPDATE_MS = 300_000;
@@ -60,9 +60,9 @@ describeOnCluster("README's program, in a project with the package installed fro
     async () => {
       const before = await kube().identities(namespace);
       await project.pulumi("stack", "rename", "kittens");
-      const printed = await project.pulumi("preview");
-      expect(planLines(printed)).toEqual([]);
-      expect(printed).not.toMatch(/replace|delete/);
+      const preview = await project.preview();
+      expect(plannedRecord(preview)).toEqual([]);
+      expect(preview.stdout).not.toMatch(/replace|delete/);
       await project.pulumi("up", "--yes");
       await project.pulumi("preview", "--expect-no-changes");
       expect(await kube().identities(namespace)).toEqual(before);

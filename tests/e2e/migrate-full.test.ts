@@ -4,7 +4,7 @@ import type { Step } from "./harness/cases/suite";
 import { etcdctl } from "./harness/load/etcdctl";
 import { OLD, oldMembers, startOld, useMembers } from "./harness/operations/old-etcd";
 import { type Observed, reportUpdate, underLoad } from "./harness/operations/under-load";
-import { planLines } from "./harness/program/plan-lines";
+import { plannedRecord } from "./harness/program/step-log";
 import type { Scheme } from "./writer/config";
 
 const UPDATE_MS = 15 * 60_000;
@@ -57,11 +57,11 @@ function describeMigration(step: Step, current: () => Scenario, scheme: Scheme):
       const { stack } = scenario;
       const own = [...scenario.members];
       useMembers(scenario, oldMembers(scenario));
-      const printed = (await stack.preview()).stdout;
-      const planned = planLines(printed).filter((line) => line.startsWith("grow: "));
+      const preview = await stack.preview();
+      const planned = plannedRecord(preview).filter((line) => line.startsWith("grow: "));
       expect(planned).toHaveLength(9);
       expect(planned.at(-1)).toBe(`grow: promote ${CLUSTER}-2 to a voter`);
-      expect(printed).toContain("do not delete them before an update with etcd:migrate.removeOld");
+      expect(preview.stdout).toContain("do not delete them before an update with etcd:migrate.removeOld");
       const seen = await underLoad(scenario, "join", { from: scheme, to: scheme }, () =>
         stack.up({ skipPreview: true }),
       );
@@ -81,7 +81,7 @@ function describeMigration(step: Step, current: () => Scenario, scheme: Scheme):
       const scenario = current();
       const { stack, kube, namespace } = scenario;
       await stack.set({ "etcd:migrate.removeOld": "true" });
-      const planned = planLines((await stack.preview()).stdout).filter((line) => line.includes("remove"));
+      const planned = plannedRecord(await stack.preview()).filter((line) => line.includes("remove"));
       expect(planned).toEqual([2, 1, 0].map((ordinal) => `migrate: remove ${OLD}-${ordinal} from the cluster`));
       const seen = await underLoad(scenario, "leave", { from: scheme, to: scheme }, () =>
         stack.up({ skipPreview: true }),

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { DEFAULT_VERSION } from "../../config/input";
 import { CLUSTER, describeChange, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
 import { etcdctlAt } from "./harness/load/etcdctl";
-import { planLines } from "./harness/program/plan-lines";
+import { plannedSteps } from "./harness/program/step-log";
 import { lowestVersions, versionInUse } from "./harness/program/unlocked";
 
 /** With a single member no write succeeds during a restart: retries must last longer than that. */
@@ -82,10 +82,11 @@ describeOnCluster("one member with a sidecar, open to clients outside", () => {
       const saved = stack.saveConfig();
       await scenario.addTls();
       const flags = ["--logflow", "-v=3", "--tracing", `file:${join(folder, "preview.trace")}`];
-      const { stdout } = await stack.preview({ flags, asOnTerminal: true });
-      expect(planLines(stdout)).toContain(`rolling restart 1: restart ${CLUSTER}-0`);
-      expect(stdout).toContain("lose access");
-      expect(stdout).not.toContain("did not take them");
+      const preview = await stack.preview({ flags, asOnTerminal: true });
+      const restart = { kind: "restart", member: `${CLUSTER}-0`, count: 1 };
+      expect(plannedSteps(preview)).toContainEqual(expect.objectContaining(restart));
+      expect(preview.stdout).toContain("lose access");
+      expect(preview.stdout).not.toContain("did not take them");
 
       const env = {
         NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, "harness/program/no-engine-address.js"))}`,

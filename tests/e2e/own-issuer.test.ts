@@ -12,6 +12,7 @@ import { copySecret, expectUnrefused, refusedHandshakes } from "./harness/applic
 import { logsDuring, type PodLog, repeatDuring } from "./harness/applications/pod-logs";
 import { issueStranger, ownIssuerObjects, portsOpenTo } from "./harness/certificates/admission";
 import { caOf } from "./harness/certificates/issuers";
+import { CA_RESTARTS } from "./harness/program/step-pattern";
 
 const APPLICATION = "etcd-client-orders-cert";
 
@@ -35,7 +36,8 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
       edit: addTls,
       trusts: trusts(1),
       furtherObjects: ownIssuerObjects(1),
-      says: ["trust bundle: add CN=etcd-issuer CA", "port 2380 admits only members", "costs: 6 restarts"],
+      plans: [{ kind: "add-ca", subject: /^CN=etcd-issuer CA/ }],
+      says: ["port 2380 admits only members", "costs: 6 restarts"],
     });
   } else {
     beforeAll(() => addTls(current()));
@@ -79,11 +81,7 @@ describeOnCluster("a PetSet with the issuer of tls.issuer", () => {
     renewed: ["server", "peer", "client"],
     trusts: trusts(2),
     furtherObjects: ownIssuerObjects(2, "orders"),
-    says: [
-      "trust bundle: add CN=etcd-issuer CA 2",
-      /Rolling restart 1 of \d: members trust both/,
-      /Rolling restart \d of \d: members stop trusting/,
-    ],
+    plans: [{ kind: "add-ca", subject: /^CN=etcd-issuer CA 2/ }, ...CA_RESTARTS],
   });
 
   test("the listed proxy is restarted once for the new CA, and none of its handshakes is refused", () => {

@@ -71,7 +71,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     passes: 1,
     renewed: [],
     trusts: bothCas,
-    says: [/trust bundle: add CN=\S+ foreign/],
+    plans: [{ kind: "add-ca", subject: /^CN=\S+ foreign/ }],
   });
 
   step("the client is accepted", async () => {
@@ -85,7 +85,7 @@ describeOnCluster("client authentication, TLS versions and trusted CAs", () => {
     passes: 1,
     renewed: [],
     trusts: caOfA,
-    says: [/trust bundle: drop CN=\S+ foreign/],
+    plans: [{ kind: "drop-ca", subject: /^CN=\S+ foreign/ }],
   });
 
   step("the client is refused again", async () => {

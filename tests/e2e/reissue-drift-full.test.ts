@@ -23,7 +23,7 @@ describeOnCluster("changes of certificates outside of updates", () => {
     edit: ({ kube, namespace }) => editByHand(kube, namespace),
     passes: 0,
     renewed: ["server"],
-    says: [`restore Certificate ${SERVER}`],
+    plans: [{ kind: "restore-certificate", certificate: SERVER }],
   });
 
   describeChange("a Certificate that somebody deleted", step, current, {
@@ -31,7 +31,7 @@ describeOnCluster("changes of certificates outside of updates", () => {
     name: "Certificate deleted by hand",
     edit: ({ kube, namespace }) => kube.delete(API, "Certificate", SERVER, namespace),
     passes: 0,
-    says: [`restore Certificate ${SERVER}`],
+    plans: [{ kind: "restore-certificate", certificate: SERVER }],
   });
 
   describe("a renewal by cert-manager itself", () => {

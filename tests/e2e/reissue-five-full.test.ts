@@ -32,10 +32,10 @@ describeOnCluster("five members change their issuer", () => {
     passes: 2,
     renewed: ALL,
     trusts: caOfA,
-    says: [
-      /trust bundle: add CN=\S+ etcd-ca/,
-      /reissue Certificate etcd-peer-cert/,
-      /trust bundle: drop CN=\S+ etcd-ca/,
+    plans: [
+      { kind: "add-ca", subject: /^CN=\S+ etcd-ca/ },
+      { kind: "reissue", certificate: "etcd-peer-cert" },
+      { kind: "drop-ca", subject: /^CN=\S+ etcd-ca/ },
     ],
   });
 });

@@ -3,8 +3,8 @@ import { environment } from "./harness/cluster/environment";
 import { etcdctl } from "./harness/load/etcdctl";
 import { RESTORED, restoredPlace, SNAPSHOT_MS, secondStack, takeSnapshot } from "./harness/operations/snapshots";
 import { reportUpdate, underLoad } from "./harness/operations/under-load";
-import { planLines } from "./harness/program/plan-lines";
 import type { PulumiStack } from "./harness/program/pulumi";
+import { plannedRecord } from "./harness/program/step-log";
 
 const UPDATE_MS = 10 * 60_000;
 const BUCKET = "etcd";
@@ -59,7 +59,7 @@ function describeRestores() {
       const scenario = current();
       const { stack } = scenario;
       await stack.set({ "etcd:backup.restore.snapshot": saved });
-      const plan = planLines((await stack.preview()).stdout);
+      const plan = plannedRecord(await stack.preview());
       expect(plan).toContain(`restore: verify the snapshot ${saved}`);
       expect(plan.at(-1)).toBe("grow: promote etcd-2 to a voter");
       // Its writes fail while the members are stopped, and those before are gone.
@@ -87,7 +87,7 @@ function describeRestores() {
         "etcd:backup.restore.from.s3.prefix": `${scenario.namespace}/${CLUSTER}`,
         "etcd:backup.restore.snapshot": saved,
       });
-      expect(planLines((await second.preview()).stdout)).toContain(`restore: verify the snapshot ${saved}`);
+      expect(plannedRecord(await second.preview())).toContain(`restore: verify the snapshot ${saved}`);
       await second.up({ skipPreview: true });
       expect(await valueIn(restoredPlace(scenario, 3))).toBe("paid\n");
       const { members } = await second.outputs<{ members: { name: string }[] }>();

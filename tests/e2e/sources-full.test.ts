@@ -5,18 +5,14 @@ import { caOf, makeIssuer, renew } from "./harness/certificates/issuers";
 import { verifyByOpenssl } from "./harness/certificates/openssl";
 import { findSecrets } from "./harness/evidence/secret-scan";
 import { expire } from "./harness/program/state-time";
+import { CA_RESTARTS, restartFor, type StepPattern } from "./harness/program/step-pattern";
 
 /** The simulation has the moves between all pairs of sources. */
 const MOVE = {
   ...OVER_TLS,
   passes: 2,
   renewed: [...ALIASES],
-  says: [
-    /trust bundle: add /,
-    /Rolling restart 1 of \d: members trust both/,
-    /trust bundle: drop /,
-    /Rolling restart \d of \d: members stop trusting/,
-  ],
+  plans: [{ kind: "add-ca" }, { kind: "drop-ca" }, ...CA_RESTARTS] satisfies StepPattern[],
 };
 
 describeOnCluster("certificates from tls.ca, then from Secrets of another owner, then from an issuer", () => {
@@ -29,7 +25,7 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     from: "http",
     to: "https",
     edit: (each) => each.takeCertificatesFrom("ca", { "etcd:tls.ca.subject.organizations[0]": "Example" }),
-    says: ["trust bundle: add O=Example, CN=etcd CA"],
+    plans: [{ kind: "add-ca", subject: /^O=Example, CN=etcd CA/ }],
   });
 
   step("every certificate verifies under the CA", async () => {
@@ -73,7 +69,8 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     edit: (each) => expire(each, "LocallySignedCert", "etcd-peer"),
     passes: 0,
     renewed: ["peer"],
-    says: [/LocallySignedCert etcd-peer replace/, "wait until every member serves its new certificates"],
+    says: [/LocallySignedCert etcd-peer replace/],
+    plans: [{ kind: "await-serving" }],
   });
 
   describeChange("a CA that is due for renewal", step, current, {
@@ -83,11 +80,8 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     // With the same key: members accept what it signs.
     passes: 1,
     renewed: [...ALIASES],
-    says: [
-      /SelfSignedCert etcd-ca-1 replace/,
-      /CN=etcd CA \(new certificate\)/,
-      /Rolling restart \d of \d: members stop trusting/,
-    ],
+    says: [/SelfSignedCert etcd-ca-1 replace/],
+    plans: [{ kind: "add-ca", subject: /CN=etcd CA$/, isRenewed: true }, restartFor("drop-old-ca")],
   });
 
   describeChange("a move to tls.secrets", step, current, {
@@ -107,7 +101,7 @@ describeOnCluster("certificates from tls.ca, then from Secrets of another owner,
     edit: ({ kube, namespace }) => renew(kube, namespace, given("server")),
     passes: 0,
     renewed: ["server"],
-    says: ["wait until every member serves its new certificates"],
+    plans: [{ kind: "await-serving" }],
   });
 
   describeChange("a move to an issuer", step, current, {

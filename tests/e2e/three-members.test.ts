@@ -1,6 +1,7 @@
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { caOf, issuerSettings } from "./harness/certificates/issuers";
 import { behindDnsCache } from "./harness/cluster/dns-cache";
+import { CA_RESTARTS } from "./harness/program/step-pattern";
 import { documentPreview } from "./harness/reports/previews";
 
 // The main job, as a user has it on the first day: the packed package, and whatever npm resolves today.
@@ -51,16 +52,14 @@ describeOnCluster("three members", () => {
     document: "previews/change-issuer.txt",
     renewed: ["server", "peer", "client"],
     trusts: ({ kube }) => caOf(kube, issuerB),
-    says: [
-      /ask ClusterIssuer \S+-b for its CA/,
-      /trust bundle: add CN=cert-manager \S+-b/,
-      /Rolling restart 1 of \d: members trust both/,
-      "wait until every member serves its new certificates",
-      /trust bundle: drop CN=\S+ etcd-ca/,
-      /Rolling restart \d of \d: members stop trusting/,
-      "port 2380 admits every certificate of ClusterIssuer",
-      "can read and change the data",
+    plans: [
+      { kind: "ask-issuer", issuer: { kind: "ClusterIssuer", name: /-b$/ } },
+      { kind: "add-ca", subject: /^CN=cert-manager \S+-b/ },
+      { kind: "await-serving" },
+      { kind: "drop-ca", subject: /^CN=\S+ etcd-ca/ },
+      ...CA_RESTARTS,
     ],
+    says: ["port 2380 admits every certificate of ClusterIssuer", "can read and change the data"],
   });
 
   describeChange("rotation", step, current, {

@@ -6,7 +6,7 @@ import { explainFailures } from "./harness/load/dropped-writes";
 import { etcdctl } from "./harness/load/etcdctl";
 import { overwrite } from "./harness/load/overwrite";
 import { reportUpdate, underLoad } from "./harness/operations/under-load";
-import { planLines } from "./harness/program/plan-lines";
+import { plannedRecord } from "./harness/program/step-log";
 
 const MIB = 1024 ** 2;
 const MINUTES = 60_000;
@@ -31,7 +31,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       const before = { records: recordsIn(await stack.exportState()), pods: await kube.identities(namespace) };
       const sizes = await databaseSizes(scenario);
       await stack.set({ "etcd:maintenance.defragment": "first", "etcd:maintenance.keepRevisions": "0" });
-      const planned = planLines((await stack.preview()).stdout);
+      const planned = plannedRecord(await stack.preview());
       expect(planned[0]).toBe("maintenance: compact the whole history");
       expect(planned.filter((line) => /^maintenance: defragment etcd-\d$/.test(line))).toHaveLength(3);
       const seen = await underLoad(scenario, "defragment", { from: "https", to: "https" }, async () => {
@@ -79,7 +79,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       // etcd counts pages as free only after a later write.
       await eventually("a plan that defragments every member", MINUTES, async () => {
         await etcdctl(scenario, "https", "put", "overwritten", "small");
-        return planLines((await stack.preview()).stdout).filter((line) => /defragment etcd-/.test(line)).length === 3;
+        return plannedRecord(await stack.preview()).filter((line) => /defragment etcd-/.test(line)).length === 3;
       });
       await stack.up({ skipPreview: true });
       expect((await databaseSizes(scenario)).map((size) => size < 6 * MIB)).toEqual([true, true, true]);
@@ -102,7 +102,7 @@ describeOnCluster("the databases of three members are defragmented", () => {
       expect(refused).toContain("Set etcd:maintenance.defragment to a new value");
       await stack.unset("etcd:rollout.restart");
       await stack.set({ "etcd:maintenance.defragment": "second" });
-      const planned = planLines((await stack.preview()).stdout);
+      const planned = plannedRecord(await stack.preview());
       expect(planned.at(-1)).toBe("maintenance: disarm the alarm NOSPACE");
       await stack.up({ skipPreview: true });
       expect(await etcdctl(scenario, "https", "alarm", "list")).toBe("");

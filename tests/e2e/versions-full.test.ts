@@ -10,8 +10,6 @@ import {
 import { etcdctl } from "./harness/load/etcdctl";
 import { toVersion, V3_5, V3_6, V3_7, withoutImages } from "./harness/operations/versions";
 
-const SNAPSHOT = "make every member write a snapshot, so that no member reads entries of etcd 3.5 again";
-
 describeOnCluster("upgrades and downgrades of etcd", describeVersions, withoutImages);
 
 function describeVersions() {
@@ -37,7 +35,8 @@ function describeVersions() {
     edit: (scenario) => toVersion(scenario, V3_6),
     passes: 1,
     renewed: [],
-    says: [`etcd ${V3_5} -> ${V3_6}`, "wait until the cluster speaks etcd 3.6"],
+    says: [`etcd ${V3_5} -> ${V3_6}`],
+    plans: [{ kind: "version-settle", to: "3.6" }],
   });
   expectVersion(step, current, V3_6);
 
@@ -50,7 +49,8 @@ function describeVersions() {
     edit: (scenario) => toVersion(scenario, V3_7),
     passes: 1,
     renewed: [],
-    says: [`etcd ${V3_6} -> ${V3_7}`, SNAPSHOT, "wait until the cluster speaks etcd 3.7"],
+    says: [`etcd ${V3_6} -> ${V3_7}`],
+    plans: [{ kind: "version-snapshot" }, { kind: "version-settle", to: "3.7" }],
   });
   expectVersion(step, current, V3_7);
 
@@ -68,10 +68,8 @@ function describeVersions() {
     edit: (scenario) => toVersion(scenario, V3_6),
     passes: 1,
     renewed: [],
-    says: [
-      `etcd ${V3_7} -> ${V3_6}`,
-      "enable the downgrade to etcd 3.6, and wait until every member has migrated its data",
-    ],
+    says: [`etcd ${V3_7} -> ${V3_6}`],
+    plans: [{ kind: "version-downgrade", to: "3.6" }],
   });
   expectVersion(step, current, V3_6);
 }

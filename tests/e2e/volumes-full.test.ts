@@ -5,7 +5,7 @@ import { WORKLOAD } from "./harness/cluster/workload";
 import { recordedBetween, recordsIn } from "./harness/evidence/record";
 import { makeStorageClass } from "./harness/operations/storage-class";
 import { reportUpdate, underLoad } from "./harness/operations/under-load";
-import { planLines } from "./harness/program/plan-lines";
+import { plannedRecord } from "./harness/program/step-log";
 
 const UPDATE_MS = 5 * 60_000;
 
@@ -53,15 +53,15 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       const scenario = current();
       const { stack } = scenario;
       const before = { found: await identities(), records: recordsIn(await stack.exportState()) };
-      const printed = (await stack.preview()).stdout;
-      expect(planLines(printed)).toEqual(["volumes: grow to 512Mi: etcd-0, etcd-1, etcd-2"]);
-      expect(printed).not.toMatch(/replace/);
+      const preview = await stack.preview();
+      expect(plannedRecord(preview)).toEqual(["volumes: grow to 512Mi: etcd-0, etcd-1, etcd-2"]);
+      expect(preview.stdout).not.toMatch(/replace/);
       const seen = await underLoad(scenario, "grow", { from: "https", to: "https" }, async () => {
         await whileResizing(scenario, () => stack.up({ skipPreview: true }));
         return recordedBetween(before.records, recordsIn(await stack.exportState()));
       });
       reportUpdate(scenario, "storage.size", seen);
-      expect(seen.steps).toEqual(planLines(printed));
+      expect(seen.steps).toEqual(plannedRecord(preview));
       expect(await identities()).toEqual(before.found);
       expect((await claimsOf(scenario)).map(({ status }) => status.capacity.storage)).toEqual(Array(3).fill("512Mi"));
       expect(seen.lost).toEqual([]);
@@ -79,7 +79,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       const before = await identities();
       const labelsOf = async () => (await claimsOf(current())).map(({ metadata: { labels } }) => labels?.team);
       await stack.set({ "etcd:storage.labels.team": "db" });
-      expect(planLines((await stack.preview()).stdout)).toEqual([]);
+      expect(plannedRecord(await stack.preview())).toEqual([]);
       await stack.up();
       expect(await labelsOf()).toEqual(["db", "db", "db"]);
       await stack.preview({ expectNoChanges: true });
@@ -140,7 +140,7 @@ describeOnCluster("the volumes grow while clients write over TLS", () => {
       const live = async () => (await kube.get(...WORKLOAD, CLUSTER, namespace))!;
       const before = { uid: (await live()).metadata.uid, records: recordsIn(await stack.exportState()) };
       await stack.set({ "etcd:storage.class": OTHER });
-      const planned = planLines((await stack.preview()).stdout);
+      const planned = plannedRecord(await stack.preview());
       expect(planned.filter((line) => line.includes(`create a volume of StorageClass ${OTHER}`))).toHaveLength(3);
       expect(planned.filter((line) => line.endsWith("can get a new volume"))).toHaveLength(3);
       const seen = await underLoad(scenario, "move", { from: "https", to: "https" }, async () => {

@@ -8,8 +8,8 @@ import { readTrust } from "../harness/certificates/certificates";
 import { renew } from "../harness/certificates/issuers";
 import { putUserSecret } from "../harness/cluster/user-secret";
 import type { Reachable } from "../harness/load/etcdctl";
-import { planLines } from "../harness/program/plan-lines";
 import { Project } from "../harness/program/project";
+import { plannedRecord } from "../harness/program/step-log";
 import { program, RESTART, WORKLOADS } from "./program";
 
 const STEP_MS = 600_000;
@@ -105,7 +105,7 @@ async function stopAndRevert(): Promise<void> {
 }
 
 async function expectOneRestart(): Promise<void> {
-  const planned = planLines(await shop.pulumi("preview")).filter((line) => line.includes("the application"));
+  const planned = plannedRecord(await shop.preview()).filter((line) => line.includes("the application"));
   expect(planned).toEqual(RESTART.map((ref) => `restart the application ${ref}`));
   const logs = await logsDuring(cluster, () => shop.pulumi("up", "--yes", "--skip-preview").then(allWrite));
   for (const name of NAMES) expectUnrefused(logs, name, 1);

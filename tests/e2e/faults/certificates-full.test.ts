@@ -43,9 +43,9 @@ function describeCertificates(): void {
       await ageLeaves(run.scenario, "etcd-ca", { fromDays: 1, toDays: 91 });
       const update = run.start();
       await update.succeed();
-      const reissued = update.steps.filter((line) => line.startsWith("reissue Certificate"));
+      const reissued = update.steps.filter(({ kind }) => kind === "reissue");
       expect(reissued).toHaveLength(3);
-      for (const line of reissued) expect(line).toContain("it is not valid before");
+      for (const { detail } of reissued) expect(detail).toContain("it is not valid before");
     },
     restarts: 0,
     stopsWrites: "members refuse certificates that are not valid yet",

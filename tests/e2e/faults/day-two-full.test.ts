@@ -2,7 +2,7 @@ import { describeCreation, describeFault, describeOnCluster, killed, onScenario 
 import { backUpOnRequest, snapshotsOf, takeSnapshot } from "../harness/operations/snapshots";
 import { makeStorageClass } from "../harness/operations/storage-class";
 import { toVersion, V3_6, withoutImages } from "../harness/operations/versions";
-import { atStep, inRollingRestart, withResult } from "../harness/program/moments";
+import { afterStep, atStep, inRollingRestart } from "../harness/program/moments";
 
 const GROUP = "Other operations than TLS";
 /** Other files have these operations over TLS. */
@@ -52,7 +52,7 @@ function describeOperations() {
     during: "a defragmentation",
     fault: "the provider is killed after the first member",
     edit: ({ stack }) => stack.set({ "etcd:maintenance.defragment": "first" }),
-    happens: killed("provider", withResult({ during: "maintenance", kind: "defragment" })),
+    happens: killed("provider", afterStep({ during: "maintenance", kind: "defragment" })),
     restarts: 0,
   });
 

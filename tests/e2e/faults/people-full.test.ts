@@ -95,7 +95,7 @@ describeOnCluster("faults: other people change the cluster", () => {
       await first.said(inRollingRestart(1, "template"));
       const late = run.start(second);
       await Promise.all([first.succeed(), late.succeed()]);
-      expect(first.steps.filter((line) => line.includes(": restart "))).toHaveLength(3);
+      expect(first.steps.filter(({ kind }) => kind === "restart")).toHaveLength(3);
       expect(late.steps).toEqual([]);
     },
     restarts: 3,

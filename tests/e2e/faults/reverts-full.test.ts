@@ -1,13 +1,12 @@
 import { describeCreation, describeFault, describeOnCluster, onScenario } from "../harness";
 import { INTERRUPTIONS, OPERATIONS, type Operation, prepareFor } from "../harness/cases/interrupted";
 import type { Count } from "../harness/operations/fault";
-import { atStep, inRollingRestart } from "../harness/program/moments";
+import { atStep, inRollingRestart, type Moment } from "../harness/program/moments";
 
 /** When an update is interrupted and the config is reverted. */
 interface TurningPoint {
   at: string;
-  /** The progress message that the test waits for. */
-  message: RegExp;
+  moment: Moment;
   how: keyof typeof INTERRUPTIONS;
   /**
    * Members that were restarted until then restart once more for each pass that is reverted. The provider notices after
@@ -20,7 +19,7 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   add: [
     {
       at: "after the first member has TLS",
-      message: inRollingRestart(2, "restart"),
+      moment: inRollingRestart(2, "restart"),
       how: "provider",
       restarts: [8, 9],
     },
@@ -28,7 +27,7 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   remove: [
     {
       at: "after the first member has no TLS",
-      message: inRollingRestart(2, "restart"),
+      moment: inRollingRestart(2, "restart"),
       how: "cli",
       restarts: [8, 10],
     },
@@ -36,7 +35,7 @@ const POINTS: Record<Operation, TurningPoint[]> = {
   issuer: [
     {
       at: "after every member serves the new certificates",
-      message: atStep({ kind: "await-serving" }),
+      moment: atStep({ kind: "await-serving" }),
       how: "cli",
       restarts: [6, 9],
     },
@@ -53,7 +52,7 @@ for (const operation of Object.keys(POINTS) as Operation[]) {
 
     describeCreation(`created over ${from}`, step, current, from);
 
-    for (const { at, message, how, restarts } of POINTS[operation]) {
+    for (const { at, moment, how, restarts } of POINTS[operation]) {
       describeFault("Config reverted after an interruption", step, current, {
         during,
         fault: `${INTERRUPTIONS[how].words} ${at}; the config is reverted`,
@@ -65,7 +64,7 @@ for (const operation of Object.keys(POINTS) as Operation[]) {
           const before = stack.saveConfig();
           await edit(run.scenario);
           const update = run.start();
-          await update.said(message);
+          await update.said(moment);
           await INTERRUPTIONS[how].interrupt(run, update);
           stack.restoreConfig(before);
         },

@@ -71,7 +71,7 @@ function describePeers() {
     name: "turn stable peers on",
     edit: async () => {},
     passes: 0,
-    says: ["add each member's Service to its peer URLs"],
+    plans: [{ kind: "add-peer-services" }],
   });
 
   describeChange("a restart", step, current, {
@@ -87,6 +87,6 @@ function describePeers() {
     edit: ({ stack }) => stack.unset(KEY),
     passes: 0,
     renewed: ["peer"],
-    says: ["remove each member's Service from its peer URLs"],
+    plans: [{ kind: "drop-peer-services" }],
   });
 }

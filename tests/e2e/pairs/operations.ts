@@ -6,7 +6,7 @@ import { etcdctl } from "../harness/load/etcdctl";
 import { updateUnderLoad } from "../harness/operations/recorded-update";
 import { claimsOf, newSnapshot } from "../harness/operations/snapshots";
 import type { Observed } from "../harness/operations/under-load";
-import { planLines } from "../harness/program/plan-lines";
+import { plannedRecord } from "../harness/program/step-log";
 
 /** A key from before the first operation, and the value that every operation must keep or bring back. */
 export const ORDER = { key: "order", value: "paid" } as const;
@@ -128,7 +128,7 @@ async function lose(scenario: Scenario, members: string[]): Promise<void> {
 
 async function plan({ stack }: Scenario, settings: Record<string, string>): Promise<string[]> {
   await stack.set(settings);
-  return planLines((await stack.preview()).stdout);
+  return plannedRecord(await stack.preview());
 }
 
 async function revision(scenario: Scenario): Promise<number> {

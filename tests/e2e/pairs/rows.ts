@@ -14,6 +14,7 @@ import {
   signTokens,
 } from "../harness/operations/users";
 import { toVersion, V3_5, V3_6, V3_7, withoutImages } from "../harness/operations/versions";
+import { CA_RESTARTS } from "../harness/program/step-pattern";
 import { ORDER, recover, replace, restore, scale } from "./operations";
 import { SOURCES } from "./sources";
 
@@ -54,12 +55,7 @@ function describeRow(row: Row, title: string): void {
         edit: (scenario) => source.use(scenario, generation),
         passes: 2,
         renewed: [...ALIASES],
-        says: [
-          ...source.says,
-          /Rolling restart 1 of \d: members trust both/,
-          "wait until every member serves its new certificates",
-          /Rolling restart \d of \d: members stop trusting/,
-        ],
+        plans: [...source.plans, { kind: "await-serving" }, ...CA_RESTARTS],
       });
     } else describeOperation(operation, step, current, goal, { scale, replace, restore, recover }[operation]);
 

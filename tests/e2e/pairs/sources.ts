@@ -4,14 +4,15 @@ import { ownIssuerObjects } from "../harness/certificates/admission";
 import { giveSecrets } from "../harness/certificates/given-secrets";
 import { caOf, issuerSettings, makeIssuer } from "../harness/certificates/issuers";
 import { BY_CERTIFICATE } from "../harness/operations/users";
+import type { StepPattern } from "../harness/program/step-pattern";
 
 /** A source of certificates, with its first or second CA. */
 interface CertificateSource {
   use(scenario: Scenario, generation: number): Promise<void>;
   /** The CA's certificate, in PEM. */
   ca(scenario: Scenario, generation: number): Promise<string>;
-  /** What the preview of the second CA says of the trust bundle. */
-  says: RegExp[];
+  /** The steps for the trust bundle in the preview of the second CA. */
+  plans: StepPattern[];
   /** Certificates and Secrets besides those of the three aliases. */
   objects(generation: number): string[];
   /** The Secret of the entry in `tls.clients`, if the source allows that key. */
@@ -26,16 +27,22 @@ async function newIssuer({ kube, namespace }: Scenario, generation: number): Pro
   return `corp-${generation}`;
 }
 
-const OF_COMPANY: Pick<CertificateSource, "ca" | "says"> = {
+const OF_COMPANY: Pick<CertificateSource, "ca" | "plans"> = {
   ca: ({ kube, namespace }, generation) => caOf(kube, `corp-${generation}`, namespace),
-  says: [/trust bundle: add CN=\S+ corp-2/, /trust bundle: drop CN=\S+ corp-1/],
+  plans: [
+    { kind: "add-ca", subject: /^CN=\S+ corp-2/ },
+    { kind: "drop-ca", subject: /^CN=\S+ corp-1/ },
+  ],
 };
 
 export const SOURCES: Record<Value<"source">, CertificateSource> = {
   "tls.issuer": {
     use: ({ stack }, generation) => stack.set({ "etcd:tls.issuer.generation": String(generation) }),
     ca: ({ kube, namespace }, generation) => caOf(kube, `${CLUSTER}-issuer-ca-${generation}`, namespace),
-    says: [/trust bundle: add CN=etcd-issuer CA 2/, /trust bundle: drop CN=etcd-issuer CA/],
+    plans: [
+      { kind: "add-ca", subject: /^CN=etcd-issuer CA 2/ },
+      { kind: "drop-ca", subject: /^CN=etcd-issuer CA/ },
+    ],
     objects: (generation) => ownIssuerObjects(generation, BY_CERTIFICATE),
     application: ISSUED,
   },
@@ -48,7 +55,10 @@ export const SOURCES: Record<Value<"source">, CertificateSource> = {
   "tls.ca": {
     use: (each, generation) => each.takeCertificatesFrom("ca", { "etcd:tls.ca.generation": String(generation) }),
     ca: async ({ stack }) => (await stack.outputs<{ caBundle: string }>()).caBundle,
-    says: [/trust bundle: add CN=etcd CA 2/, /trust bundle: drop CN=etcd CA/],
+    plans: [
+      { kind: "add-ca", subject: /^CN=etcd CA 2/ },
+      { kind: "drop-ca", subject: /^CN=etcd CA/ },
+    ],
     objects: () => [`Secret ${OWN}`],
     application: OWN,
   },

@@ -76,7 +76,7 @@ describeOnCluster("three members with users, and the role of docs/vault.md", () 
     ...REISSUE,
     name: "intermediate",
     edit: () => first().newIntermediate(),
-    says: [/ask Issuer with-root whether it has renewed .*; if so, reissue/],
+    plans: [{ kind: "ask-chain", issuer: { kind: "Issuer", name: "with-root" } }],
     unforeseen: /^(reissue Certificate|wait until every member serves)/,
     passes: 0,
     trusts: () => first().ca("pki_root"),

@@ -1,3 +1,4 @@
+import type { PlanStep } from "../../../../rollout/plan";
 import { makeIssuer } from "../certificates/issuers";
 import { OVER_TLS } from "../operations/change";
 import type { Fault, FaultRun } from "../operations/fault";
@@ -12,7 +13,7 @@ import { describeOnCluster } from "./suite";
 const MOST_UPDATES = 40;
 
 /** Every update repeats these steps until the operation is complete, so repeating them is no progress. */
-const REPEATED = /^(ask |wait until every member serves)/;
+const REPEATED: PlanStep["kind"][] = ["ask-issuer", "ask-chain", "version-ask", "await-serving"];
 
 /** Operations that the tests interrupt. */
 export const OPERATIONS = {
@@ -94,6 +95,6 @@ async function interruptEachStep(run: FaultRun, { interrupt }: Interruption): Pr
 async function firstNewStep(update: Update, before: string[]): Promise<string | undefined> {
   for (let count = 1; ; count++) {
     const step = await update.stepsDone(count);
-    if (step === undefined || !REPEATED.test(step) || !before.includes(step)) return step;
+    if (step === undefined || !REPEATED.includes(step.kind) || !before.includes(step.line)) return step?.line;
   }
 }

@@ -1,6 +1,8 @@
 import { renewUnattended } from "../certificates/unattended";
 import { eventually } from "../eventually";
 import { OVER_TLS } from "../operations/change";
+import { plannedSteps } from "../program/step-log";
+import { fits } from "../program/step-pattern";
 import type { Scenario } from "../scenario";
 import { describeFault } from "./fault";
 import type { Step } from "./suite";
@@ -22,9 +24,12 @@ export function describeRepair(step: Step, current: () => Scenario, what: string
         const pods = await scenario.pods();
         return deleted.every((name) => pods.some((pod) => pod.name === name && pod.uid !== before.get(name)));
       });
-      const { stdout } = await scenario.stack.preview();
-      expect(stdout).toMatch(/Rolling restart 1 of \d: repair .*\n +etcd-\d, etcd-\d, then etcd-\d$/m);
-      expect(stdout).toContain("repair: writes pause for about one restart");
+      const preview = await scenario.stack.preview();
+      const first = plannedSteps(preview).filter(({ kind, count }) => kind === "restart" && count === 1);
+      expect(first).toMatchObject(Array(3).fill({ rolling: { reason: "repair" } }));
+      // Members that are all down would restart at once.
+      expect(first.every((each) => fits(each, { isDown: true }))).toBe(false);
+      expect(preview.stdout).toContain("repair: writes pause for about one restart");
       await run.start().succeed();
     },
     restarts: deleted.length + 6,

@@ -1,7 +1,9 @@
+import { recordedText } from "../../../../rollout/plan";
+import { countedRestarts, planDifference, predictedLeader } from "../evidence/plan";
 import { deletedUnderPods, outages, passes, restarts } from "../evidence/timeline";
 import { electionsBetween, leaderAt } from "../load/leadership";
 import type { Change, Evidence } from "../operations/change";
-import { asPlanned, planDifference } from "../program/plan-lines";
+import { fits } from "../program/step-pattern";
 import type { Scenario } from "../scenario";
 
 /** Tests how the members were restarted, and that the preview announced it. */
@@ -29,9 +31,11 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
   });
 
   test("records the steps that its preview printed", () => {
-    const { planned, recorded, leaderships, startedAt, predictedLeader } = evidence();
+    const { recorded, leaderships, startedAt } = evidence();
+    const planned = evidence().planned.map(recordedText);
+    const predicted = predictedLeader(evidence().planned);
     const leader = leaderAt(leaderships, startedAt) ?? leaderships[0]?.leader;
-    const leaderChanged = predictedLeader !== undefined && predictedLeader !== leader;
+    const leaderChanged = predicted !== undefined && predicted !== leader;
     expect(planned).not.toEqual([]);
     const foreseeable = recorded.steps.filter((step) => !change.unforeseen?.test(step) || planned.includes(step));
     expect(planDifference(planned, foreseeable, leaderChanged)).toBeUndefined();
@@ -39,17 +43,22 @@ export function expectWalk(scenario: () => Scenario, change: Change, evidence: (
 
   test("numbers its rolling restarts over the whole update while it runs", () => {
     const { recorded, progress } = evidence();
-    const restartsIn = (steps: string[]) =>
-      steps.flatMap((step) => /^rolling restart \d+: restart [^:]+/.exec(step) ?? []);
-    expect(restartsIn(progress)).toEqual(restartsIn(asPlanned(recorded.steps)));
+    const shown = progress.filter(({ kind, isDone }) => kind === "restart" && isDone);
+    expect(shown.map(({ member, count }) => ({ member, count }))).toEqual(countedRestarts(recorded.restarts));
   });
+
+  const { plans = [] } = change;
+  if (plans.length > 0) {
+    test("plans the steps that this change needs", () => {
+      expect(plans.filter((pattern) => !evidence().planned.some((step) => fits(step, pattern)))).toEqual([]);
+    });
+  }
 
   const { says = [] } = change;
   if (says.length > 0) {
     test("announces in preview what it does", () => {
-      const announced = [evidence().preview, ...evidence().planned].join("\n");
       for (const part of says) {
-        expect(announced).toEqual(
+        expect(evidence().preview).toEqual(
           typeof part === "string" ? expect.stringContaining(part) : expect.stringMatching(part),
         );
       }

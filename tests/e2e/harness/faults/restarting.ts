@@ -1,14 +1,16 @@
 import { eventually } from "../eventually";
+import type { Progress } from "../program/step-log";
 import type { Scenario } from "../scenario";
 
-/** The member in a progress line such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
-export function restarting(message: string): string {
-  return /restarting (\S+)/.exec(message)?.[1] ?? "";
+/** The member whose restart has begun. */
+export function restarting({ member, line }: Progress): string {
+  if (member === undefined) throw new Error(`this step has no member: ${line}`);
+  return member;
 }
 
 /** Deletes the new pod of the member that is being restarted, as soon as it exists. */
-export async function deleteRestarting(scenario: Scenario, message: string): Promise<void> {
-  const member = restarting(message);
+export async function deleteRestarting(scenario: Scenario, step: Progress): Promise<void> {
+  const member = restarting(step);
   const podUid = async () =>
     (await scenario.pods()).find(({ name, terminating }) => name === member && !terminating)?.uid;
   const before = await podUid();

@@ -1,11 +1,12 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Alias, fingerprints, readSerials, readTrust, type Serials } from "../certificates/certificates";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
 import { type Recorded, recordedBetween, recordsIn } from "../evidence/record";
 import type { Admission } from "../load/etcd-writer";
-import { doneSteps, planLines, predictedLeader } from "../program/plan-lines";
+import { type CountedStep, type Progress, plannedSteps, shownProgress } from "../program/step-log";
+import type { StepPattern } from "../program/step-pattern";
 import { messageLines } from "../program/terminal-lines";
 import { documentPreview } from "../reports/previews";
 import type { Scenario } from "../scenario";
@@ -32,7 +33,9 @@ export interface Change extends Pick<Load, "onlyGo" | "keepsStreams"> {
   admits?: Partial<Record<keyof Omit<Admission, "member">, boolean>>;
   /** Steps that the preview cannot print, because they depend on a CA that is known only when the issuer signs. */
   unforeseen?: RegExp;
-  /** What the preview must print. */
+  /** Steps that the preview must have, in any order. */
+  plans?: StepPattern[];
+  /** What it must print besides its steps, such as warnings. */
   says?: (string | RegExp)[];
   /** What `pulumi preview --diff` must print. */
   differs?: string[];
@@ -61,10 +64,9 @@ export interface Evidence extends Observed {
   messages: string[];
   /** Output of `pulumi preview --diff`; undefined unless the change has `differs`. */
   differences: string | undefined;
-  planned: string[];
+  planned: CountedStep[];
   /** The steps that the update printed. */
-  progress: string[];
-  predictedLeader: string | undefined;
+  progress: Progress[];
   recorded: Recorded;
   /** Serial numbers of the leaves in the certificate Secrets. */
   serials: { before: Serials; after: Serials };
@@ -79,28 +81,33 @@ export async function carryOut(scenario: Scenario, change: Change): Promise<Evid
   await scenario.secrets();
   const before = { serials: await readSerials(scenario), records: recordsIn(await stack.exportState()) };
   await change.edit(scenario);
-  const { stdout: preview, asPrinted = "" } = await stack.preview();
+  const previewed = await stack.preview();
+  const { stdout: preview, asPrinted = "" } = previewed;
+  const planned = plannedSteps(previewed);
   const differences = change.differs && (await stack.preview({ diff: true })).stdout;
   if (change.document && process.env.UPDATE_DOCS) documentPreview(scenario, change.document, asPrinted);
 
   const observed = await underLoad(scenario, change.name, change, async (folder) => {
     writeFileSync(join(folder, "preview.txt"), preview);
     const startedAt = Date.now();
-    const update = async (): Promise<void> =>
-      writeFileSync(join(folder, "up.txt"), (await stack.up({ skipPreview: true })).stdout);
+    let progress: Progress[] = [];
+    const update = async (): Promise<void> => {
+      const result = await stack.up({ skipPreview: true });
+      writeFileSync(join(folder, "up.txt"), result.stdout);
+      progress = shownProgress(result);
+    };
     await (change.around ? change.around(scenario, update) : update());
     // The clients keep writing: the next preview and idle updates must not disturb them.
     const aftermath = await lookAfterwards(scenario, IDLE_UPDATES);
     const recorded = recordedBetween(before.records, recordsIn(aftermath.state));
-    return { startedAt, recorded, aftermath, progress: doneSteps(readFileSync(join(folder, "up.txt"), "utf8")) };
+    return { startedAt, recorded, aftermath, progress };
   });
   const evidence = {
     ...observed,
     preview,
     messages: messageLines(asPrinted),
     differences,
-    planned: planLines(preview),
-    predictedLeader: predictedLeader(preview),
+    planned,
     serials: { before: before.serials, after: await readSerials(scenario) },
     trust: {
       found: await readTrust(scenario),

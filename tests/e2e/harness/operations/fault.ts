@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
 import { outages, restarts } from "../evidence/timeline";
+import type { Moment } from "../program/moments";
 import type { Update } from "../program/update";
 import { recordFault } from "../reports/fault-report";
 import type { Scenario } from "../scenario";
@@ -115,8 +116,8 @@ export class FaultRun {
   }
 }
 
-/** Starts an update, and kills it when it says this. */
-export function killed(part: "CLI" | "provider", when: RegExp): Fault["happens"] {
+/** Starts an update, and kills it at this moment. */
+export function killed(part: "CLI" | "provider", when: Moment): Fault["happens"] {
   return async (run) => {
     const update = run.start();
     await update.said(when);

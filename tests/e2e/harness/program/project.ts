@@ -6,6 +6,7 @@ import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
 import { installAsReadmeSays } from "./readme-install";
+import { type Reported, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
 
 const UPDATE_MS = 300_000;
@@ -84,6 +85,13 @@ export class Project {
     const result = await this.try(...args);
     if (result.code !== 0) throw new Error(`pulumi ${args.join(" ")} failed:\n${tail(result.stdout + result.stderr)}`);
     return result.stdout;
+  }
+
+  /** Runs a preview, for a test of its steps. Throws if it fails. */
+  async preview(): Promise<Reported> {
+    const result = await withStepLog(this.variables, (variables) => this.with(variables).try("preview"));
+    if (result.code !== 0) throw new Error(`pulumi preview failed:\n${tail(result.stdout + result.stderr)}`);
+    return result;
   }
 
   try(...args: string[]): Promise<CommandResult> {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { type Environment, repository } from "../cluster/environment";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
+import { type Reported, StepLog, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
 import { Update } from "./update";
 
@@ -124,7 +125,7 @@ export class PulumiStack {
     writeFileSync(this.#configFile, saved);
   }
 
-  async preview(options: PreviewOptions = {}): Promise<CommandResult> {
+  async preview(options: PreviewOptions = {}): Promise<CommandResult & Reported> {
     const { command, result } = await this.#preview(options);
     if (result.code !== 0) throw new PulumiError(command, result);
     return result;
@@ -152,7 +153,7 @@ export class PulumiStack {
     return `${stdout}\n${stderr}`;
   }
 
-  up(options: UpOptions = {}): Promise<CommandResult> {
+  up(options: UpOptions = {}): Promise<CommandResult & Reported> {
     const flags = [
       "--yes",
       "--suppress-progress",
@@ -169,8 +170,10 @@ export class PulumiStack {
   startUp(logFile: string): Update {
     const command = ["pulumi", "up", "--yes", "--suppress-progress", "--skip-preview", ...this.#stackFlags()];
     command.push("--non-interactive", "--color", "never");
-    const running = new BackgroundCommand(yielding(command), this.environment.variables, logFile, this.project);
-    const update = new Update(running);
+    const log = new StepLog(`${logFile}.steps.jsonl`);
+    const variables = log.variables(this.environment.variables);
+    const running = new BackgroundCommand(yielding(command), variables, logFile, this.project);
+    const update = new Update(running, log);
     this.#started.push(update);
     return update;
   }
@@ -231,7 +234,7 @@ export class PulumiStack {
     rmSync(this.#configFile, { force: true });
   }
 
-  async #preview(options: PreviewOptions): Promise<{ command: string[]; result: CommandResult }> {
+  async #preview(options: PreviewOptions): Promise<{ command: string[]; result: CommandResult & Reported }> {
     const flags = [
       ...(options.diff ? ["--diff"] : []),
       ...(options.expectNoChanges ? ["--expect-no-changes"] : []),
@@ -247,17 +250,16 @@ export class PulumiStack {
     return ["--stack", this.name, "--config-file", this.#configFile];
   }
 
-  async #run(args: string[], timeoutMs: number): Promise<CommandResult> {
+  async #run(args: string[], timeoutMs: number): Promise<CommandResult & Reported> {
     const command = ["pulumi", ...args, "--non-interactive", "--color", "never"];
     const result = await this.#exec(command, timeoutMs);
     if (result.code !== 0) throw new PulumiError(command, result);
     return result;
   }
 
-  async #exec(command: string[], timeoutMs: number, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
-    const variables = { ...this.environment.variables, ...env };
-    const result = await runCommand(yielding(command), { cwd: this.project, env: variables, timeoutMs }).then(
-      withUnwrapped,
+  async #exec(command: string[], timeoutMs: number, env: NodeJS.ProcessEnv = {}): Promise<CommandResult & Reported> {
+    const result = await withStepLog({ ...this.environment.variables, ...env }, (variables) =>
+      runCommand(yielding(command), { cwd: this.project, env: variables, timeoutMs }).then(withUnwrapped),
     );
     if (command.some((word) => UPDATES.includes(word))) this.#printed += `${result.stdout}\n${result.stderr}\n`;
     return result;

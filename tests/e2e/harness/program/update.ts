@@ -1,7 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { type BackgroundCommand, tail } from "./command";
-import { doneSteps, progressMessages } from "./plan-lines";
+import type { Moment } from "./moments";
 import { descendants, exists, identify, type RunningProcess, signal } from "./processes";
+import { type Progress, type StepLog, shownProgress } from "./step-log";
+import { fits } from "./step-pattern";
 import { unwrapped } from "./terminal-lines";
 
 /** Time limits for one message of an update, and for the whole update. */
@@ -15,7 +18,10 @@ const PROVIDER = /dynamic-provider/;
 export class Update {
   #left: RunningProcess[] = [];
 
-  constructor(private readonly command: BackgroundCommand) {}
+  constructor(
+    private readonly command: BackgroundCommand,
+    private readonly log: StepLog,
+  ) {}
 
   get printed(): string {
     return unwrapped(this.command.output);
@@ -27,19 +33,24 @@ export class Update {
   }
 
   /** The steps that are complete. */
-  get steps(): string[] {
-    return doneSteps(this.printed);
+  get steps(): Progress[] {
+    return this.#progress().filter(({ isDone }) => isDone);
   }
 
-  /** Waits for a progress message; returns the whole message. */
-  said(what: RegExp): Promise<string> {
-    return this.#moment(`the message ${what}`, () => progressMessages(this.printed).find((line) => what.test(line)));
+  /** Waits until the update shows a step, and returns it. */
+  said(moment: Moment): Promise<Progress> {
+    const isMeant = (step: Progress): boolean => moment.some((pattern) => fits(step, pattern));
+    return this.#moment(`the step ${inspect(moment)}`, () => this.#progress().find(isMeant));
+  }
+
+  #progress(): Progress[] {
+    return shownProgress({ stdout: this.command.output, entries: this.log.entries });
   }
 
   /**
    * Waits until this many steps are complete, and returns the last one; undefined if the update succeeded with fewer.
    */
-  async stepsDone(count: number): Promise<string | undefined> {
+  async stepsDone(count: number): Promise<Progress | undefined> {
     await this.#moment(`step ${count}`, () => (this.steps.length >= count || this.code === 0 ? true : undefined));
     return this.steps[count - 1];
   }

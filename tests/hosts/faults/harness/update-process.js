@@ -2,10 +2,18 @@
 // Reads an `UpdateJob` from standard input, and prints a line of JSON for each message.
 const { Cluster, carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/rollout");
 const { openHosts } = require("../../../../dist/rollout/adapters");
+const display = require("../../../../dist/rollout/plan/display");
 
 function say(message) {
   process.stdout.write(`${JSON.stringify(message)}\n`);
 }
+
+// The report gets only a sentence when a restart begins.
+const { restartingText } = display;
+display.restartingText = (member, turn, ...others) => {
+  say({ restarting: { member, turn } });
+  return restartingText(member, turn, ...others);
+};
 
 async function update({ access, request, earlier }) {
   const { close, ...opened } = openHosts(request.spec, access);

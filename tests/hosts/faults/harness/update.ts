@@ -17,6 +17,8 @@ interface Message {
   done?: string;
   /** What the update does now, such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
   activity?: string;
+  /** A restart begins. `turn`: the member's place in the order. */
+  restarting?: { member: string; turn: number };
   failed?: string;
 }
 
@@ -60,11 +62,14 @@ export class HostUpdate {
     return this.#messages().flatMap(({ done }) => done ?? []);
   }
 
-  /** Waits until a step is complete, or an activity begins. Returns what the expression captures. */
-  async reaches(what: RegExp): Promise<string> {
+  /** Waits until the update has recorded such a step. */
+  async reaches(step: RegExp): Promise<void> {
+    await this.#latest(String(step), ({ done }) => done !== undefined && step.test(done));
+  }
+
+  async #latest(what: string, isMeant: (message: Message) => boolean): Promise<Message> {
     for (const end = Date.now() + MOMENT_DEADLINE_MS; ; ) {
-      const lines = this.#messages().map(({ done, activity }) => done ?? activity ?? "");
-      const [found] = lines.flatMap((line) => what.exec(line) ?? []).slice(-1);
+      const found = this.#messages().findLast(isMeant);
       if (found !== undefined) return found;
       if (this.#over || Date.now() > end) throw new Error(`the update did not reach ${what}:\n${this.#output}`);
       await new Promise((resolve) => setTimeout(resolve, 20));
@@ -73,7 +78,8 @@ export class HostUpdate {
 
   /** Waits until a member restarts. `which`: the first, second or third of its pass. */
   async restarts(which: 1 | 2 | 3): Promise<string> {
-    return this.reaches(new RegExp(`restarting (\\S+) \\(${which} of 3\\)`));
+    const message = await this.#latest(`restart ${which}`, ({ restarting }) => restarting?.turn === which);
+    return message.restarting!.member;
   }
 
   /** The first complete step for which `isNew` holds; undefined if the update ends without one. */

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BackgroundCommand } from "../../../e2e/harness/program/command";
+import { whileRestarting } from "../../../e2e/harness/program/moments";
+import { StepLog } from "../../../e2e/harness/program/step-log";
 import { Update } from "../../../e2e/harness/program/update";
 
 const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-update-"));
@@ -14,31 +16,30 @@ afterEach(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(script: string): BackgroundCommand {
-  const command = new BackgroundCommand(["sh", "-c", script], process.env, join(folder, `log-${++count}`));
+function run(script: string): Update {
+  const log = new StepLog(join(folder, `steps-${++count}`));
+  const command = new BackgroundCommand(["sh", "-c", script], log.variables(process.env), join(folder, `log-${count}`));
   started.push(command);
-  return command;
+  return new Update(command, log);
 }
 
-const row = (text: string) => ` ~  pulumi-nodejs:dynamic/etcd:Rollout etcd updating (1s) [diff: ~plan]; ${text}`;
+const PROVIDER = `"${process.execPath}" "${join(__dirname, "dynamic-provider.js")}"`;
 
 test("waits for a message of an update, and kills its CLI", async () => {
-  const update = new Update(
-    run(`echo '${row("rolling restart 1: restart etcd-2: serving again after 1.0 s")}'; sleep 63`),
-  );
-  expect(await update.said(/restart etcd-2/)).toContain("serving again");
+  const update = run(`${PROVIDER}; sleep 63`);
+  expect(await update.said(whileRestarting(1, 2))).toMatchObject({ member: "etcd-1" });
   update.killCli();
   expect(await update.end()).toBe(137);
   update.sweep();
 });
 
 test("an update that ends without the message is an error, with its output", async () => {
-  const update = new Update(run("echo nothing to see; exit 3"));
-  await expect(update.said(/restart/)).rejects.toThrow(/ended without .*nothing to see/s);
+  const update = run(`${PROVIDER} > /dev/null; echo nothing to see; exit 3`);
+  await expect(update.said(whileRestarting(1))).rejects.toThrow(/ended without .*nothing to see/s);
 });
 
 test("an update that succeeds with fewer steps has no such step", async () => {
-  const update = new Update(run(`echo '${row("rolling restart 1: restart etcd-2: serving again after 1.0 s")}'`));
-  expect(await update.stepsDone(1)).toContain("restart etcd-2");
-  expect(await update.stepsDone(2)).toBeUndefined();
+  const update = run(PROVIDER);
+  expect(await update.stepsDone(1)).toMatchObject({ kind: "restart", member: "etcd-2", isDone: true });
+  expect(await update.stepsDone(6)).toBeUndefined();
 });

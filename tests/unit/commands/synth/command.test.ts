@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { run } from "../../../../commands/synth/command";
 import { readStackFile } from "../../../../commands/synth/stack-file";
-import { finalStage, type KubeObject, podDefaultsFor, renderWorkload, trustRevision } from "../../../../manifests";
+import { DEFAULT_CONTAINER, type KubeObject, POD_DEFAULTS, TEMPLATE_HASH } from "../../../../manifests";
 import { CA_A, CA_B } from "../../manifests/pem";
 import { captured } from "../captured";
+import { pulumiWorkload } from "./pulumi-workload";
 
 const STACKS = join(__dirname, "../../../../stacks");
 const stacks = readdirSync(STACKS).filter((file) => /^Pulumi\..*\.yaml$/.test(file));
@@ -33,20 +34,32 @@ const objectsIn = (yaml: string) =>
   parseAllDocuments(yaml).flatMap((document) => (document.toJSON() ? [document.toJSON() as KubeObject] : []));
 const named = (objects: KubeObject[]) => objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);
 
+/** The spec without the shutdown delay, the init container and the safe liveness probe, as docs/gitops.md says. */
+function withoutPodDefaults(workload: KubeObject): unknown {
+  const spec = JSON.parse(JSON.stringify(workload.spec));
+  const { metadata, spec: pod } = spec.template;
+  const [etcd] = pod.containers;
+  expect([etcd.lifecycle, pod.initContainers]).not.toContain(undefined);
+  expect(etcd.livenessProbe.httpGet.path).not.toBe("/livez");
+  delete etcd.lifecycle;
+  delete pod.initContainers;
+  etcd.livenessProbe.httpGet.path = "/livez";
+  for (const name of [POD_DEFAULTS, DEFAULT_CONTAINER]) delete metadata.annotations[name];
+  metadata.annotations[TEMPLATE_HASH] = expect.any(String);
+  return spec;
+}
+
 describe.each(stacks)("%s", (file) => {
   const path = join(STACKS, file);
   const spec = readStackFile(path);
 
-  test("has the workload that Pulumi applies, with the same hash", async () => {
+  const extent = spec.defaults ? "with the same hash" : "but for what only `defaults: 2` adds to the YAML";
+  test(`has the workload that Pulumi applies, ${extent}`, async () => {
     const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
     expect(code).toBe(0);
-    const template = {
-      stage: finalStage(spec),
-      ...(spec.tls && { trustRevision: trustRevision(CA_A) }),
-      ...(spec.defaults && { defaults: podDefaultsFor(34) }),
-    };
+    const applied = await pulumiWorkload(path, CA_A);
     const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
-    expect(workload.spec).toEqual(JSON.parse(JSON.stringify(renderWorkload(spec, template).spec)));
+    expect(workload.spec).toEqual(spec.defaults ? applied.spec : withoutPodDefaults(applied));
     expect(workload.metadata.annotations).toBeUndefined();
     expect(out).not.toContain("pulumi.com/");
   });

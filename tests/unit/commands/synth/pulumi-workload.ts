@@ -1,0 +1,34 @@
+import { readFileSync } from "node:fs";
+import * as pulumi from "@pulumi/pulumi";
+import { parse } from "yaml";
+import { EtcdCluster, readStackConfig } from "../../../../components";
+import { fromWire, toWire } from "../../../../components/state/wire";
+import { type KubeObject, podDefaultsFor, trustRevision } from "../../../../manifests";
+
+const { waitForRPCs } = pulumi.runtime as unknown as { waitForRPCs: () => Promise<void> };
+
+/** The workload that the component hands to Pulumi for a stack file. Mocks answer as the providers do for a new cluster with this CA. */
+export async function pulumiWorkload(stackFile: string, ca: string): Promise<KubeObject> {
+  const workloads: KubeObject[] = [];
+  const newResource = ({ type, name, inputs }: pulumi.runtime.MockResourceArgs) => {
+    if (/:(StatefulSet|PetSet)$/.test(type)) workloads.push(inputs);
+    const spec = { ...(fromWire(inputs).spec as object), podDefaults: podDefaultsFor(34) };
+    const answers = {
+      ownerId: "id",
+      liveness: "process",
+      settled: ca,
+      trustRevision: trustRevision(ca),
+      ...(type.endsWith(":Rollout") && { spec }),
+    };
+    const made = { privateKeyPem: "key", certPem: ca, certRequestPem: "request" };
+    return { id: name, state: { ...inputs, ...(type.startsWith("tls:") ? made : toWire(answers)) } };
+  };
+  await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "etcd", "test", false);
+  const config = Object.entries(parse(readFileSync(stackFile, "utf8")).config);
+  const text = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
+  pulumi.runtime.setAllConfig(Object.fromEntries(config.map(([key, value]) => [key, text(value)])));
+  new EtcdCluster("etcd", readStackConfig());
+  await waitForRPCs();
+  expect(workloads).toHaveLength(1);
+  return workloads[0]!;
+}

@@ -14,6 +14,7 @@ import { eventually } from "./eventually";
 import { memberPod } from "./evidence/pod-watch";
 import { type SecretValue, secretsOfKubeconfig, secretsOfObject } from "./evidence/secret-scan";
 import { isUp, type PodState } from "./evidence/timeline";
+import { demandKnown, type Known } from "./known-options";
 import { PulumiStack } from "./program/pulumi";
 import { installUnlocked, NO_DOWNLOADS, type Versions } from "./program/unlocked";
 
@@ -32,6 +33,16 @@ export interface ScenarioOptions {
   /** Runs in a new project with the packed package, and these versions of its dependencies. Default: in this repository. */
   installed?: Versions;
 }
+
+export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
+  name: true,
+  title: true,
+  replicas: true,
+  issuerKind: true,
+  petSet: true,
+  restricted: true,
+  installed: true,
+};
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
 export const CLUSTER = "etcd";
@@ -73,6 +84,7 @@ export class Scenario {
   }
 
   static async open(options: ScenarioOptions): Promise<Scenario> {
+    demandKnown("a scenario", options, SCENARIO_OPTIONS);
     const scenario = new Scenario(options);
     try {
       await scenario.#prepare();

@@ -47,9 +47,10 @@ function describeRow(row: Row, title: string): void {
 
   row.operations.forEach((operation, index) => {
     const generation = row.operations.slice(0, index + 1).includes("new-CA") ? 2 : 1;
-    const goal = { ...OVER_TLS, furtherObjects: source.objects(generation) };
+    const goal = { to: "https", furtherObjects: source.objects(generation) } as const;
     if (operation === "new-CA") {
       describeChange(operation, step, current, {
+        ...OVER_TLS,
         ...goal,
         name: "new CA",
         edit: (scenario) => source.use(scenario, generation),

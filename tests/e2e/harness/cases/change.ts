@@ -1,13 +1,14 @@
 import type { Scheme } from "../../writer/config";
 import { type Aftermath, inspect, lookAfterwards } from "../evidence/aftermath";
+import { demandKnown } from "../known-options";
 import type { Inspection } from "../load/etcd-writer";
-import { type Change, carryOut, type Evidence } from "../operations/change";
+import { CHANGE_OPTIONS, type Change, carryOut, type Evidence } from "../operations/change";
 import { resourceRows } from "../program/terminal-lines";
 import { MEASURING } from "../reports/verdicts";
 import type { Scenario } from "../scenario";
 import { expectCertificates } from "./certificates";
 import { expectClients } from "./clients";
-import { expectSettled, type Goal } from "./settled";
+import { expectSettled, GOAL_OPTIONS, type Goal } from "./settled";
 import { notTried, type Step } from "./suite";
 import { expectWalk } from "./walk";
 
@@ -19,6 +20,7 @@ const OPERATION_TIMEOUT_MS = 20 * 60_000;
 
 /** Carries out a change while clients write, and tests everything that must hold during and after it. */
 export function describeChange(title: string, step: Step, scenario: () => Scenario, change: Change): void {
+  demandKnown(`the change "${title}"`, change, CHANGE_OPTIONS);
   describe(title, () => {
     let seen: Evidence | undefined;
     step(
@@ -62,6 +64,7 @@ export function describeOperation(
   operate: (scenario: Scenario) => Promise<unknown>,
   idleUpdates = 0,
 ): void {
+  demandKnown(`the goal of "${title}"`, goal, GOAL_OPTIONS);
   describe(title, () => {
     let seen: { aftermath: Aftermath; inspection: Inspection } | undefined;
     step(

@@ -1,12 +1,20 @@
 import type { Scheme } from "../../writer/config";
 import { ALIASES, type Alias, leafSecret, type Source } from "../certificates/certificates";
 import type { Aftermath } from "../evidence/aftermath";
+import type { Known } from "../known-options";
 import type { Inspection } from "../load/etcd-writer";
-import type { Change } from "../operations/change";
+import { CHANGE_OPTIONS, type Change } from "../operations/change";
 import { CLUSTER, type Scenario } from "../scenario";
 
 /** The state that an update must reach. */
 export type Goal = Pick<Change, "to" | "admits" | "secretNames" | "furtherObjects">;
+
+export const GOAL_OPTIONS: Known<Goal> = {
+  to: true,
+  admits: CHANGE_OPTIONS.admits,
+  secretNames: CHANGE_OPTIONS.secretNames,
+  furtherObjects: true,
+};
 
 /** Tests what must hold after every update. */
 export function expectSettled(

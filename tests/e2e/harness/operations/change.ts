@@ -4,13 +4,14 @@ import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Alias, fingerprints, readSerials, readTrust, type Serials } from "../certificates/certificates";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
 import { type Recorded, recordedBetween, recordsIn } from "../evidence/record";
+import type { Known } from "../known-options";
 import type { Admission } from "../load/etcd-writer";
 import { type CountedStep, type Progress, plannedSteps, shownProgress } from "../program/step-log";
 import type { StepPattern } from "../program/step-pattern";
 import { messageLines } from "../program/terminal-lines";
 import { documentPreview } from "../reports/previews";
 import type { Scenario } from "../scenario";
-import { type Load, type Observed, reportUpdate, underLoad } from "./under-load";
+import { LOAD_OPTIONS, type Load, type Observed, reportUpdate, underLoad } from "./under-load";
 
 /** A change of a running cluster, carried out while clients write, and its expected outcome. */
 export interface Change extends Pick<Load, "onlyGo" | "keepsStreams"> {
@@ -46,6 +47,28 @@ export interface Change extends Pick<Load, "onlyGo" | "keepsStreams"> {
   /** Certificates and Secrets besides those of the three aliases, such as `Secret etcd-issuer-ca-1`. */
   furtherObjects?: string[];
 }
+
+export const CHANGE_OPTIONS: Known<Change> = {
+  name: true,
+  from: true,
+  to: true,
+  edit: true,
+  around: true,
+  retry: LOAD_OPTIONS.retry,
+  document: true,
+  passes: true,
+  renewed: true,
+  admits: { plaintext: true, anonymousTls: true, tls: true },
+  unforeseen: true,
+  plans: true,
+  says: true,
+  differs: true,
+  trusts: true,
+  secretNames: { server: true, peer: true, client: true },
+  furtherObjects: true,
+  onlyGo: true,
+  keepsStreams: true,
+};
 
 /** For changes with TLS on before and after. */
 export const OVER_TLS = { from: "https", to: "https" } as const;

@@ -2,11 +2,12 @@ import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
 import { outages, restarts } from "../evidence/timeline";
+import type { Known } from "../known-options";
 import type { Moment } from "../program/moments";
 import type { Update } from "../program/update";
 import { recordFault } from "../reports/fault-report";
 import type { Scenario } from "../scenario";
-import { type Observed, underLoad } from "./under-load";
+import { LOAD_OPTIONS, type Observed, underLoad } from "./under-load";
 
 /** An exact number, or the least and the most if timing decides. */
 export type Count = number | [least: number, most: number];
@@ -38,6 +39,22 @@ export interface Fault {
   takesTwoDown?: string;
   retry?: Partial<RetryPolicy>;
 }
+
+export const FAULT_OPTIONS: Known<Fault> = {
+  fault: true,
+  during: true,
+  from: true,
+  to: true,
+  edit: true,
+  happens: true,
+  restarts: true,
+  failedStarts: true,
+  stopsWrites: true,
+  losesWrites: true,
+  losesLeases: true,
+  takesTwoDown: true,
+  retry: LOAD_OPTIONS.retry,
+};
 
 /** How the cluster reached the state that the config asks for. */
 export type Reached =

@@ -1,7 +1,8 @@
 import { type Recorded, recordedBetween, recordsIn } from "../evidence/record";
+import { demandKnown } from "../known-options";
 import type { CommandResult } from "../program/command";
 import type { Scenario } from "../scenario";
-import { type Load, type Observed, reportUpdate, underLoad } from "./under-load";
+import { LOAD_OPTIONS, type Load, type Observed, reportUpdate, underLoad } from "./under-load";
 
 /**
  * Updates while clients write, and adds the update to the report under the name `operation`. Returns what the update printed and
@@ -13,6 +14,7 @@ export async function updateUnderLoad(
   load: Load,
   update: () => Promise<CommandResult> = () => scenario.stack.up({ skipPreview: true }),
 ): Promise<CommandResult & Observed & { recorded: Recorded }> {
+  demandKnown("the load", load, LOAD_OPTIONS);
   const { stack } = scenario;
   const before = recordsIn(await stack.exportState());
   const seen = await underLoad(scenario, operation.replaceAll(/\W/g, "-"), load, async () => {

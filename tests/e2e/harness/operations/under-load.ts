@@ -4,6 +4,7 @@ import type { RetryPolicy, Scheme } from "../../writer/config";
 import { inspect } from "../evidence/aftermath";
 import { NamespaceWatch } from "../evidence/pod-watch";
 import { type PodEvent, passes, restarts, type SecretEvent } from "../evidence/timeline";
+import type { Known } from "../known-options";
 import type { ApplicationResult } from "../load/application";
 import { CredentialMirror } from "../load/credentials";
 import type { Inspection } from "../load/etcd-writer";
@@ -33,6 +34,17 @@ export interface Load {
    */
   keepsStreams?: boolean;
 }
+
+export const LOAD_OPTIONS: Known<Load> = {
+  from: true,
+  to: true,
+  retry: { attemptMs: true, pauseMs: true, overallMs: true, eitherScheme: true },
+  throughService: true,
+  urls: true,
+  onlyGo: true,
+  busy: true,
+  keepsStreams: true,
+};
 
 /** What clients and watches saw. */
 export interface Observed {

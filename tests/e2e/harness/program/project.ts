@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
+import { demandKnown, type Known } from "../known-options";
 import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
@@ -28,6 +29,17 @@ export interface ProjectOptions {
   env?: NodeJS.ProcessEnv;
 }
 
+const PROJECT_OPTIONS: Known<ProjectOptions> = {
+  main: true,
+  program: true,
+  module: true,
+  packageManager: true,
+  linked: true,
+  fromGit: true,
+  versions: true,
+  env: true,
+};
+
 /** A Pulumi project outside of this repository with the packed package as a dependency, as users have it. */
 export class Project {
   private constructor(
@@ -36,6 +48,7 @@ export class Project {
   ) {}
 
   static async create(options: ProjectOptions): Promise<Project> {
+    demandKnown("a project", options, PROJECT_OPTIONS);
     const { main, program, packageManager, env = {} } = options;
     const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
     mkdirSync(join(folder, "state"));

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from "node:path";
 import { parse } from "yaml";
 import { type Environment, repository } from "../cluster/environment";
+import { demandKnown, type Known } from "../known-options";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
 import { type Reported, StepLog, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
@@ -26,6 +27,14 @@ export interface PreviewOptions {
   env?: NodeJS.ProcessEnv;
 }
 
+const PREVIEW_OPTIONS: Known<PreviewOptions> = {
+  diff: true,
+  expectNoChanges: true,
+  asOnTerminal: true,
+  flags: true,
+  env: true,
+};
+
 export interface UpOptions {
   skipPreview?: boolean;
   expectNoChanges?: boolean;
@@ -36,6 +45,14 @@ export interface UpOptions {
   /** `--replace`: URN pattern. */
   replace?: string;
 }
+
+const UP_OPTIONS: Known<UpOptions> = {
+  skipPreview: true,
+  expectNoChanges: true,
+  target: true,
+  exclude: true,
+  replace: true,
+};
 
 /** A failed command of the Pulumi CLI, with the end of its output. */
 export class PulumiError extends Error {
@@ -126,6 +143,7 @@ export class PulumiStack {
   }
 
   async preview(options: PreviewOptions = {}): Promise<CommandResult & Reported> {
+    demandKnown("a preview", options, PREVIEW_OPTIONS);
     const { command, result } = await this.#preview(options);
     if (result.code !== 0) throw new PulumiError(command, result);
     return result;
@@ -154,6 +172,7 @@ export class PulumiStack {
   }
 
   up(options: UpOptions = {}): Promise<CommandResult & Reported> {
+    demandKnown("an update", options, UP_OPTIONS);
     const flags = [
       "--yes",
       "--suppress-progress",

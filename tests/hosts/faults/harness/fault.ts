@@ -1,7 +1,8 @@
 import { Cluster, verifyMembership } from "../../../../rollout";
+import type { Known } from "../../../e2e/harness/known-options";
 import { Writer } from "../../ssh/writer";
 import type { Machine } from "../../systemd/machine";
-import type { FaultyHosts, Goal } from "./hosts";
+import { type FaultyHosts, GOAL_OPTIONS, type Goal } from "./hosts";
 import { recordHostFault } from "./report";
 import { starts, twoDown } from "./service-events";
 import type { HostUpdate } from "./update";
@@ -23,6 +24,17 @@ export interface HostFault {
   /** Why two members may be down at the same time. Default: they must not. */
   takesTwoDown?: string;
 }
+
+export const FAULT_OPTIONS: Known<HostFault> = {
+  group: true,
+  during: true,
+  fault: true,
+  from: GOAL_OPTIONS,
+  to: GOAL_OPTIONS,
+  happens: true,
+  restarts: true,
+  takesTwoDown: true,
+};
 
 /** The next update would wait 15 seconds for the killed one. */
 const FORGET_KILLED = "rm -f /etc/etcd/pulumi-etcd/lease.json";

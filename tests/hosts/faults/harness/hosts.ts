@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { parseHosts } from "../../../../config";
 import type { HostsRequest } from "../../../../rollout";
+import { demandKnown, type Known } from "../../../e2e/harness/known-options";
 import { findEtcd } from "../../../integration/adapters/etcd/etcd-process";
 import { type Leaf, TestAuthority } from "../../../integration/adapters/etcd/tls-material";
 import { HostsCluster } from "../../ssh/cluster";
@@ -23,6 +24,8 @@ export interface Goal {
   /** How long an update waits for one step. Default: long enough for a loaded computer. */
   stepTimeout?: string;
 }
+
+export const GOAL_OPTIONS: Known<Goal> = { ca: true, leaf: true, restart: true, version: true, stepTimeout: true };
 
 /** Three machines with systemd, and updates of the members on them. */
 export class FaultyHosts extends HostsCluster<Machine> {
@@ -48,6 +51,7 @@ export class FaultyHosts extends HostsCluster<Machine> {
   }
 
   requestFor(goal: Goal): HostsRequest {
+    demandKnown("a goal", goal, GOAL_OPTIONS);
     const { ca, restart, version, stepTimeout = "4m" } = goal;
     const config = {
       ...binaryOf(version),

@@ -1,3 +1,4 @@
+import { demandKnown } from "../../../e2e/harness/known-options";
 import type { FaultRun, HostFault } from "./fault";
 import { describeHostFaults } from "./suite";
 
@@ -5,7 +6,9 @@ import { describeHostFaults } from "./suite";
 const MOST_UPDATES = 20;
 
 /** Interrupts an operation after each kind of step, and resumes it, until it is complete. */
-export function describeInterruptions({ during, from, to }: Pick<HostFault, "during" | "from" | "to">): void {
+export function describeInterruptions(operation: Pick<HostFault, "during" | "from" | "to">): void {
+  demandKnown("an interrupted operation", operation, { during: true, from: true, to: true });
+  const { during, from, to } = operation;
   describeHostFaults([
     {
       ...{ group: `Killed after each step: ${during}`, during, from, to },

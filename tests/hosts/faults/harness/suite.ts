@@ -1,5 +1,6 @@
+import { demandKnown } from "../../../e2e/harness/known-options";
 import { describeWithMachines } from "../../systemd/machine";
-import { causeFault, type HostFault } from "./fault";
+import { causeFault, FAULT_OPTIONS, type HostFault } from "./fault";
 import { FaultyHosts } from "./hosts";
 
 const FAULT_TIMEOUT_MS = 15 * 60_000;
@@ -9,6 +10,7 @@ const FAULT_TIMEOUT_MS = 15 * 60_000;
  * update without faults comes first. `prepare` changes the machines' disks before they start.
  */
 export function describeHostFaults(faults: HostFault[], prepare: (cluster: FaultyHosts) => void = () => {}): void {
+  for (const fault of faults) demandKnown(`the fault "${fault.fault}"`, fault, FAULT_OPTIONS);
   describeWithMachines("faults on hosts", () => {
     const cluster = new FaultyHosts();
 

@@ -2,10 +2,12 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { environment, repository } from "../cluster/environment";
+import { demandKnown, type Known } from "../known-options";
 import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
 import { installAsReadmeSays } from "./readme-install";
+import { type Reported, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
 
 const UPDATE_MS = 300_000;
@@ -27,6 +29,17 @@ export interface ProjectOptions {
   env?: NodeJS.ProcessEnv;
 }
 
+const PROJECT_OPTIONS: Known<ProjectOptions> = {
+  main: true,
+  program: true,
+  module: true,
+  packageManager: true,
+  linked: true,
+  fromGit: true,
+  versions: true,
+  env: true,
+};
+
 /** A Pulumi project outside of this repository with the packed package as a dependency, as users have it. */
 export class Project {
   private constructor(
@@ -35,6 +48,7 @@ export class Project {
   ) {}
 
   static async create(options: ProjectOptions): Promise<Project> {
+    demandKnown("a project", options, PROJECT_OPTIONS);
     const { main, program, packageManager, env = {} } = options;
     const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
     mkdirSync(join(folder, "state"));
@@ -84,6 +98,13 @@ export class Project {
     const result = await this.try(...args);
     if (result.code !== 0) throw new Error(`pulumi ${args.join(" ")} failed:\n${tail(result.stdout + result.stderr)}`);
     return result.stdout;
+  }
+
+  /** Runs a preview, for a test of its steps. Throws if it fails. */
+  async preview(): Promise<Reported> {
+    const result = await withStepLog(this.variables, (variables) => this.with(variables).try("preview"));
+    if (result.code !== 0) throw new Error(`pulumi preview failed:\n${tail(result.stdout + result.stderr)}`);
+    return result;
   }
 
   try(...args: string[]): Promise<CommandResult> {

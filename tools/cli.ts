@@ -1,10 +1,11 @@
 import { parseDnsCache, setCachedNamespace, setDnsCache } from "./cluster/dns-cache.ts";
 import { down } from "./cluster/down.ts";
 import { parseProxySync, setProxySync } from "./cluster/proxy-sync.ts";
-import { up } from "./cluster/up.ts";
+import { type ClusterOptions, up } from "./cluster/up.ts";
 import { environment, givenKubeconfig, runningCluster } from "./environment.ts";
 import { runMain, UserError } from "./errors.ts";
-import { fetchAll } from "./tools.ts";
+import { nodeImage } from "./node-image.ts";
+import { ensureTools, fetchAll, pulumiTools } from "./tools.ts";
 
 const usage = `usage: cli.ts COMMAND
 
@@ -27,15 +28,21 @@ async function main(command: string, argument = ""): Promise<void> {
   const run =
     command === "cluster" &&
     {
-      up,
-      petsets: () => up({ petSets: true }),
-      zones: () => up({ zones: true }),
-      vault: () => up({ vault: true }),
+      up: upForShell,
+      petsets: () => upForShell({ petSets: true }),
+      zones: () => upForShell({ zones: true }),
+      vault: () => upForShell({ vault: true }),
       down,
       env: printEnvironment,
     }[argument];
   if (!run) throw new UserError(usage, 2);
   await run();
+}
+
+/** Whoever starts a cluster by hand goes on with Pulumi, and perhaps with the tutorial. */
+async function upForShell(options: ClusterOptions = {}): Promise<void> {
+  await up({ ...options, images: [nodeImage()] });
+  await ensureTools(pulumiTools);
 }
 
 async function printEnvironment(): Promise<void> {

@@ -6,7 +6,7 @@ import type { Image } from "./images.ts";
 /** Stands in for the image of examples/tutorial/pod.yaml, under its name, so that this file works on any cluster. */
 export function nodeImage(): Image {
   return {
-    name: "docker.io/library/node:24-slim",
+    name: "docker.io/library/node:slim",
     key: hash(process.version, readFileSync(import.meta.filename)),
     binaries: nodeBinaries("usr/local/bin/node"),
     config: { Cmd: ["node"] },

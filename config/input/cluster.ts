@@ -165,7 +165,7 @@ export const clusterConfig = z.strictObject({
   image: text({ ...IMAGE, fix: `Write repository:tag, such as \`quay.io/coreos/etcd:v${DEFAULT_VERSION}\`` })
     .optional()
     .describe(
-      "Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need etcdctl and etcdutl in it. Default: `quay.io/coreos/etcd:v<version>`.",
+      "Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl` in it. Default: `quay.io/coreos/etcd:v<version>`.",
     ),
   imagePullPolicy: z
     .enum(["IfNotPresent", "Always", "Never"])

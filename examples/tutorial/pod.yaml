@@ -12,7 +12,7 @@ spec:
   automountServiceAccountToken: false
   containers:
     - name: orders
-      image: node:24-slim
+      image: node:slim
       command: [node, /app/orders.mts]
       securityContext:
         runAsNonRoot: true

@@ -7,7 +7,7 @@ const ROOT = join(__dirname, "../../..");
 
 /** These write scripts for hosts, Markdown with blocks of code, or source code. */
 const NO_MESSAGES =
-  /^rollout\/adapters\/hosts\/(.*scripts|host|adoption\/running)\.ts$|^synth\/instructions|^config\/generate/;
+  /^rollout\/adapters\/hosts\/(.*scripts|host|adoption\/running)\.ts$|^commands\/synth\/instructions|^config\/generate/;
 
 /** A program followed by one of these words is the subject of a sentence, and a plain `pulumi up` is a name. */
 const PROSE =

@@ -1,8 +1,7 @@
-import { writeSync } from "node:fs";
-
 /** Prints to stderr: stdout is for output that other programs read. */
 export function report(line: string): void {
-  writeSync(2, `${line}\n`);
+  // The stream waits for a full pipe, where a write to the descriptor would fail with EAGAIN.
+  process.stderr.write(`${line}\n`);
 }
 
 /** Runs one step, and prints how long it took. */

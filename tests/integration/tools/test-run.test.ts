@@ -42,6 +42,15 @@ test("a command in the background has the lowest priority, and Ctrl-C ends it wi
   expect(String(printed)).toBe("19\n");
 }, 120_000);
 
+test("a report follows a long output, even if the reader of the pipe is slow", () => {
+  const script = `
+    const { report } = await import(${JSON.stringify(join(tools, "progress.ts"))});
+    process.stderr.write("line\\n".repeat(100_000));
+    report("the result");`;
+  const pipeline = '"$0" --input-type=module -e "$1" 2>&1 | { read -r first; sleep 1; tail -n 2; }';
+  expect(String(spawnSync("sh", ["-c", pipeline, process.execPath, script]).stdout)).toBe("line\nthe result\n");
+});
+
 test("every end-to-end file belongs to a suite of the release", () => {
   const script = `
     const { SUITES } = await import(${JSON.stringify(join(tools, "testing/suites.ts"))});

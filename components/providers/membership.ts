@@ -46,6 +46,8 @@ interface MembershipInputs extends CommonInputs {
   drift?: string[];
   /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
   instance?: string;
+  /** Only in the outputs. */
+  outages?: NearOutages;
 }
 
 /** Verifies the cluster through its client ports, and provides the component's outputs. */
@@ -79,7 +81,8 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     };
   },
 
-  diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0,
+  // The dates in the outputs, and the alert that is built from them, must not outlast an outage that somebody has averted.
+  diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0 || olds.outages !== undefined,
 
   async apply(ports, olds, { spec }, { whole }) {
     const cluster = new Cluster(ports, spec);

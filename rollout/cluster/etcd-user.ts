@@ -39,7 +39,7 @@ export async function readVersionedUser(
         code: "ETCD_AUTH_FAILED",
         ...found,
         rule: `Secret ${namespace}/${secretName} does not exist`,
-        fix: `Create it (${makeSecret(namespace, secretName, user)}), or remove the key until it exists`,
+        fix: `Create it (${makeSecret(namespace, secretName, user)}), or name a Secret that exists`,
         missing: true,
       },
     ]);

@@ -22,6 +22,7 @@ export const CHECKS_AFTER: Check[] = [
   checkPods,
   checkHealth,
   mentionOutage,
+  mentionKeptAuthentication,
   mentionOldMembers,
   mentionSpread,
   mentionFreeSpace,
@@ -80,6 +81,16 @@ export async function mentionOutage(planning: Planning): Promise<Part> {
   if (observation.alarms?.includes(NO_SPACE))
     return { outage: "clients cannot write while the alarm NOSPACE is raised" };
   return lacksQuorum(observation) ? { outage: "clients cannot write while the cluster has no quorum" } : {};
+}
+
+/** Whoever reverts the commit that turned authentication on expects the clients that it has locked out to work again. */
+async function mentionKeptAuthentication({ cluster, previous }: Planning): Promise<Part> {
+  if (!previous?.auth?.enabled || cluster.spec.auth?.enabled !== undefined) return {};
+  return {
+    warnings: [
+      "authentication stays on, although the config no longer asks for it. To turn it off, keep `etcd:auth.secretName` and set `etcd:auth.enabled: false`",
+    ],
+  };
 }
 
 function lacksQuorum({ cluster, workload, pods, members }: Observation): boolean {

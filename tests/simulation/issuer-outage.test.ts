@@ -69,6 +69,23 @@ describe.each(Object.keys(OUTAGES))("an issuer that %s", (how) => {
       expect(outagesOf(operator)).toEqual([warning]);
     }
     resume();
+    await operator.succeeds();
+    await operator.verify();
+  });
+
+  test("leaves no early date in the outputs once it has renewed the certificates", async () => {
+    const { operator, stop } = await running();
+    const { scenario, world } = operator;
+    const daysLeft = () =>
+      (Date.parse(scenario.state.dynamic.outputs("membership").trustHoldsUntil) - world.now()) / 86_400_000;
+    const resume = stop(how);
+    world.passTime(55);
+    await operator.succeeds();
+    expect(daysLeft()).toBeCloseTo(35, 0);
+    resume();
+    world.passTime(10);
+    await operator.succeeds();
+    expect(daysLeft()).toBeGreaterThan(50);
     await operator.verify();
   });
 

@@ -154,3 +154,30 @@ test("a wider prefix is granted before the narrower one is revoked", async () =>
     "users: no longer let app read and write keys that begin with /app/",
   ]);
 });
+
+test.each([
+  ["the key", specWith({ users: [APP] })],
+  ["the key and the users", specWith({})],
+])("a revert that removes %s says once that authentication stays on, and how to turn it off", async (_, reverted) => {
+  const scenario = await settled();
+  await scenario.once(specWith({ enabled: true, users: [APP] }));
+  const { preview, warnings } = await scenario.once(reverted);
+  const told = [expect.stringMatching(/^authentication stays on.*etcd:auth.enabled: false/s)];
+  expect([preview.warnings, warnings]).toEqual([told, told]);
+  expect((await scenario.once(reverted)).preview.warnings).toEqual([]);
+  expect(scenario.world.etcdUser).toBeDefined();
+  await scenario.once(specWith({ enabled: false }));
+  expect(scenario.world.etcdUser).toBeUndefined();
+  expect((await scenario.once(specWith({}))).preview.warnings).toEqual([]);
+});
+
+test("the error for a missing Secret advises only what the config allows", async () => {
+  const scenario = await Scenario.settled(tlsSpec());
+  const spec = specWith({ enabled: true, users: [APP] });
+  await expect(scenario.once(spec)).rejects.toThrow(/etcd-root does not exist.*or name a Secret that exists/s);
+  putSecret(scenario, "root", "first");
+  await expect(scenario.once(spec)).rejects.toThrow(/etcd-app does not exist.*or name a Secret that exists/s);
+  putSecret(scenario, "app", "second");
+  await scenario.once(spec);
+  await scenario.checkQuiet(spec);
+});

@@ -83,7 +83,7 @@ async function unit(): Promise<Tally> {
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
 function simulation(behind?: Promise<unknown>): Promise<Tally> {
   const limit = ["--env=./tests/processor-limit.js", "--testTimeout=1800000"];
-  return jest("simulated world", [parallel, ...limit, ...projects("simulation")], process.env, { behind });
+  return jest("simulated world", [parallel, "--silent", ...limit, ...projects("simulation")], process.env, { behind });
 }
 
 async function hosts(): Promise<Tally> {

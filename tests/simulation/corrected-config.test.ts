@@ -267,6 +267,19 @@ describe("a template that cannot start", () => {
   });
 });
 
+test("if all members are down behind a DNS cache, writes are back as soon as it forgets their former pods", async () => {
+  const scenario = await outOfMemory();
+  const { network, raft, timeline } = scenario.world;
+  network.dnsCacheMs = 30_000;
+  timeline.advance(30_000);
+  const { committed } = raft;
+  const writes = [];
+  for (const ms of [29_000, 35_000]) timeline.after(ms, () => writes.push(raft.committed > committed));
+  await repairs(scenario, plainSpec(3, LARGE));
+  timeline.advance(35_000);
+  expect(writes).toEqual([false, true]);
+});
+
 const drawn = fc.record({
   replicas: fc.constantFrom(3, 1, 5, 2, 3),
   change: fc.constantFrom(...Object.keys(CHANGES)),

@@ -37,6 +37,8 @@ export class Invariants {
   private readonly takenDown = new Set<RaftMember>();
   private readonly downSince = new Map<RaftMember, number>();
   private majoritySince: number | undefined;
+  /** When the engine last restarted a failing member while none was running. */
+  private revivedAllAt = Number.NEGATIVE_INFINITY;
   private leavesSeen = "";
   private seen: { topology: number; workload: unknown } | undefined;
   /** Pods were made again behind the engine's back: they are reachable one way only until it registers them. */
@@ -111,6 +113,7 @@ export class Invariants {
       this.fail(`${name} is restarted although it is on the newest revision`);
     // It serves nothing. Without a quorum, nobody can register it under the URL of its new stage before it starts.
     if (pod?.phase === "waiting" && pod.trouble && !target.process) {
+      if (!raft.voters.some(({ process }) => process)) this.revivedAllAt = this.world.now();
       this.podsReplaced ||= raft.voters.filter((voter) => !this.world.available(voter)).length > 1;
       this.takenDown.add(target);
       return;
@@ -252,6 +255,8 @@ export class Invariants {
     // A DNS cache alone is no excuse: the engine must wait for it.
     const { network, disturbedAt } = this.world;
     if (network.isCut || (network.isStale && now - disturbedAt <= network.dnsCacheMs)) this.majoritySince = now;
+    // If every member needs a new pod, no order of restarts leaves an address that another member could dial.
+    if (network.isStale && now - this.revivedAllAt <= network.dnsCacheMs) this.majoritySince = now;
     const stalled = now - Math.max(this.majoritySince, raft.lastCommitAt);
     if (stalled > LONGEST_STALL_MS) this.fail("a majority of the members runs, but nothing can be written");
   }

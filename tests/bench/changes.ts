@@ -1,5 +1,5 @@
 import type { Load } from "../e2e/harness/operations/under-load";
-import { type Args, tlsFrom } from "./programs";
+import { type Args, ownIssuer, tlsFrom } from "./programs";
 import { LONG_SHUTDOWN_SECONDS } from "./settings";
 
 /** Every scenario has it. */
@@ -33,6 +33,10 @@ export const CHANGES: Change[] = [ADD, NEW_ISSUER, REMOVE];
 export const PLAIN_RESTART = "ordinary rolling update of a StatefulSet";
 
 export const tlsOf = (issuer: string | undefined): Args | undefined => (issuer ? tlsFrom(issuer) : undefined);
+
+/** The same sequence with `tls.issuer`, whose generations stand for the two issuers. */
+export const ownTlsOf = (issuer: string | undefined): Args | undefined =>
+  issuer ? ownIssuer([FIRST_ISSUER, SECOND_ISSUER].indexOf(issuer) + 1) : undefined;
 
 export const WITH_PODS = "change the CA, without `stableEndpoints`";
 

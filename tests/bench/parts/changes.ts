@@ -1,7 +1,7 @@
 import { endpointsOf, parseSpec } from "../../../config";
 import { setDnsCache } from "../../e2e/harness/cluster/dns-cache";
 import { OVER_TLS } from "../../e2e/harness/operations/change";
-import { ADD, type Change, NEW_ISSUER, REMOVE, ROTATE, UNCACHED, WITH_PODS, withPeers } from "../changes";
+import { ADD, type Change, NEW_ISSUER, ownTlsOf, REMOVE, ROTATE, UNCACHED, WITH_PODS, withPeers } from "../changes";
 import type { Lab } from "../lab";
 import { clusterArgs, ownIssuer } from "../programs";
 import { cachedChangeRow, changeRow, type Loaded } from "../report/goals";
@@ -57,7 +57,7 @@ async function allChanges(
 }
 
 function measure(cluster: ServedCluster, change: Change, run: number): Promise<Loaded> {
-  const tls = change === REMOVE ? undefined : ownIssuer(change === ADD ? 1 : 2);
+  const tls = ownTlsOf(change.after);
   if (change !== ROTATE) return cluster.measure(change, { tls });
   return rotating(cluster.stack.scenario, () => cluster.measure(change, { tls: { ...tls, rotate: `run-${run}` } }));
 }

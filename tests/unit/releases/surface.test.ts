@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { removed, surfaceOf } from "./surface";
 
 const present = surfaceOf(join(__dirname, "../../.."));
-const releases = readdirSync(__dirname).filter((name) => !name.includes("."));
+const releases = readdirSync(__dirname).filter((name) => !/\.(ts|md)$/.test(name));
 
 test.each(releases)("no export, argument, output, key or flag of %s is gone", (release) => {
   const released = JSON.parse(readFileSync(join(__dirname, release, "surface.json"), "utf8"));

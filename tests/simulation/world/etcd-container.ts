@@ -65,7 +65,7 @@ export function refusesToStart(world: World, pod: Pod): string | undefined {
   const { ETCD_INITIAL_CLUSTER: list = "", ETCD_INITIAL_CLUSTER_STATE: state } = variables;
   if (!list.split(",").some((entry) => entry.startsWith(`${pod.name}=`)))
     return `Error: couldn't find local name "${pod.name}" in the initial cluster configuration`;
-  if (state === "new") member = world.founding.begin(pod.ordinal, list);
+  if (state === "new") member = world.founding.begin(pod.ordinal, list, versionOf(world, pod));
   if (!member) return `Error: ${NOBODY_REACHED}`;
   if (state === "existing") {
     if (member.lost || list.includes("//127.0.0.1:")) return `Error: ${NOBODY_REACHED}`;

@@ -1,4 +1,4 @@
-import { recoveryClaimNames } from "../../../config";
+import { minorOf, recoveryClaimNames } from "../../../config";
 import type { KubeObject } from "../../../manifests";
 import type { LiveWorkload } from "../../../rollout/ports";
 import type { RaftMember } from "./raft";
@@ -23,11 +23,14 @@ export class Founding {
   }
 
   /** A member without data starts with this list. The first one decides what the cluster is. */
-  begin(ordinal: number, list: string): RaftMember {
+  begin(ordinal: number, list: string, version: string): RaftMember {
     const { raft } = this.world;
     const entries = list.split(",");
-    if (this.matters && raft.committed === 0 && !raft.members.some(({ begun }) => begun))
+    if (this.matters && raft.committed === 0 && !raft.members.some(({ begun }) => begun)) {
+      raft.versions.cluster = minorOf(version);
       raft.bootstrap(list.includes("=https:") ? "https" : "http", undefined, entries.length);
+      for (const { data } of raft.members) data.storage = raft.versions.cluster;
+    }
     const member = this.world.member({ ordinal });
     if (member && list.includes(WRONG_DOMAIN)) member.stranded = true;
     return member;

@@ -1,4 +1,5 @@
 import { skipReason } from "../cluster/environment";
+import { withinOwnTime } from "../load/turn";
 
 /**
  * `describe` for cases that need a Kubernetes cluster. Without one, or if the cluster lacks something that these cases
@@ -12,6 +13,9 @@ export function describeOnCluster(name: string, body: () => void, lack?: () => s
 
 /** Ends a step that hangs. Most steps run Pulumi, which yields the processor to everything else. */
 const STEP_MS = 300_000;
+
+/** Ends a step whose turn never comes. */
+const TURNS_MS = 3_600_000;
 
 /** Has the parameters of `test`. */
 export type Step = (name: string, body: () => Promise<void> | void, timeoutMs?: number) => void;
@@ -28,13 +32,13 @@ export function steps(): Step {
       async () => {
         if (failed) throw notTried(`"${failed}" failed`);
         try {
-          await body();
+          await withinOwnTime(timeoutMs, body);
         } catch (error) {
           failed = expect.getState().currentTestName ?? name;
           throw error;
         }
       },
-      timeoutMs,
+      timeoutMs + TURNS_MS,
     );
   };
 }

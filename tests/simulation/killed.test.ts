@@ -1,6 +1,6 @@
-import { THINNING } from "./world/search";
 import "./world/quick";
 import { type Change, type Fault, killEverywhere, liveThrough, Tally } from "./world";
+import { THINNING } from "./world/search";
 
 const tally = new Tally("walk-killed");
 

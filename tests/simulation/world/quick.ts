@@ -7,7 +7,16 @@ jest.mock("../../../manifests", () =>
 );
 jest.mock("../../../config", () => require("./memoized").memoized(jest.requireActual("../../../config"), ["classify"]));
 jest.mock("../../../rollout/x509/certificate", () => {
-  const pure = ["certificatesOf", "chainsTo", "isSignedBy", "matchesKey", "readProfile", "subjectAltNames"];
+  const pure = [
+    "anchorsOf",
+    "certificatesOf",
+    "chainsTo",
+    "issued",
+    "isSignedBy",
+    "matchesKey",
+    "readProfile",
+    "subjectAltNames",
+  ];
   return require("./memoized").memoized(jest.requireActual("../../../rollout/x509/certificate"), pure);
 });
 jest.mock("../../../rollout/sources/given-files", () => {

@@ -1,6 +1,6 @@
-import { statusErrors } from "../../../../../rollout/adapters/etcd/status-errors";
 import "../../../../simulation/world/quick";
 import type { EtcdSpec } from "../../../../../config";
+import { statusErrors } from "../../../../../rollout/adapters/etcd/status-errors";
 import { Cluster, codeOf } from "../../../../../rollout/cluster";
 import { plainSpec, Scenario, tlsSpec } from "../../../../simulation/world";
 import { preview } from "../../../../simulation/world/program";

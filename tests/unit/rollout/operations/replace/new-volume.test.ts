@@ -1,7 +1,7 @@
-import { Failure } from "../../../../../rollout/ports";
 import "../../../../simulation/world/quick";
 import type { EtcdSpec } from "../../../../../config";
 import { type KubeObject, probeJob } from "../../../../../manifests";
+import { Failure } from "../../../../../rollout/ports";
 import { EngineKilled, killEverywhere, plainSpec, Scenario } from "../../../../simulation/world";
 import { memberIds, replacing, upWith, type Wrap } from "../wrapped";
 

@@ -1,5 +1,5 @@
-import { listed } from "../../../../../rollout/adapters/kubernetes/listed";
 import "../../../../simulation/world/quick";
+import { listed } from "../../../../../rollout/adapters/kubernetes/listed";
 import { hasSpareVolume } from "../../../../../rollout/data";
 import { plainSpec, Scenario } from "../../../../simulation/world";
 import { replacing, upWith } from "../wrapped";

@@ -82,11 +82,12 @@ export async function accepts(
     const { hostname, port } = new URL(`${scheme}://${member.address}`);
     const host = (JSON.parse(readFileSync(config.pods, "utf8")) as PodAddresses)[member.name]?.ip ?? hostname;
     const address = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
-    link = new Link({ ...config, endpoints: [{ ...member, address }] }, scheme, hostname);
+    // etcd3 requests its token without the server name, so it cannot sign in at an address. A refusal is an answer, too.
+    link = new Link({ ...config, user: undefined, endpoints: [{ ...member, address }] }, scheme, hostname);
     await link.status(1000);
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    return config.user !== undefined && /etcdserver: (user name|permission denied)/.test(String(error));
   } finally {
     await link?.close();
   }

@@ -3,6 +3,9 @@ const QuickGlobals = require("./quick-globals");
 /** Jest's default timeout. */
 const LIMIT_MS = 5000;
 
+/** Where `jest.setTimeout` keeps its value. */
+const FILE_TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");
+
 /** Before 22.19, Node measures only the whole process, which includes the threads of its garbage collector. */
 const USAGE = process.threadCpuUsage ? "threadCpuUsage" : "cpuUsage";
 
@@ -13,7 +16,7 @@ const USAGE = process.threadCpuUsage ? "threadCpuUsage" : "cpuUsage";
 module.exports = class ProcessorLimit extends QuickGlobals {
   handleTestEvent({ name, test }) {
     if (name === "test_done") clearInterval(this.timer);
-    if (name !== "test_fn_start" || test.timeout !== undefined) return;
+    if (name !== "test_fn_start" || (test.timeout ?? this.global[FILE_TIMEOUT]) !== undefined) return;
     const before = process[USAGE]();
     this.timer = setInterval(() => {
       const { user, system } = process[USAGE](before);

@@ -4,7 +4,7 @@ import { Cluster } from "../../rollout/cluster";
 import { refuseUnhealthy } from "../../rollout/restarts";
 import { killEverywhere, plainSpec, Scenario, tlsSpec } from "./world";
 import { crashFaulty, MISTAKES, needMemory } from "./world/mistakes";
-import { searchParameters } from "./world/search";
+import { searchParameters, THINNING } from "./world/search";
 
 const memory = (limit) => ({ resources: { limits: { memory: limit } } });
 const [SMALL, LARGE] = [memory("1Gi"), memory("4Gi")];
@@ -162,7 +162,7 @@ describe("members that are down", () => {
       await scenario.until(plainSpec(3, LARGE));
       expect(scenario.invariants.broken).toEqual([]);
       return scenario;
-    });
+    }, THINNING);
     expect(changes).toBeGreaterThan(4);
   });
 });

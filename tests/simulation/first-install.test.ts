@@ -4,7 +4,7 @@ import { Cluster, Failure } from "../../rollout";
 import { killEverywhere, plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
 import { preview as previewOnly } from "./world/program";
-import { searchParameters } from "./world/search";
+import { searchParameters, THINNING } from "./world/search";
 
 const ALL = { ...MISTAKES, ...FIRST_MISTAKES };
 const CLAIMS = "data-db-0, data-db-1, data-db-2";
@@ -186,7 +186,7 @@ test.each([
     await scenario.until(config(more));
     expect([scenario.invariants.broken, serving(scenario)]).toEqual([[], 3]);
     return scenario;
-  });
+  }, THINNING);
   expect(changes).toBeGreaterThan(6);
 });
 

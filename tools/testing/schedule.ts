@@ -6,7 +6,7 @@ import type { Suite } from "./suites.ts";
 
 type Named = [name: string, suite: Suite];
 
-/** Runs the suites in turn, but for the simulation, which gets the processor time that the others leave. */
+/** Runs the suites in turn, but for the simulation, which gets the processor time that the suites after it leave. */
 export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally> {
   if (isRelease) Object.assign(process.env, { PULUMI_ETCD_E2E_FULL: "1", PULUMI_ETCD_E2E_ROWS: "" });
   const run = ([name, suite]: Named, behind?: Promise<unknown>): Promise<Tally> =>
@@ -16,10 +16,12 @@ export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally
     for (const suite of some) tally = sum(tally, await run(suite));
     return tally;
   };
-  const simulation = suites.find(([name]) => name === "simulation");
-  if (!simulation || suites.length === 1) return inTurn(suites);
-  const foreground = inTurn(suites.filter((suite) => suite !== simulation));
-  return sum(...(await Promise.all([foreground, run(simulation, foreground)])));
+  const place = suites.findIndex(([name]) => name === "simulation");
+  const simulation = suites[place];
+  if (!simulation || simulation === suites.at(-1)) return inTurn(suites);
+  const before = await inTurn(suites.slice(0, place));
+  const foreground = inTurn(suites.slice(place + 1));
+  return sum(before, sum(...(await Promise.all([foreground, run(simulation, foreground)]))));
 }
 
 /** A suite whose tools cannot be built, or whose cluster does not start, counts as a failure. */

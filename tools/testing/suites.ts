@@ -76,14 +76,21 @@ export const RECORDERS: Record<string, Suite> = {
 async function unit(): Promise<Tally> {
   await ensureTools(["etcd", ...testTools]);
   const env = { ...testEnvironment(), PULUMI_ETCD_SYSTEMD_ANALYZE: await systemdAnalyze() };
-  const tally = await jest("unit tests", [...projects("unit", "slow", "programs"), parallel, "--silent"], env);
-  return sum(tally, await jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment()));
+  const slow = await jest("slow unit tests and programs", [...projects("slow", "programs"), parallel, "--silent"], env);
+  // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the processor.
+  const adapters = jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment());
+  const quick = jest("unit tests", [...projects("unit"), ...inBackground(60_000)], env, { behind: adapters });
+  return sum(slow, sum(await adapters, await quick));
 }
 
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
 function simulation(behind?: Promise<unknown>): Promise<Tally> {
-  const limit = ["--env=./tests/processor-limit.js", "--testTimeout=1800000"];
-  return jest("simulated world", [parallel, "--silent", ...limit, ...projects("simulation")], process.env, { behind });
+  return jest("simulated world", [...projects("simulation"), ...inBackground(1_800_000)], process.env, { behind });
+}
+
+/** Jest's default timeout then counts processor time. A test that hangs ends after `hangsAfterMs`. */
+function inBackground(hangsAfterMs: number): string[] {
+  return [parallel, "--silent", "--env=./tests/processor-limit.js", `--testTimeout=${hangsAfterMs}`];
 }
 
 async function hosts(): Promise<Tally> {

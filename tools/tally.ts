@@ -14,8 +14,9 @@ export const none: Tally = { passed: 0, skipped: 0, failures: [] };
 
 export const failure = (text: string): Tally => ({ ...none, failures: [text] });
 
-export function sum(a: Tally, b: Tally): Tally {
-  return { passed: a.passed + b.passed, skipped: a.skipped + b.skipped, failures: [...a.failures, ...b.failures] };
+export function sum(...tallies: Tally[]): Tally {
+  const total = (key: "passed" | "skipped"): number => tallies.reduce((all, tally) => all + tally[key], 0);
+  return { passed: total("passed"), skipped: total("skipped"), failures: tallies.flatMap(({ failures }) => failures) };
 }
 
 /** What Jest writes with `--json`. */

@@ -21,7 +21,7 @@ export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally
   if (!simulation || simulation === suites.at(-1)) return inTurn(suites);
   const before = await inTurn(suites.slice(0, place));
   const foreground = inTurn(suites.slice(place + 1));
-  return sum(before, sum(...(await Promise.all([foreground, run(simulation, foreground)]))));
+  return sum(before, ...(await Promise.all([foreground, run(simulation, foreground)])));
 }
 
 /** A suite whose tools cannot be built, or whose cluster does not start, counts as a failure. */

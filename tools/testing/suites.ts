@@ -80,7 +80,7 @@ async function unit(): Promise<Tally> {
   // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the processor.
   const adapters = jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment());
   const quick = jest("unit tests", [...projects("unit"), ...inBackground(60_000)], env, { behind: adapters });
-  return sum(slow, sum(await adapters, await quick));
+  return sum(slow, await adapters, await quick);
 }
 
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */

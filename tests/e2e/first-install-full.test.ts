@@ -97,8 +97,7 @@ describeOnCluster("a first install with a wrong domain that is destroyed", () =>
   );
 });
 
-// Only the suite with PetSets has both kinds.
-// The suite petsets runs this case. A release allows no skipped test, so the other suite does not declare it.
+// Only the suite petsets has both kinds. A release allows no skipped test, so the other suite does not declare this case.
 if (onPetSets)
   describeOnCluster("a protected first install with the wrong kind of workload", () => {
     const { step, current } = onScenario({ name: "kind", replicas: 3, issuerKind: "Issuer", petSet: false });

@@ -29,7 +29,6 @@ export class Founding {
     if (this.matters && raft.committed === 0 && !raft.members.some(({ begun }) => begun)) {
       raft.versions.cluster = minorOf(version);
       raft.bootstrap(list.includes("=https:") ? "https" : "http", undefined, entries.length);
-      for (const { data } of raft.members) data.storage = raft.versions.cluster;
     }
     const member = this.world.member({ ordinal });
     if (member && list.includes(WRONG_DOMAIN)) member.stranded = true;

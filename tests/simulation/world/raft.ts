@@ -1,4 +1,4 @@
-import { clientUrl, type EtcdSpec, memberName, minorOf, peerUrl, remembered } from "../../../config";
+import { clientUrl, type EtcdSpec, memberName, peerUrl, remembered } from "../../../config";
 import type { Stage } from "../../../manifests";
 import { Failure } from "../../../rollout/ports";
 import { subjectAltNames } from "../../../rollout/x509/certificate";
@@ -104,7 +104,7 @@ export class Raft {
       begun: false,
       lost: false,
       stored: 0,
-      data: { storage: minorOf(this.spec.version), bygone: false },
+      data: { storage: this.versions.cluster, bygone: false },
     }));
     this.changed();
   }

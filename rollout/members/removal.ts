@@ -1,3 +1,4 @@
+import { TERMINATION_SECONDS } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
 import type { Verdict } from "./health";
@@ -33,7 +34,7 @@ async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: 
     if (verdict.leaderId === id) return `${name} has just become the leader`;
     if (!isBehindService || !keepsQuorumWithout(verdict, id)) return undefined;
     await drain(health, pod);
-  }
+  } else if (pod?.stopping && isBehindService) await untilStopped(health, pod);
   const verdict = await health.ask(name);
   return typeof verdict === "string" ? verdict : undefined;
 }
@@ -53,11 +54,28 @@ async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
     return (await cluster.platform.members.restart(cluster.spec, pod)) === "blocked" || undefined;
   });
   health.forget();
-  if (isKept) return;
-  await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the clients of ${pod.name} to move to other members`, async () => {
-    const [pods, isServing] = await Promise.all([cluster.allPods(), answers(cluster, pod)]);
-    return isServing && pods.some(({ uid }) => uid === pod.uid) ? "it has not stopped yet" : { done: undefined };
-  });
+  if (!isKept) await untilStopped(health, pod);
+}
+
+/**
+ * etcd closes its port first, and then stops its plaintext and TLS servers in turn, so only the end of the process shows that
+ * all clients have left. A node that fails meanwhile never reports that end, so the wait ends with the pod's grace period.
+ */
+async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {
+  const { cluster } = health;
+  const { clock } = cluster.ports;
+  const graceMs = TERMINATION_SECONDS * 1000;
+  const end = clock.monotonic() + graceMs;
+  await cluster.wait(
+    "ETCD_MEMBERSHIP_BLOCKED",
+    `the clients of ${pod.name} to move to other members`,
+    async () => {
+      const isRunning = (await cluster.allPods()).some(({ uid, running }) => uid === pod.uid && running);
+      return isRunning && clock.monotonic() < end ? "it has not stopped yet" : { done: undefined };
+    },
+    { deadlineMs: graceMs + cluster.spec.rollout.stepTimeoutSeconds * 1000 },
+  );
+  health.forget();
 }
 
 async function answers(cluster: Cluster, pod: LivePod): Promise<boolean> {

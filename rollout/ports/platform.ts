@@ -58,6 +58,8 @@ export interface LivePod {
   createdAt?: number | undefined;
   /** Whether the pod is being deleted. */
   terminating: boolean;
+  /** Whether it is being deleted, but its node still reports it as ready: it may still have clients. */
+  stopping?: true;
   annotations: Record<string, string>;
   /** The name for which its server certificate is verified, if that is not the member's own name. */
   host?: string;

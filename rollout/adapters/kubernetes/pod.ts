@@ -15,13 +15,15 @@ export function livePod(pod: PodObject, warning?: string): LivePod {
   const failure = podFailure(pod, warning);
   const { metadata } = pod;
   const terminating = metadata.deletionTimestamp !== undefined;
+  const isReady = condition(pod, "Ready")?.status === "True";
   return {
     name: metadata.name,
     uid: metadata.uid,
     ordinal: Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? Number.NaN),
     revision: metadata.labels?.["controller-revision-hash"] ?? "",
-    ready: !terminating && condition(pod, "Ready")?.status === "True",
+    ready: !terminating && isReady,
     terminating,
+    ...(terminating && isReady && { stopping: true }),
     ...(metadata.creationTimestamp && { createdAt: Date.parse(metadata.creationTimestamp) }),
     annotations: metadata.annotations ?? {},
     trouble,

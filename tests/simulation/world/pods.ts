@@ -41,6 +41,8 @@ export interface Pod {
   revision: string;
   template: PodTemplate;
   phase: "waiting" | "running" | "terminating";
+  /** It is terminating, and its process has not ended yet. */
+  isStopping?: true;
   ready: boolean;
   trouble?: string;
   /** Kubernetes then calls the pod unready, although `ready` holds for etcd. */
@@ -190,6 +192,7 @@ export function livePod(pod: Pod): LivePod {
     ready: pod.ready && !pod.hasBrokenSidecar,
     node: NODE,
     terminating: pod.phase === "terminating",
+    ...(pod.isStopping && { running: true, stopping: true }),
     annotations: pod.template.metadata.annotations,
     ...(pod.trouble && { trouble: pod.trouble }),
     ...(pod.phase === "running" ? { running: true } : missingIn(pod.trouble)),

@@ -114,6 +114,8 @@ export class World {
   onOldStopped: (name: string) => void = () => {};
   /** Called before a member is removed from the cluster. */
   onRemoving: (id: string) => void = () => {};
+  /** For how long a deleted pod's etcd keeps its clients after it has closed its port. */
+  shutdownMs = 0;
   /** Called after everything that happens. */
   onStep: () => void = () => {};
   private uid = 1;
@@ -195,12 +197,16 @@ export class World {
     }
   }
 
-  /** The pod's process ends at once, the pod object a little later; the controller then makes another. */
+  /** The member stops answering at once, and the pod object ends a little later; the controller then makes another. */
   deletePod(pod: Pod): void {
+    if (pod.ready && this.shutdownMs > 0) {
+      pod.isStopping = true;
+      this.timeline.after(this.shutdownMs, () => delete pod.isStopping);
+    }
     this.stop(pod);
     pod.phase = "terminating";
     this.network.podDeleted(pod.ordinal);
-    this.timeline.after(this.durations.between(50, 4000), () => {
+    this.timeline.after(this.shutdownMs + this.durations.between(50, 4000), () => {
       this.pods = this.pods.filter((other) => other !== pod);
       this.volumes.release(pod.ordinal);
     });

@@ -107,6 +107,12 @@ test("a pod that is being deleted is not ready, and has no problem to report", (
   const live = livePod(
     pod({ conditions: [{ type: "Ready", status: "True" }] }, { deletionTimestamp: "2026-01-01T00:00:00Z" }),
   );
-  expect(live).toMatchObject({ ordinal: 1, ready: false, terminating: true });
+  expect(live).toMatchObject({ ordinal: 1, ready: false, terminating: true, stopping: true });
   expect(live.trouble).toBeUndefined();
+});
+
+test("a deleted pod on a failed node does not count as stopping, although its container still seems to run", () => {
+  const containerStatuses = [{ name: "etcd", state: { running: {} } }];
+  const status = { conditions: [{ type: "Ready", status: "False" }], containerStatuses };
+  expect(livePod(pod(status, { deletionTimestamp: "2026-01-01T00:00:00Z" })).stopping).toBeUndefined();
 });

@@ -46,25 +46,6 @@ describe("while two followers are not connected", () => {
   });
 });
 
-test("a member that leaves has stopped by its removal, unless the quorum needs it", async () => {
-  const scenario = await Scenario.settled(plainSpec(5));
-  const { world } = scenario;
-  const running = new Set();
-  world.onRemoving = (id) => {
-    const { name, process } = world.raft.members.find((member) => member.id === id);
-    if (process?.servingFrom <= world.now()) running.add(name);
-  };
-  await scenario.once(plainSpec(1));
-  expect([...running]).toEqual(["db-1"]);
-});
-
-test("a disruption budget that stays exhausted does not prevent scaling in", async () => {
-  const scenario = await Scenario.settled(plainSpec(5));
-  scenario.world.evictionsBlockedUntil = Infinity;
-  await scenario.once(plainSpec(3));
-  expect(scenario.world.raft.members).toHaveLength(3);
-});
-
 test("two members do not pause writes for the TTL of DNS", async () => {
   const scenario = await Scenario.settled(plainSpec(2));
   scenario.world.network.dnsCacheMs = 30_000;

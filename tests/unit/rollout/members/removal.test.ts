@@ -1,0 +1,58 @@
+import { plainSpec, Scenario } from "../../../simulation/world";
+
+test("a member that leaves has stopped by its removal, unless the quorum needs it", async () => {
+  const scenario = await Scenario.settled(plainSpec(5));
+  const { world } = scenario;
+  const running = new Set();
+  world.onRemoving = (id) => {
+    const { name, process } = world.raft.members.find((member) => member.id === id);
+    if (process?.servingFrom <= world.now()) running.add(name);
+  };
+  await scenario.once(plainSpec(1));
+  expect([...running]).toEqual(["db-1"]);
+});
+
+test("a disruption budget that stays exhausted does not prevent scaling in", async () => {
+  const scenario = await Scenario.settled(plainSpec(5));
+  scenario.world.evictionsBlockedUntil = Infinity;
+  await scenario.once(plainSpec(3));
+  expect(scenario.world.raft.members).toHaveLength(3);
+});
+
+describe.each([
+  ["scaling in", plainSpec(3)],
+  ["a replacement", plainSpec(5, { rollout: { replace: "db-4" } })],
+])("%s, while etcd keeps its clients after it has closed its port", (_, spec) => {
+  /** Also returns whether db-4 still had clients when it was removed. */
+  async function withShutdownOf(ms) {
+    const scenario = await Scenario.settled(plainSpec(5));
+    const { world } = scenario;
+    world.raft.moveLeader(world.raft.members[0]);
+    world.shutdownMs = ms;
+    const [pod, member] = [world.pods[4], world.raft.members[4]];
+    const hadClients = [];
+    world.onRemoving = (id) => {
+      if (id === member.id) hadClients.push(pod.isStopping === true);
+    };
+    return { scenario, pod, hadClients };
+  }
+
+  test("removes the member when its process has ended", async () => {
+    const { scenario, hadClients } = await withShutdownOf(14_000);
+    await scenario.once(spec);
+    expect(hadClients).toEqual([false]);
+  });
+
+  test("also waits for a pod that was deleted before the update", async () => {
+    const { scenario, pod, hadClients } = await withShutdownOf(40_000);
+    scenario.world.deletePod(pod);
+    await scenario.once(spec);
+    expect(hadClients).toEqual([false]);
+  });
+
+  test("does not wait for longer than the pod's grace period", async () => {
+    const { scenario, hadClients } = await withShutdownOf(70_000);
+    await scenario.until(spec);
+    expect(hadClients).toEqual([true]);
+  });
+});

@@ -217,7 +217,7 @@ function synthesizeOne(build: (scope: Chart) => void): KubeObject {
 export { fingerprint } from "./fingerprint";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
-export { LIVE_PROCESS, TERMINATION_SECONDS } from "./pod";
+export { LIVE_PROCESS } from "./pod";
 export {
   DEFAULT_CONTAINER,
   offlinePodDefaults,

@@ -20,7 +20,7 @@ export const LIVE_PROCESS = "/livez?exclude=serializable_read";
 const ETCD = "/usr/local/bin/etcd";
 
 /** Open watches take some seconds to end, and etcd may still have to transfer leadership. */
-export const TERMINATION_SECONDS = 60;
+const TERMINATION_SECONDS = 60;
 
 /** The template of a member's pod. All differences between two stages are in it. */
 export function podTemplate(unsorted: MemberSpec, template: MemberTemplate) {

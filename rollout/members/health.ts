@@ -130,10 +130,10 @@ async function checkVoters(
     voter,
     pod: podOf(cluster, voter, pods) ?? old.find(({ name }) => name === voter.name),
   }));
-  // No pod is on its way for a member that leaves, or whose machine is new.
+  // A member that leaves needs no pod, and none is on its way for one whose machine is new.
   const leaves = (voter: Member) =>
-    [exempt, ...removed].includes(voter.name) &&
-    (!cluster.platform.recreatesMembers || ordinalOf(cluster.spec, voter) === undefined);
+    removed.includes(voter.name) ||
+    (voter.name === exempt && (!cluster.platform.recreatesMembers || ordinalOf(cluster.spec, voter) === undefined));
   const missing = named.filter(({ pod, voter }) => !pod && !leaves(voter));
   const reasons = missing.map(({ voter }) => `voter ${voter.name || voter.id}: has no ${cluster.platform.words.pod}`);
   const asked = named.flatMap(({ pod }) => (pod && pod.name !== exempt ? [pod] : []));

@@ -1,4 +1,3 @@
-import { TERMINATION_SECONDS } from "../../manifests";
 import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
 import type { Verdict } from "./health";
@@ -57,25 +56,22 @@ async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
   if (!isKept) await untilStopped(health, pod);
 }
 
-/**
- * etcd closes its port first, and then stops its plaintext and TLS servers in turn, so only the end of the process shows that
- * all clients have left. A node that fails meanwhile never reports that end, so the wait ends with the pod's grace period.
- */
 async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {
   const { cluster } = health;
-  const { clock } = cluster.ports;
-  const graceMs = TERMINATION_SECONDS * 1000;
-  const end = clock.monotonic() + graceMs;
-  await cluster.wait(
-    "ETCD_MEMBERSHIP_BLOCKED",
-    `the clients of ${pod.name} to move to other members`,
-    async () => {
-      const isRunning = (await cluster.allPods()).some(({ uid, running }) => uid === pod.uid && running);
-      return isRunning && clock.monotonic() < end ? "it has not stopped yet" : { done: undefined };
-    },
-    { deadlineMs: graceMs + cluster.spec.rollout.stepTimeoutSeconds * 1000 },
-  );
+  await cluster.wait("ETCD_MEMBERSHIP_BLOCKED", `the clients of ${pod.name} to move to other members`, async () => {
+    const [pods, isServing] = await Promise.all([cluster.allPods(), mayHaveClients(cluster, pod)]);
+    return isServing && pods.some(({ uid }) => uid === pod.uid) ? "it has not stopped yet" : { done: undefined };
+  });
   health.forget();
+}
+
+/**
+ * etcd closes its client port first, then sends its plaintext and TLS clients away in turn, and only then closes its metrics port.
+ * The pod's status tells that later, when its successor is about to start, and never if the node has failed.
+ */
+async function mayHaveClients(cluster: Cluster, pod: LivePod): Promise<boolean> {
+  if (await answers(cluster, pod)) return true;
+  return (await cluster.roundTrips(pod).catch(tolerate("no-answer"))) !== undefined;
 }
 
 async function answers(cluster: Cluster, pod: LivePod): Promise<boolean> {

@@ -18,6 +18,7 @@ import {
   memberAt,
   moveLeader,
   promote,
+  readHealth,
   readMembers,
   removeMember,
 } from "../../members";
@@ -169,7 +170,10 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     const name = memberName(this.cluster.spec, ordinal);
     const pod = look.pods.find((each) => each.name === name);
     const member = { ...memberAt(this.cluster, ordinal, look.members)!, name, pod, isBehindService: true };
-    return removeMember(this.health(members), member, look.pods);
+    const cluster = this.cluster.ofSize(members);
+    // Once it has stopped, a quota may keep its pod from coming back.
+    const health = new HealthCheck(cluster, (exempt) => readHealth(cluster, exempt, [], exempt ? [exempt] : []));
+    return removeMember(health, member, look.pods);
   }
 
   private async stop(ordinal: number, { workload, state }: Look): Promise<string> {

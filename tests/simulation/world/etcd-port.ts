@@ -203,6 +203,7 @@ export class SimulatedEtcd implements EtcdPort {
   }
 
   async roundTrips(address: PodAddress) {
+    if (this.world.pods.some((pod) => pod.uid === address.uid && pod.isStopping && !pod.isOnFailedNode)) return {};
     return { ...this.find(address).process.roundTrips };
   }
 

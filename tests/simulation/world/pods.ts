@@ -43,6 +43,8 @@ export interface Pod {
   phase: "waiting" | "running" | "terminating";
   /** It is terminating, and its process has not ended yet. */
   isStopping?: true;
+  /** Its node has failed while it was stopping, which its status does not show. */
+  isOnFailedNode?: true;
   ready: boolean;
   trouble?: string;
   /** Kubernetes then calls the pod unready, although `ready` holds for etcd. */

@@ -114,7 +114,7 @@ export class World {
   onOldStopped: (name: string) => void = () => {};
   /** Called before a member is removed from the cluster. */
   onRemoving: (id: string) => void = () => {};
-  /** For how long a deleted pod's etcd keeps its clients after it has closed its port. */
+  /** For how long a deleted pod's etcd keeps its clients and its metrics port after it has closed its client port. */
   shutdownMs = 0;
   /** Called after everything that happens. */
   onStep: () => void = () => {};

@@ -37,7 +37,7 @@ describe.each([
     return { scenario, pod, hadClients };
   }
 
-  test("removes the member when its process has ended", async () => {
+  test("removes the member when they have left", async () => {
     const { scenario, hadClients } = await withShutdownOf(14_000);
     await scenario.once(spec);
     expect(hadClients).toEqual([false]);
@@ -50,9 +50,38 @@ describe.each([
     expect(hadClients).toEqual([false]);
   });
 
-  test("does not wait for longer than the pod's grace period", async () => {
-    const { scenario, hadClients } = await withShutdownOf(70_000);
+  test("does not wait for a node that has failed, whose pod still seems to run", async () => {
+    const { scenario, pod, hadClients } = await withShutdownOf(70_000);
+    scenario.world.deletePod(pod);
+    pod.isOnFailedNode = true;
     await scenario.until(spec);
     expect(hadClients).toEqual([true]);
+  });
+});
+
+describe("scaling in while no pod can be created", () => {
+  async function withoutRoom() {
+    const scenario = await Scenario.settled(plainSpec(5));
+    scenario.world.room.close("quota", 3_600_000);
+    return scenario;
+  }
+
+  test.each([0, 1100, 1200])("removes members whose pods end within %i ms", async (ms) => {
+    const scenario = await withoutRoom();
+    scenario.world.shutdownMs = ms;
+    await scenario.once(plainSpec(3));
+    expect(scenario.world.raft.members).toHaveLength(3);
+  });
+
+  test("is refused if a pod is missing beforehand, and accepted when it is back", async () => {
+    const scenario = await withoutRoom();
+    const { world } = scenario;
+    world.deletePod(world.pods[4]);
+    world.timeline.advance(30_000);
+    await expect(scenario.once(plainSpec(3))).rejects.toThrow("voter db-4: has no pod");
+    world.room.open();
+    world.timeline.advance(30_000);
+    await scenario.once(plainSpec(3));
+    expect(world.raft.members).toHaveLength(3);
   });
 });

@@ -1,11 +1,10 @@
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
-import { isIP } from "node:net";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TimedStep } from "../../components/state/outputs";
+import { fromAfar } from "../e2e/harness/cluster/distance";
 import { type CommandResult, runCommand, yielding } from "../e2e/harness/program/command";
 import { PulumiError } from "../e2e/harness/program/pulumi";
 import type { Scenario } from "../e2e/harness/scenario";
-import { startRelay } from "./relay";
 
 export interface Sample {
   ms: number;
@@ -54,17 +53,9 @@ export class Stack {
     return JSON.parse(result.stdout).__timeline.steps;
   }
 
-  async #measure(args: string[], roundTripMs: number, wrap = (command: string[]) => command): Promise<Sample> {
+  #measure(args: string[], roundTripMs: number, wrap = (command: string[]) => command): Promise<Sample> {
     const { folder } = this.scenario;
-    const config = JSON.parse(readFileSync(join(folder, "deployer.kubeconfig"), "utf8"));
-    const { cluster } = config.clusters[0];
-    const { hostname, port } = new URL(cluster.server);
-    const relay = await startRelay({ host: hostname, port: Number(port || 443) }, roundTripMs);
-    try {
-      cluster.server = `https://127.0.0.1:${relay.port}`;
-      if (!isIP(hostname)) cluster["tls-server-name"] = hostname;
-      const kubeconfig = join(folder, "relay.kubeconfig");
-      writeFileSync(kubeconfig, JSON.stringify(config), { mode: 0o600 });
+    return fromAfar(this.scenario, roundTripMs, async (relay, kubeconfig) => {
       const command = ["pulumi", ...args, "--stack", this.name, "--non-interactive"];
       const result = await this.#run(wrap(command), kubeconfig);
       const printed = result.stdout + result.stderr;
@@ -73,9 +64,7 @@ export class Stack {
       const falseDiff = printed.includes("no changes were expected");
       if (result.code !== 0 && !falseDiff) throw new PulumiError(command, result);
       return { ms: result.durationMs, connections: relay.connections(), falseDiff };
-    } finally {
-      await relay.close();
-    }
+    });
   }
 
   #run(command: string[], kubeconfig: string): Promise<CommandResult> {

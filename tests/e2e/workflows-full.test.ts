@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Relay, startRelay } from "../bench/relay";
 import { describeOnCluster, onScenario } from "./harness";
 import { deployerKubeconfig } from "./harness/cluster/deployer";
+import { type Relay, startRelay } from "./harness/cluster/relay";
 import { takeSnapshot } from "./harness/operations/snapshots";
 import { runCommand } from "./harness/program/command";
 import { Project } from "./harness/program/project";

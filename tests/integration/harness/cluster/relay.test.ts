@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { text } from "node:stream/consumers";
-import { lane, startRelay } from "../../bench/relay";
+import { lane, startRelay } from "../../../e2e/harness/cluster/relay";
 
 function fakeClock() {
   let time = 0;

@@ -1,4 +1,4 @@
-import { outages, restarts } from "../evidence/timeline";
+import { outages, restartsBeforeRemoval } from "../evidence/timeline";
 import { demandKnown } from "../known-options";
 import { type Count, causeFault, FAULT_OPTIONS, type Fault, type FaultEvidence, range } from "../operations/fault";
 import { MEASURING } from "../reports/verdicts";
@@ -44,7 +44,7 @@ export function describeFault(group: string, step: Step, scenario: () => Scenari
 
     test("restarts only members that are not up to date", () => {
       expect(evidence().gap).toBeUndefined();
-      const observed = restarts(evidence().pods);
+      const observed = restartsBeforeRemoval(evidence().pods, scenario().members);
       expectWithin(
         fault.restarts,
         observed.map(({ member }) => member),

@@ -83,6 +83,17 @@ export function restarts(events: PodEvent[]): Restart[] {
   return found.sort((a, b) => a.downAt - b.downAt);
 }
 
+/**
+ * Between a member's removal and the scaling of the workload, the controller can create one more pod, in which etcd refuses to
+ * start. Only that last pod is left out. `members`: those that the cluster has in the end.
+ */
+export function restartsBeforeRemoval(events: PodEvent[], members: { name: string }[]): Restart[] {
+  return restarts(events).filter(({ member, readyAt }, index, all) => {
+    const isLast = all.findLastIndex((each) => each.member === member) === index;
+    return !isLast || readyAt !== undefined || members.some(({ name }) => name === member);
+  });
+}
+
 /** Groups restarts by revision: each pass has its own. */
 export function passes(all: Restart[]): ObservedPass[] {
   const found: ObservedPass[] = [];

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { RetryPolicy, Scheme } from "../../writer/config";
 import { type Aftermath, lookAfterwards } from "../evidence/aftermath";
-import { outages, restarts } from "../evidence/timeline";
+import { outages, restartsBeforeRemoval } from "../evidence/timeline";
 import type { Known } from "../known-options";
 import type { Moment } from "../program/moments";
 import type { Update } from "../program/update";
@@ -174,7 +174,7 @@ function report(
     group,
     during: fault.during,
     fault: fault.fault,
-    restarts: restarts(pods).length,
+    restarts: restartsBeforeRemoval(pods, members).length,
     needed: range(fault.restarts),
     written: writers.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
     lost: lost.length,

@@ -5,6 +5,7 @@ import {
   type PodState,
   passes,
   restarts,
+  restartsBeforeRemoval,
 } from "../../../e2e/harness/evidence/timeline";
 
 const MEMBERS = ["etcd-0", "etcd-1", "etcd-2"];
@@ -116,4 +117,11 @@ describe("Secrets deleted under pods", () => {
     expect(deletedUnderPods(deletion(9000), events)).toEqual([]);
     expect(deletedUnderPods(deletion(3500), events)).toEqual([]);
   });
+});
+
+test("only the last pod of a member that has left is no restart, and only if it never was ready", () => {
+  const story = new Story().restart("etcd-1", "r2");
+  for (const uid of ["second", "third"]) story.tell("etcd-2", { uid }).tell("etcd-0", { uid });
+  const counted = restartsBeforeRemoval(story.events, [{ name: "etcd-0" }]).map(({ member }) => member);
+  expect(counted.sort()).toEqual(["etcd-0", "etcd-0", "etcd-1", "etcd-2"]);
 });

@@ -1,3 +1,4 @@
+import { spawn } from "node:child_process";
 import { describeOnCluster, onScenario } from "./harness";
 import { expectNoFailures } from "./harness/cases/clients";
 import { fromAfar } from "./harness/cluster/distance";
@@ -5,6 +6,22 @@ import { putUserSecret } from "./harness/cluster/user-secret";
 import { updateUnderLoad } from "./harness/operations/recorded-update";
 
 const UPDATE_MS = 600_000;
+
+/** A stopping member waits 7 s for such a watch, with its port closed, before it sends its TLS clients away. */
+async function withPlaintextWatches({ environment, members, user }, work) {
+  const watches = members.map(({ address }) => {
+    const flags = [`--endpoints=http://${address}`, `--user=${user.name}:${user.password}`, "--dial-timeout=30s"];
+    const [program, ...args] = [...environment.inNetwork, "etcdctl", ...flags, "watch", "quiet"];
+    return spawn(program, args, { env: environment.variables, stdio: "ignore", detached: true });
+  });
+  try {
+    const result = await work();
+    expect(watches[0].exitCode).toBeNull();
+    return result;
+  } finally {
+    for (const { pid, exitCode } of watches) if (exitCode === null) process.kill(-pid, "SIGKILL");
+  }
+}
 
 // The removal must come after the member's last client has left, and before the pod's successor serves.
 describeOnCluster("a client on every member, while Pulumi is 100 ms away", () => {
@@ -31,7 +48,7 @@ describeOnCluster("a client on every member, while Pulumi is 100 ms away", () =>
       const urls = scenario.members.map(({ address }) => `https://${address}`);
       const load = { from: "https", to: "https", urls, onlyGo: true, keepsStreams: true };
       const seen = await updateUnderLoad(scenario, "scale to 3", load, () =>
-        fromAfar(scenario, 100, () => scenario.stack.up({ skipPreview: true })),
+        withPlaintextWatches(scenario, () => fromAfar(scenario, 100, () => scenario.stack.up({ skipPreview: true }))),
       );
       expect(seen.inspection.members).toHaveLength(3);
       expect(seen.writers[0].acknowledged).toBeGreaterThan(100);

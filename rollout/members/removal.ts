@@ -52,8 +52,8 @@ async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
     if (await health.problem()) return true;
     return (await cluster.platform.members.restart(cluster.spec, pod)) === "blocked" || undefined;
   });
-  health.forget();
-  if (!isKept) await untilStopped(health, pod);
+  if (isKept) health.forget();
+  else await untilStopped(health, pod);
 }
 
 async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {

@@ -51,6 +51,7 @@ export class Ssh {
   #running = 0;
   readonly roundTrip = new RoundTrip();
   readonly #commands = new Slots(COMMANDS_AT_ONCE);
+  readonly #closed = new WeakSet<Client>();
   readonly #jump: Ssh | undefined;
 
   /** `memory`: only for callers whose scripts change nothing. */
@@ -84,11 +85,16 @@ export class Ssh {
     const client = await this.#connected();
     const asked = performance.now();
     return new Promise((resolve, reject) => {
-      client.forwardOut("127.0.0.1", 0, address, port, (error, channel) => {
-        this.roundTrip.note(performance.now() - asked);
-        if (error) reject(this.#forwardError(error, target));
-        else resolve(channel);
-      });
+      try {
+        client.forwardOut("127.0.0.1", 0, address, port, (error, channel) => {
+          this.roundTrip.note(performance.now() - asked);
+          if (error) reject(this.#forwardError(error, target));
+          else resolve(channel);
+        });
+      } catch {
+        // ssh2 throws if the connection has ended a moment ago.
+        reject(this.#error("Unreachable", `${target}: the SSH connection broke`));
+      }
     });
   }
 
@@ -125,7 +131,7 @@ export class Ssh {
       const again = () => this.#perform(client, command, input, timeoutMs, tries - 1).then(resolve, reject);
       const begun: Parameters<Client["exec"]>[1] = (error, channel) => {
         if (error && isBusy(error) && tries > 1) setTimeout(again, SESSION_PAUSE_MS);
-        else if (error) reject(this.#execError(error));
+        else if (error) reject(this.#execError(client, error));
         // Listen immediately: the exit code of a short command may arrive together with its channel.
         else this.#await(channel, input, timeoutMs).then(resolve, reject);
       };
@@ -214,7 +220,10 @@ export class Ssh {
         resolve(client);
       });
       client.on("error", (error) => reject(this.#connectError(error, refused)));
+      // A jump host's channel would stay half open, without keepalives, and its calls would wait forever.
+      client.on("end", () => link.destroy());
       client.on("close", () => {
+        this.#closed.add(client);
         if (this.#link === link) this.#client = undefined;
         reject(this.#error("Unreachable", `${host}:${port}: SSH: the connection was closed`));
       });
@@ -305,11 +314,9 @@ export class Ssh {
     return this.#error("Unreachable", `${host}:${port}: SSH: ${error.message}`);
   }
 
-  #execError({ message }: Error): HostError {
-    // ssh2 says this if the connection ends before the server has answered.
-    if (message === "No response from server") {
-      return this.#error("Unreachable", "the SSH connection broke before a command ran");
-    }
+  #execError(client: Client, { message }: Error): HostError {
+    // ssh2 has the same error for a request that the server refused, and for one that it never answered.
+    if (this.#closed.has(client)) return this.#error("Unreachable", "the SSH connection broke before a command ran");
     return this.#error("Command", `cannot run a command: ${message}`);
   }
 

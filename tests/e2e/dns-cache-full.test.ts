@@ -1,7 +1,6 @@
 import { describeOnCluster, onScenario } from "./harness";
 import { expectNoFailures } from "./harness/cases/clients";
 import { setDnsCache } from "./harness/cluster/dns-cache";
-import { putUserSecret } from "./harness/cluster/user-secret";
 import { updateUnderLoad } from "./harness/operations/recorded-update";
 
 const UPDATE_MS = 15 * 60_000;
@@ -16,11 +15,7 @@ describeOnCluster("a client of the Service without retries, while DNS keeps answ
     const [replicas, other] = [3, 5];
     const title = `${replicas} members with users, through the Service, DNS cache of 30 s`;
     const options = { name: `dns-${replicas}`, title, replicas, issuerKind: "Issuer", petSet: true };
-    const { step, current } = onScenario(options, async (scenario) => {
-      scenario.user = { name: "root", password: "correct-horse-battery-staple" };
-      await putUserSecret(scenario.kube, scenario.namespace, "root", scenario.user);
-      await scenario.stack.set({ "etcd:auth.secretName": "root", "etcd:auth.enabled": "true" });
-    });
+    const { step, current } = onScenario(options, (scenario) => scenario.enableAuth());
 
     step("are created", () => current().stack.up({ skipPreview: true }), UPDATE_MS);
 

@@ -1,9 +1,9 @@
-import { spawn } from "node:child_process";
+import { devNull } from "node:os";
 import { describeOnCluster, onScenario } from "./harness";
 import { expectNoFailures } from "./harness/cases/clients";
 import { fromAfar } from "./harness/cluster/distance";
-import { putUserSecret } from "./harness/cluster/user-secret";
 import { updateUnderLoad } from "./harness/operations/recorded-update";
+import { BackgroundCommand } from "./harness/program/command";
 
 const UPDATE_MS = 600_000;
 
@@ -11,15 +11,15 @@ const UPDATE_MS = 600_000;
 async function withPlaintextWatches({ environment, members, user }, work) {
   const watches = members.map(({ address }) => {
     const flags = [`--endpoints=http://${address}`, `--user=${user.name}:${user.password}`, "--dial-timeout=30s"];
-    const [program, ...args] = [...environment.inNetwork, "etcdctl", ...flags, "watch", "quiet"];
-    return spawn(program, args, { env: environment.variables, stdio: "ignore", detached: true });
+    const command = [...environment.inNetwork, "etcdctl", ...flags, "watch", "quiet"];
+    return new BackgroundCommand(command, environment.variables, devNull);
   });
   try {
     const result = await work();
-    expect(watches[0].exitCode).toBeNull();
+    expect(watches[0].code).toBeUndefined();
     return result;
   } finally {
-    for (const { pid, exitCode } of watches) if (exitCode === null) process.kill(-pid, "SIGKILL");
+    for (const watch of watches) watch.kill();
   }
 }
 
@@ -28,14 +28,8 @@ describeOnCluster("a client on every member, while Pulumi is 100 ms away", () =>
   const title = "5 members with users and both schemes, a client on each, 100 ms away";
   const options = { name: "removal", title, replicas: 5, issuerKind: "Issuer" };
   const { step, current } = onScenario(options, async (scenario) => {
-    scenario.user = { name: "root", password: "correct-horse-battery-staple" };
-    await putUserSecret(scenario.kube, scenario.namespace, "root", scenario.user);
-    await scenario.stack.set({
-      "etcd:auth.secretName": "root",
-      "etcd:auth.enabled": "true",
-      "etcd:tls.issuer.generation": "1",
-      "etcd:tls.client.alsoPlaintext": "true",
-    });
+    await scenario.enableAuth();
+    await scenario.stack.set({ "etcd:tls.issuer.generation": "1", "etcd:tls.client.alsoPlaintext": "true" });
   });
 
   step("five members are created", () => current().stack.up({ skipPreview: true }), UPDATE_MS);

@@ -9,6 +9,7 @@ import { deleteClusterIssuer, issuerSettings, makeClusterIssuer, makeIssuer } fr
 import { deployerKubeconfig, mayReadCa, revokeDeployer } from "./cluster/deployer";
 import { type Environment, environment, workFolder } from "./cluster/environment";
 import { Kube } from "./cluster/kube";
+import { putUserSecret } from "./cluster/user-secret";
 import { onPetSets } from "./cluster/workload";
 import { eventually } from "./eventually";
 import { memberPod } from "./evidence/pod-watch";
@@ -189,6 +190,13 @@ export class Scenario {
     }
     await this.stack.set(settings);
     this.source = source;
+  }
+
+  /** The clients then sign in as root. */
+  async enableAuth(): Promise<void> {
+    this.user = { name: "root", password: "correct-horse-battery-staple" };
+    await putUserSecret(this.kube, this.namespace, "root", this.user);
+    await this.stack.set({ "etcd:auth.secretName": "root", "etcd:auth.enabled": "true" });
   }
 
   async removeTls(): Promise<void> {

@@ -1,10 +1,15 @@
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import type { Goal } from "./harness/hosts";
+import { eventsIn, LOG, starts } from "./harness/service-events";
 import { describeHostFaults } from "./harness/suite";
 
 const GROUP = "People change files on a host";
 
 const UNIT = "/etc/systemd/system/etcd.service";
+
+const DROP_INS = "/run/systemd/system/etcd.service.d";
+
+const DELETE_CERTIFICATE = "/bin/rm -r /etc/etcd/tls/server";
 
 /** Where people install programs. */
 const BY_HAND = "/usr/local/bin/etcd";
@@ -80,13 +85,14 @@ describeHostFaults(
     {
       group: GROUP,
       during: "a restart of all members",
-      fault: "the folder with the server's certificate is deleted on a host after the first member has restarted",
+      fault: "the folder with the server's certificate is deleted on a host whose member has already restarted",
       from: restarted("edited"),
       to: restarted("deleted"),
       happens: async (run) => {
         const update = run.start({ stepTimeout: "60s" });
+        const first = run.host(await update.restarts(1));
         await update.restarts(2);
-        run.host("etcd-0").inside("rm -r /etc/etcd/tls/server");
+        first.inside(DELETE_CERTIFICATE);
         await update.end();
       },
       restarts: [3, 3],
@@ -94,8 +100,31 @@ describeHostFaults(
     {
       group: GROUP,
       during: "a restart of all members",
-      fault: "a second machine runs the same update at the same time",
+      fault: "the folder with the server's certificate is deleted on a host just as its member stops",
       from: restarted("deleted"),
+      to: restarted("unable"),
+      happens: async (run) => {
+        const [host, ...others] = run.cluster.hosts;
+        const startsOfOthers = () => others.map((other) => starts(eventsIn(other.inside(LOG))));
+        const once = startsOfOthers().map((count) => count + 1);
+        const hook = `[Service]\nExecStopPost=-+${DELETE_CERTIFICATE}`;
+        host.inside(`mkdir -p ${DROP_INS}; echo '${hook}' >${DROP_INS}/delete.conf; systemctl daemon-reload`);
+        const error = await run
+          .start({ stepTimeout: "60s" })
+          .fail()
+          .finally(() => host.inside(`rm -r ${DROP_INS}; systemctl daemon-reload`));
+        expect(error).toMatch(/etcd-0 cannot start: .*tls\.crt: no such file.*The former unit has not helped/s);
+        await run.start().succeed();
+        expect(startsOfOthers()).toEqual(once);
+      },
+      // The member has its former unit again, and systemd may start that one as soon as the files are back.
+      restarts: [3, 4],
+    },
+    {
+      group: GROUP,
+      during: "a restart of all members",
+      fault: "a second machine runs the same update at the same time",
+      from: restarted("unable"),
       to: restarted("twice"),
       happens: async (run) => {
         const first = run.start();

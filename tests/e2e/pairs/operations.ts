@@ -3,6 +3,7 @@ import { expectNoFailures } from "../harness/cases/clients";
 import { given, giveSecrets } from "../harness/certificates/given-secrets";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl } from "../harness/load/etcdctl";
+import { failedAtLastRemoval } from "../harness/load/last-removal";
 import { updateUnderLoad } from "../harness/operations/recorded-update";
 import { claimsOf, newSnapshot } from "../harness/operations/snapshots";
 import type { Observed } from "../harness/operations/under-load";
@@ -11,16 +12,31 @@ import { plannedRecord } from "../harness/program/step-log";
 /** A key from before the first operation, and the value that every operation must keep or bring back. */
 export const ORDER = { key: "order", value: "paid" } as const;
 
-/** From three members to five and back; or from one to three, back, and to three again, where old volumes are in the way. */
+/** From three members to five and back; or from one to three, and then twice to one and back. */
 export async function scale(scenario: Scenario): Promise<void> {
-  const { stack, kube, namespace } = scenario;
+  const { stack } = scenario;
   const first = scenario.members.length;
   if (scenario.source === "secrets") await nameNewPeers(scenario, first + 2);
-  await resize(scenario, first + 2);
+  expectServed(await resize(scenario, first + 2));
   await stack.preview({ expectNoChanges: true });
-  await resize(scenario, first);
-  if (first === 3) return;
+  if (first === 3) return expectServed(await resize(scenario, 3));
+
+  // Clients of the member that stays notice nothing.
+  expectServed(await resize(scenario, 1, [`https://${scenario.members[0]!.address}`]));
   await stack.preview({ expectNoChanges: true });
+  await growOverOldVolumes(scenario);
+
+  // Clients of the Service must retry, as docs/changes.md says.
+  const seen = await resize(scenario, 1);
+  const withoutRetries = seen.writers.find(({ name }) => name === "go")!;
+  const brief = failedAtLastRemoval(withoutRetries.failures, seen.pods);
+  withoutRetries.failures = withoutRetries.failures.filter((failure) => !brief.includes(failure));
+  expectServed(seen);
+  await growOverOldVolumes(scenario);
+}
+
+async function growOverOldVolumes(scenario: Scenario): Promise<void> {
+  const { stack, kube, namespace } = scenario;
   const claims = [1, 2].map((ordinal) => `data-${CLUSTER}-${ordinal}`);
   await stack.set({ "etcd:replicas": "3" });
   expect(await stack.previewRefused()).toContain(`kubectl -n ${namespace} delete pvc ${claims.join(" ")}`);
@@ -41,13 +57,14 @@ async function nameNewPeers(scenario: Scenario, to: number): Promise<void> {
   await eventually("the new names", 60_000, async () => (await issued("alt-names")).includes(`${CLUSTER}-${to - 1}.`));
 }
 
-async function resize(scenario: Scenario, to: number): Promise<void> {
+async function resize(scenario: Scenario, to: number, urls?: string[]): Promise<Observed> {
   const before = await podUids(scenario);
   const from = before.length;
   const planned = await plan(scenario, { "etcd:replicas": String(to) });
-  // Clients know the members that stay.
+  // By default, clients know the Service and the members that stay.
   scenario.resize(Math.min(from, to));
-  const seen = await updateUnderLoad(scenario, `replicas ${from} to ${to}`, OVER_TLS, async () => {
+  const title = `replicas ${from} to ${to}${urls ? " without the Service" : ""}`;
+  const seen = await updateUnderLoad(scenario, title, { ...OVER_TLS, urls }, async () => {
     const result = await scenario.stack.up({ skipPreview: true });
     scenario.resize(to);
     return result;
@@ -60,7 +77,7 @@ async function resize(scenario: Scenario, to: number): Promise<void> {
   expect(after).toHaveLength(to);
   expect(after.slice(0, from)).toEqual(before.slice(0, to));
   expect(seen.inspection.members.map(({ name }) => name).sort()).toEqual(scenario.members.map(({ name }) => name));
-  expectServed(seen);
+  return seen;
 }
 
 /** Replaces a member that has lost its volume. */

@@ -3,7 +3,7 @@ import { expectNoFailures } from "../harness/cases/clients";
 import { given, giveSecrets } from "../harness/certificates/given-secrets";
 import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
 import { etcdctl } from "../harness/load/etcdctl";
-import { failedAtLastRemoval } from "../harness/load/last-removal";
+import { apartFromLastRemoval } from "../harness/load/last-removal";
 import { updateUnderLoad } from "../harness/operations/recorded-update";
 import { claimsOf, newSnapshot } from "../harness/operations/snapshots";
 import type { Observed } from "../harness/operations/under-load";
@@ -27,11 +27,7 @@ export async function scale(scenario: Scenario): Promise<void> {
   await growOverOldVolumes(scenario);
 
   // Clients of the Service must retry, as docs/changes.md says.
-  const seen = await resize(scenario, 1);
-  const withoutRetries = seen.writers.find(({ name }) => name === "go")!;
-  const brief = failedAtLastRemoval(withoutRetries.failures, seen.pods);
-  withoutRetries.failures = withoutRetries.failures.filter((failure) => !brief.includes(failure));
-  expectServed(seen);
+  expectServed(apartFromLastRemoval(await resize(scenario, 1)));
   await growOverOldVolumes(scenario);
 }
 

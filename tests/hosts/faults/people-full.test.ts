@@ -1,6 +1,6 @@
 import { findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import type { Goal } from "./harness/hosts";
-import { eventsIn, LOG, starts } from "./harness/service-events";
+import { starts } from "./harness/service-events";
 import { describeHostFaults } from "./harness/suite";
 
 const GROUP = "People change files on a host";
@@ -100,12 +100,26 @@ describeHostFaults(
     {
       group: GROUP,
       during: "a restart of all members",
-      fault: "the folder with the server's certificate is deleted on a host just as its member stops",
+      fault: "the folder with the server's certificate is deleted on a host whose member still waits for its turn",
       from: restarted("deleted"),
+      to: restarted("waiting"),
+      happens: async (run) => {
+        const update = run.start({ stepTimeout: "60s" });
+        const earlier = [run.host(await update.restarts(1)), run.host(await update.restarts(2))];
+        run.cluster.hosts.find((host) => !earlier.includes(host))!.inside(DELETE_CERTIFICATE);
+        await update.end();
+      },
+      restarts: [3, 3],
+    },
+    {
+      group: GROUP,
+      during: "a restart of all members",
+      fault: "the folder with the server's certificate is deleted on a host just as its member stops",
+      from: restarted("waiting"),
       to: restarted("unable"),
       happens: async (run) => {
-        const [host, ...others] = run.cluster.hosts;
-        const startsOfOthers = () => others.map((other) => starts(eventsIn(other.inside(LOG))));
+        const host = run.host("etcd-0");
+        const startsOfOthers = () => run.cluster.events().slice(1).map(starts);
         const once = startsOfOthers().map((count) => count + 1);
         const hook = `[Service]\nExecStopPost=-+${DELETE_CERTIFICATE}`;
         host.inside(`mkdir -p ${DROP_INS}; echo '${hook}' >${DROP_INS}/delete.conf; systemctl daemon-reload`);

@@ -7,6 +7,7 @@ import { describeWithMachines, Machine } from "../systemd/machine";
 import { ConfigMaps } from "./config-maps";
 import { ControlPlane } from "./control-plane";
 import { line, type Row, writeFigures } from "./figures";
+import { fellOnSwap, SWAP_TIMES } from "./key-swaps";
 import { Program } from "./program";
 
 jest.setTimeout(900_000);
@@ -21,6 +22,8 @@ function describeRecipe(count: number): void {
   const apiserver = new ControlPlane(machines[0]!);
   const program = new Program("kubernetes-etcd");
   const rows: Row[] = [];
+  const swaps: number[] = [];
+  const refusals = () => apiserver.refusedHandshakes().filter((line) => !fellOnSwap(line, swaps));
   const hosts = machines.map(({ name, address, access: { privateKeyFile, hostKey } }) => ({
     name,
     address,
@@ -45,6 +48,7 @@ function describeRecipe(count: number): void {
     const given = '[{ name: "controller", address: "10.240.0.10" }]';
     program.edit({ [given]: JSON.stringify(hosts), "tls: { ca: {} }": `tls: ${tls}` });
     await program.pulumi("up", "--yes", "--skip-preview");
+    swaps.push(...machines.flatMap((machine) => machine.inside(SWAP_TIMES).trim().split("\n").map(Number)));
   }
 
   function startsOf(service: string): number {
@@ -130,7 +134,7 @@ function describeRecipe(count: number): void {
     const drop = await measure("3. end the pause", () => up('{ ca: { generation: 2 }, rotate: "1" }'));
     expect(drop.restarts).toEqual({ etcd: count, apiserver: 0 });
     await apiserver.ready();
-    expect(apiserver.refusedHandshakes()).toEqual([]);
+    expect(refusals()).toEqual([]);
     expect([admits(FILES, OLD_FILES), admits(FILES, FILES)]).toEqual([false, true]);
     expect(await cas()).toHaveLength(1);
     expect(/-ca-1"/.test(await program.pulumi("stack", "export"))).toBe(false);
@@ -140,7 +144,7 @@ function describeRecipe(count: number): void {
   test("if the CA is replaced in one step, the kube-apiserver has no etcd until it is restarted", async () => {
     await up('{ ca: { generation: 3 }, rotate: "1" }');
     await apiserver.unready();
-    expect(apiserver.refusedHandshakes()).not.toEqual([]);
+    expect(refusals()).not.toEqual([]);
     await apiserver.restart();
   });
 }

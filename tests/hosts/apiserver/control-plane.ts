@@ -72,10 +72,10 @@ export class ControlPlane {
     }, 60_000);
   }
 
-  /** The lines of its log in which it refuses a certificate of etcd, or etcd refuses its own. */
+  /** The lines of its log in which it refuses a certificate of etcd, or etcd refuses its own. Each begins with its time. */
   refusedHandshakes(): string[] {
-    const log = "journalctl --unit=kube-apiserver --output=cat";
-    return this.machine.inside(`${log} | grep -E 'x509: |tls: ' | head -20`).split("\n").filter(Boolean);
+    const log = "journalctl --unit=kube-apiserver --output=short-unix";
+    return this.machine.inside(`${log} | grep -E 'x509: |tls: ' | head -1000`).split("\n").filter(Boolean);
   }
 
   call(method: string, path: string, body?: object, timeoutMs = 5000): Promise<Answer> {

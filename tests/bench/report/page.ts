@@ -75,7 +75,7 @@ export function page(results: Result[]): string {
 function origin(results: Result[]): string {
   return [...Map.groupBy(results, ({ machine }) => machine)]
     .map(([machine, rows]) => {
-      const commits = [...new Set(rows.map(({ commit }) => commit))].join(" and ");
+      const commits = new Intl.ListFormat("en-GB").format(new Set(rows.map(({ commit }) => commit)));
       return `The code of ${commits} was measured on ${machine}. [The data](speed.json) has the commit and the runs of each row.`;
     })
     .join("\n");

@@ -106,12 +106,14 @@ test("the report shows what every client has lost", () => {
   const watches = [{ missed: [1], repeated: [2], isComplete: false }];
   const harm = harmOf({ writers, application: { lostLeases: [{}, {}], lostLeaderships: [{}], watches } });
   const uncached = [{ ...quiet, ms: 50_000 }];
-  const text = page([
+  const rows = [
     busyRow(BUSY.ours, [{ ...quiet, ...harm, failedApart: 5 }]),
     changeRow(SLOW_PROXY.longer, [{ ...quiet, lostLeases: 7 }]),
     changeRow(UNCACHED, uncached),
     cachedChangeRow(withPeers("add TLS"), [quiet], uncached),
-  ]);
+  ];
+  const text = page(rows.map((row, index) => ({ ...row, commit: "abcc"[index], machine: "a laptop" })));
+  expect(text).toContain("The code of a, b and c was measured on a laptop.");
   expect(text).toContain(`| ${BUSY.ours} | 60 s | 6 | 2 | 1 | 3 | 30 | 8 | 4 | 9 ms | 0 | 5 |`);
   expect(text).toContain(`| ${SLOW_PROXY.longer} | 60 s | 6 | 7 |`);
   expect(text).toContain("takes 1.20 times as long");

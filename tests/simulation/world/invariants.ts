@@ -40,6 +40,7 @@ export class Invariants {
   /** When the engine last restarted a failing member while none was running. */
   private revivedAllAt = Number.NEGATIVE_INFINITY;
   private leavesSeen = "";
+  private bundleSeen = "";
   private seen: { topology: number; workload: unknown } | undefined;
   /** Pods were made again behind the engine's back: they are reachable one way only until it registers them. */
   podsReplaced = false;
@@ -280,9 +281,10 @@ export class Invariants {
     const { raft, pods, certManager, configMaps } = this.world;
     const bundle = bundleOf(configMaps.get(trustBundleName(this.world.spec)));
     if (this.ranOut) return;
-    const now = `${raft.topology} ${certManager.written} ${bundle}`;
-    if (this.leavesSeen === now) return;
+    const now = `${raft.topology} ${certManager.written}`;
+    if (this.leavesSeen === now && this.bundleSeen === bundle) return;
     this.leavesSeen = now;
+    this.bundleSeen = bundle;
     const mounted = new Set(pods.flatMap((pod) => secretsOf(pod.template)));
     for (const member of raft.members) {
       const { name, process } = member;

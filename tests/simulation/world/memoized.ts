@@ -14,33 +14,39 @@ export function memoized<M extends object>(module: M, prefixes: string[]): M {
   return Object.fromEntries(entries) as M;
 }
 
+/** The calls that begin with the same arguments. A key made of all arguments would copy and hash every PEM text again. */
+interface Calls {
+  known?: { result: unknown };
+  next?: Map<unknown, Calls>;
+}
+
 function once(compute: (...args: unknown[]) => unknown) {
-  const known = new Map<string, unknown>();
+  const all: Calls = {};
   return (...args: unknown[]) => {
-    const key = args.map(keyOf).join("\0");
-    if (known.has(key)) return known.get(key);
-    const result = frozen(compute(...args));
-    known.set(key, result);
-    return result;
+    const call = args.reduce<Calls>(withValue, all);
+    call.known ??= { result: frozen(compute(...args)) };
+    return call.known.result;
   };
 }
 
-const identities = new WeakMap<object, string>();
+const [CERTIFICATE, FIELDS, END] = [Symbol(), Symbol(), Symbol()];
 
 /** What is frozen cannot change, so its identity stands for it; anything else is told apart by what it holds. */
-function keyOf(value: unknown): string {
-  if (typeof value === "string") return `"${value}`;
-  if (typeof value !== "object" || value === null) return String(value);
+function withValue(calls: Calls, value: unknown): Calls {
+  if (typeof value !== "object" || value === null) return withKey(calls, value);
   // A certificate has no properties of its own to be told apart by, and caches inside, so that it cannot be frozen.
-  if ("fingerprint256" in value) return `certificate ${value.fingerprint256}`;
-  if (!Object.isFrozen(value)) {
-    return `{${Object.entries(value)
-      .map(([name, part]) => `${name}:${keyOf(part)}`)
-      .join("\u0001")}}`;
-  }
-  const identity = identities.get(value) ?? `#${nextIdentity++}`;
-  identities.set(value, identity);
-  return identity;
+  if ("fingerprint256" in value) return withKey(withKey(calls, CERTIFICATE), value.fingerprint256);
+  if (Object.isFrozen(value)) return withKey(calls, value);
+  let inside = withKey(calls, FIELDS);
+  for (const [name, part] of Object.entries(value)) inside = withValue(withKey(inside, name), part);
+  return withKey(inside, END);
 }
 
-let nextIdentity = 1;
+function withKey(calls: Calls, key: unknown): Calls {
+  calls.next ??= new Map();
+  const known = calls.next.get(key);
+  if (known) return known;
+  const added: Calls = {};
+  calls.next.set(key, added);
+  return added;
+}

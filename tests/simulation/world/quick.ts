@@ -6,6 +6,22 @@ jest.mock("../../../manifests", () =>
   require("./memoized").memoized(jest.requireActual("../../../manifests"), ["render", "trust", "normalize"]),
 );
 jest.mock("../../../config", () => require("./memoized").memoized(jest.requireActual("../../../config"), ["classify"]));
+jest.mock("../../../config/change/diff", () =>
+  require("./memoized").memoized(jest.requireActual("../../../config/change/diff"), ["diffSpecs"]),
+);
+jest.mock("../../../config/versions", () =>
+  require("./memoized").memoized(jest.requireActual("../../../config/versions"), [
+    "minorOf",
+    "minorsBetween",
+    "isNewerMinor",
+  ]),
+);
+jest.mock("../../../manifests/hosts/unit", () =>
+  require("./memoized").memoized(jest.requireActual("../../../manifests/hosts/unit"), [
+    "environmentOf",
+    "annotationsIn",
+  ]),
+);
 jest.mock("../../../rollout/x509/certificate", () => {
   const pure = [
     "anchorsOf",

@@ -32,11 +32,15 @@ async function untilEnd(child: ChildProcess): Promise<number | null> {
   return status;
 }
 
+const ES_MODULES = ["--experimental-vm-modules", "--no-warnings=ExperimentalWarning"];
+
 interface JestOptions {
   /** A command that runs another one, such as `unshare --net`. */
   within?: string[];
   /** Other parts, which get the processor first. The output is then printed at the end. */
   behind?: Promise<unknown> | undefined;
+  /** Whether tests load an ES module, such as the Kubernetes client. Node then compiles all modules again for each test file. */
+  esModules?: boolean;
 }
 
 /** Runs Jest and counts its tests. */
@@ -44,12 +48,12 @@ export async function jest(
   title: string,
   args: string[],
   env: NodeJS.ProcessEnv,
-  { behind, within = [] }: JestOptions = {},
+  { behind, within = [], esModules = true }: JestOptions = {},
 ): Promise<Tally> {
   const started = Date.now();
   const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-test-"));
   const result = join(folder, "result.json");
-  const node = [process.execPath, "--experimental-vm-modules", "--no-warnings=ExperimentalWarning"];
+  const node = [process.execPath, ...(esModules ? ES_MODULES : [])];
   const [program = "", ...command] = [...within, ...node, "node_modules/jest/bin/jest.js"];
   const output = behind ? "pipe" : "inherit";
   command.push("--json", `--outputFile=${result}`, ...args);

@@ -79,13 +79,19 @@ async function unit(): Promise<Tally> {
   const slow = await jest("slow unit tests and programs", [...projects("slow", "programs"), parallel, "--silent"], env);
   // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the processor.
   const adapters = jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment());
-  const quick = jest("unit tests", [...projects("unit"), ...inBackground(60_000)], env, { behind: adapters });
+  const quick = jest("unit tests", [...projects("unit"), ...inBackground(60_000)], env, {
+    behind: adapters,
+    esModules: false,
+  });
   return sum(slow, await adapters, await quick);
 }
 
 /** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
 function simulation(behind?: Promise<unknown>): Promise<Tally> {
-  return jest("simulated world", [...projects("simulation"), ...inBackground(1_800_000)], process.env, { behind });
+  return jest("simulated world", [...projects("simulation"), ...inBackground(1_800_000)], process.env, {
+    behind,
+    esModules: false,
+  });
 }
 
 /** Jest's default timeout then counts processor time. A test that hangs ends after `hangsAfterMs`. */

@@ -1,14 +1,6 @@
 import { join } from "node:path";
 import { DEFAULT_VERSION } from "../../config/input";
-import {
-  CLUSTER,
-  describeChange,
-  describeCreation,
-  describeOnCluster,
-  isRelease,
-  onScenario,
-  type Scenario,
-} from "./harness";
+import { CLUSTER, describeChange, describeCreation, describeOnCluster, onScenario, type Scenario } from "./harness";
 import { etcdctlAt } from "./harness/load/etcdctl";
 import { plannedSteps } from "./harness/program/step-log";
 import { lowestVersions, versionInUse } from "./harness/program/unlocked";
@@ -125,14 +117,13 @@ describeOnCluster("one member with a sidecar, open to clients outside", () => {
     expect(own.map(({ reason }) => reason)).toEqual(["RollingRestartStarted", "MemberRestarted", "UpdateCompleted"]);
   });
 
-  if (isRelease)
-    describeChange("removing TLS", step, current, {
-      name: "remove",
-      from: "https",
-      to: "http",
-      edit: (each) => each.removeTls(),
-      retry,
-    });
+  describeChange("removing TLS", step, current, {
+    name: "remove",
+    from: "https",
+    to: "http",
+    edit: (each) => each.removeTls(),
+    retry,
+  });
 
   step("the pod still has its sidecar and its place", async () => {
     const { kube, namespace } = current();

@@ -1,6 +1,7 @@
 import { describeOnCluster, eventually, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
+import { inTurn } from "./harness/load/turn";
 import { Project } from "./harness/program/project";
 import { readmeBlock } from "./harness/program/readme";
 import { small } from "./harness/program/small";
@@ -25,7 +26,8 @@ describeOnCluster("README's program, in a project with the package installed fro
     "can be installed, and compiles",
     async () => {
       const program = readmeBlock("### In your own Pulumi program", "ts").replace("replicas: 3,", small());
-      project = await Project.create({ main: "index.ts", program, packageManager: "npm", fromGit: true });
+      // The installation compiles for minutes at a low priority, and would starve beside members under load.
+      project = await inTurn(() => Project.create({ main: "index.ts", program, packageManager: "npm", fromGit: true }));
       expect(await project.typeErrors()).toBe("");
       await project.pulumi("stack", "init", "pets");
     },

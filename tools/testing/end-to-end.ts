@@ -9,11 +9,8 @@ import { clusterTools, ensureTools, pulumiTools, testTools } from "../tools.ts";
 import { filesAtOnce, jest } from "./jest.ts";
 import { givenTurns } from "./turns.ts";
 
-/**
- * These run last, one at a time. Most disturb every cluster of the machine, for example by stopping the API server. The library's
- * installation from git compiles for minutes, and would starve beside members under load.
- */
-const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\/|e2e\/library\.test/;
+/** These run last, one at a time: they disturb every cluster of the machine, for example by stopping the API server. */
+const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\//;
 
 const USES_BUCKET = /(restore|storage)-full|default-deny/;
 

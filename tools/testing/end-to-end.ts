@@ -9,7 +9,7 @@ import { clusterTools, ensureTools, pulumiTools, testTools } from "../tools.ts";
 import { filesAtOnce, jest } from "./jest.ts";
 import { givenTurns } from "./turns.ts";
 
-/** These run last, one at a time: they disturb every cluster of the machine, for example by stopping the API server. */
+/** These run last, one at a time. Most disturb every cluster of the machine, for example by stopping the API server. */
 const ALONE = /(faults\/(api-server|certificates|starts)|dns-cache)-full|states\//;
 
 const USES_BUCKET = /(restore|storage)-full|default-deny/;

@@ -14,6 +14,7 @@ export {
   isMoved,
   isRestore,
   lostServerNames,
+  movedCaProblem,
   type Operation,
   type OperationKind,
   restartingKeys,

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
 import type { KubeObject } from "../../manifests";
+import { type LastSpec, withFixedValues } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
-import { NOT_KNOWN, type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
-import { filledIn } from "./placeholder";
+import { type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
+import { filledIn, NOT_KNOWN } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
 
 /** Adds a check to the object. It is not applied to an outline with placeholder values. */
@@ -29,12 +30,13 @@ export class ClusterArgs {
     private readonly partial: pulumi.Output<PartialSpec | undefined> | undefined,
   ) {}
 
-  /** Validates as `readArgs`. `component`: its name; `opts`: its options. */
+  /** Validates as `readArgs`. `component`: its name; `opts`: its options; `last` reads the state. */
   static read(
     component: string,
     args: Args,
     opts: pulumi.ComponentResourceOptions | undefined,
     warn: Reader<ParsedConfig>["warn"],
+    last: () => Promise<LastSpec> = async () => ({}),
   ): ClusterArgs {
     const present = withoutUndefined(args, isDeferred);
     // If the namespace comes from another resource, that resource creates it.
@@ -42,8 +44,9 @@ export class ClusterArgs {
     const reader = { component, parse: parseSpec, decidingOnly, secretRule: IN_KUBERNETES, warn };
     const { shape, real, awaits } = readArgs(whole, opts, reader);
     const spec = mapInput(real, (parsed) => parsed.spec);
+    const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);
     const partial =
-      isDeferred(real) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole)) : undefined;
+      isDeferred(real) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;
     return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial);
   }
 
@@ -76,6 +79,14 @@ export class ClusterArgs {
     const real = mapInput(this.spec, map);
     return this.withPreviewFallback(real, ({ spec, lacks }) =>
       lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec),
+    );
+  }
+
+  /** A preview knows it whatever else is unknown, unless the cluster is new. */
+  get namespace(): pulumi.Input<string> {
+    return this.withPreviewFallback(
+      mapInput(this.spec, ({ namespace }) => namespace),
+      ({ spec }) => spec.namespace,
     );
   }
 

@@ -1,11 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigError, type EtcdSpec, parseSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
+import { backupClassOf, withBackupClass } from "./fixed-values";
 import { isDeferred } from "./inputs";
+import { NOT_KNOWN } from "./placeholder";
 import type { Args } from "./read-args";
-
-/** Stands for a value that a preview does not know. Most of these are names, such as that of a new bucket. */
-export const NOT_KNOWN = "not-known-in-this-preview";
 
 /**
  * What a preview knows of a spec with unknown values. Without it, the name of every object would be unknown, and Pulumi would
@@ -18,22 +17,39 @@ export interface PartialSpec {
   lacks: string[];
 }
 
-/** Undefined if all is known, or not even the namespace. `outline`: the arguments that decide which resources exist. */
-export function partialSpecOf(given: Args, outline: Args): pulumi.Output<PartialSpec | undefined> {
-  return pulumi.output(withPlaceholders(given) as Promise<Args>).apply((args: Args): PartialSpec | undefined => {
-    const unknown = Object.keys(args).filter((key) => JSON.stringify(args[key])?.includes(NOT_KNOWN));
-    if (unknown.length === 0 || unknown.includes("namespace")) return undefined;
-    const all = Object.keys(args).filter((key) => key !== "namespace");
-    for (const lacks of [[], unknown, all]) {
-      const tried = { ...args, ...Object.fromEntries(lacks.map((key) => [key, outline[key]])) };
-      try {
-        return { args: tried, spec: parseSpec(tried).spec, lacks };
-      } catch (error) {
-        if (!(error instanceof ConfigError)) throw error;
+/**
+ * Undefined if all is known, or not even the namespace. `outline`: the arguments that decide which resources exist. `assume`
+ * fills in the unknown values that cannot change.
+ */
+export function partialSpecOf(
+  given: Args,
+  outline: Args,
+  assume: (args: Args) => Promise<Args>,
+): pulumi.Output<PartialSpec | undefined> {
+  return pulumi
+    .output(withPlaceholders(given) as Promise<Args>)
+    .apply(async (found: Args): Promise<PartialSpec | undefined> => {
+      if (unknownKeys(found).length === 0) return undefined;
+      const args = await assume(found);
+      const unknown = unknownKeys(args);
+      if (unknown.includes("namespace")) return undefined;
+      const all = Object.keys(args).filter((key) => key !== "namespace");
+      for (const lacks of [[], unknown, all]) {
+        const outlined = { ...args, ...Object.fromEntries(lacks.map((key) => [key, outline[key]])) };
+        // Without its class, the claim for snapshots would be another one.
+        const tried = withBackupClass(outlined, backupClassOf(args));
+        try {
+          return { args: tried, spec: parseSpec(tried).spec, lacks };
+        } catch (error) {
+          if (!(error instanceof ConfigError)) throw error;
+        }
       }
-    }
-    return undefined;
-  });
+      return undefined;
+    });
+}
+
+function unknownKeys(args: Args): string[] {
+  return Object.keys(args).filter((key) => JSON.stringify(args[key])?.includes(NOT_KNOWN));
 }
 
 async function withPlaceholders(value: unknown): Promise<unknown> {

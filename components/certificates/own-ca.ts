@@ -13,6 +13,7 @@ import {
   wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
+import { hasOutputArguments } from "../arguments/origins";
 
 const NEVER_ROTATED = "";
 
@@ -87,10 +88,12 @@ export class OwnCa {
 
   #leaf(title: string, alias: LeafAlias, spec: pulumi.Input<LeafSpec>, rotate: string | undefined): OwnLeaf {
     const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
+    // A preview that does not know their settings plans to replace these, and would fail if they inherited `protect`.
+    const opts = { ...this.#opts, ...(hasOutputArguments(this.#opts.parent) && { protect: false }) };
     // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
     // set, because Pulumi ignores a change from no trigger to a first one.
     const key = new tls.PrivateKey(title, fieldsOf(of((leaf) => keyArgs(leaf.privateKey))), {
-      ...this.#opts,
+      ...opts,
       replacementTrigger: rotate ?? NEVER_ROTATED,
     });
     const request = new tls.CertRequest(
@@ -102,7 +105,7 @@ export class OwnCa {
         ipAddresses: of(({ ipAddresses }) => ipAddresses),
         uris: of(({ uris }) => uris),
       },
-      this.#opts,
+      opts,
     );
     const ends = of(({ duration, renewBefore }) => ({ duration: duration!, renewBefore: renewBefore! }));
     const signed = new tls.LocallySignedCert(
@@ -116,7 +119,7 @@ export class OwnCa {
         validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
         earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
       },
-      this.#opts,
+      opts,
     );
     announceRenewal(signed, `the ${alias} certificate`, ends);
     const pem = pulumi

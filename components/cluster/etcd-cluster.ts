@@ -24,14 +24,17 @@ import {
 } from "../../manifests";
 import type { EtcdClusterArgs } from "../arguments/args";
 import { ClusterArgs } from "../arguments/cluster-args";
+import { originsOf } from "../arguments/detached";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
+import { takeArguments } from "../arguments/origins";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
-import { type ChildContext, Identity, Membership, Rollout } from "../resources/dynamic";
+import { type ChildContext, Identity, type IdentityArgs, Membership, Rollout } from "../resources/dynamic";
 import { ifPresent } from "../resources/known";
 import { type ComingObject, declareObject, kubernetesResource } from "../resources/kubernetes-resource";
+import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
 import { findOwner } from "../resources/own-state";
 import { ResourceGroup } from "../resources/resource-group";
@@ -43,6 +46,7 @@ import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
 import { declareOnce } from "./declared";
 import { withForceOnConflict } from "./force-on-conflict";
+import { lastSpecOf } from "./last-spec";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { failIfOutageIsNear } from "./near-outages";
@@ -145,18 +149,26 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
    */
   constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
     super("etcd:index:EtcdCluster", name, {}, withChildAliases("etcd:index:EtcdCluster", name, opts));
-    const { protect = opts?.protect, ...others } = args;
-    const given = ClusterArgs.read(name, { ...others, protect }, opts, (problem) =>
-      pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
+    const taken = takeArguments(this, args);
+    const { protect = opts?.protect, ...others } = taken;
+    const given = ClusterArgs.read(
+      name,
+      { ...others, protect },
+      opts,
+      (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
+      () => lastSpecOf(this),
     );
     void pulumi.output(given.from((spec) => declareOnce(spec, providerOf(this))));
     const { cluster, namespace, services, bundle, rollout, workload, membership } = this.declareChildren(
       name,
-      args,
+      taken,
       given,
+      replacesNamespace(args.namespace),
     );
     const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
-    this.namespace = dependingOn(spec.namespace, namespace);
+    this.namespace = pulumi
+      .output(originsOf(args.namespace))
+      .apply((origins) => dependingOn(given.namespace, [...origins, ...namespace]));
     this.serviceName = dependingOn(spec.name, services);
     this.workloadName = dependingOn(spec.name, [workload]);
     this.trustBundleName = (
@@ -182,9 +194,14 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
   }
 
-  private declareChildren(name: string, args: EtcdClusterArgs, given: ClusterArgs) {
+  private declareChildren(
+    name: string,
+    args: EtcdClusterArgs,
+    given: ClusterArgs,
+    replacesNamespace: IdentityArgs["replacesNamespace"],
+  ) {
     const own = { name, parent: this, connection: connectionOf(this, name) };
-    const identity = this.declareIdentity(own, given, offeredVersion(args));
+    const identity = this.declareIdentity(own, given, { defaultVersion: offeredVersion(args), replacesNamespace });
     const place = { ...own, first: identity };
     const cluster = given.withSpec(args, (each, spec) => withKeptDefaults(name, each, spec, identity));
     const { namespace, services, objects } = this.declareSupportingObjects(place, given, cluster, identity);
@@ -214,11 +231,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   private declareIdentity(
     { name, connection }: ChildContext,
     cluster: ClusterArgs,
-    defaultVersion: pulumi.Input<string | undefined>,
+    further: Pick<IdentityArgs, "defaultVersion" | "replacesNamespace">,
   ): Identity {
     const { shape, adopt, spec: coming } = cluster;
     const place = cluster.from(({ name, namespace, workload }) => ({ name, namespace, workload }));
-    const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, defaultVersion };
+    const args = { stack: stackName(), place, coming, createNamespace: shape.createNamespace, adopt, ...further };
     const backupSize = shape.backup && cluster.from(newBackupSize);
     const found = { knownAs: adopt && findOwner(adopt), via: providerRef(this) };
     return new Identity(name, { ...args, ...found, backupSize }, { parent: this, connection });

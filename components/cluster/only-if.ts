@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { KubeObject } from "../../manifests";
-import { appliesNothing } from "./cli-command";
+import { appliesNothing } from "../state/cli-command";
 
 /**
  * Makes an object depend on a check of another resource's output: if `demand` throws, the program fails, and Pulumi

@@ -10,14 +10,17 @@ import {
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
+import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
+import { replacesNamespace } from "../resources/namespace-origin";
 import { ObjectParent } from "../resources/object-parent";
 import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
 import { declareIssuer, issuerKeeper } from "./issuer";
+import { namespaceOfIssuer } from "./namespace";
 import { noteSharedIssuer } from "./shared";
 
 /**
@@ -42,12 +45,15 @@ export class EtcdIssuer extends ObjectParent {
       secretRule: IN_KUBERNETES,
       warn: (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
     };
-    const { shape, real, awaits } = readArgs({ ...args }, opts, reader);
+    const taken = takeArguments(this, { ...args });
+    const { shape, real, awaits } = readArgs(taken, opts, reader);
     const place = { name, parent: this, connection: connectionOf(this, name) };
     const facts = { path: "", stack: stackName(), awaits, via: providerRef(this) };
     const objects = declareIssuer(place, {
       ...facts,
       shape: shape.spec,
+      namespace: namespaceOfIssuer(this, taken, reader, real),
+      replacesNamespace: replacesNamespace(args.namespace),
       from: (map) => mapInput(real, ({ spec }) => map(spec)),
     });
     noteSharedIssuer({

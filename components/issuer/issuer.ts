@@ -9,7 +9,8 @@ import { findPredecessor } from "./predecessor";
 import type { KeepIssuer } from "./shared";
 
 /** The validated settings of an issuer. */
-interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via"> {
+interface Settings
+  extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | "via" | "namespace" | "replacesNamespace"> {
   /** Has placeholders for Outputs, but the real names of all objects. */
   shape: IssuerSpec;
   from<T>(map: (issuer: IssuerSpec) => T): pulumi.Input<T>;
@@ -22,12 +23,11 @@ interface Settings extends Pick<IssuerSecretArgs, "path" | "stack" | "awaits" | 
  */
 export function declareIssuer(
   { name, parent, connection }: ChildContext,
-  { shape, from, ...facts }: Settings,
+  { shape, from, namespace, ...facts }: Settings,
   dependsOn: Dependency[] = [],
   hasRoot = false,
 ): Dependency[] {
   const title = `${name}-${shape.generation}`;
-  const namespace = from((issuer) => issuer.namespace);
   const secret = { namespace, secretName: issuerName(shape), certificateName: issuerName(shape) };
   const issuer = from((each) => each);
   const known = facts.stack === undefined ? {} : findPredecessor({ name, parent, connection }, shape, namespace);
@@ -50,7 +50,7 @@ export function declareIssuer(
 export function issuerKeeper(
   place: () => ChildContext,
   present: IssuerSpec | undefined,
-  facts: Omit<Settings, "shape" | "from">,
+  facts: Omit<Settings, "shape" | "from" | "namespace">,
   dependsOn: Dependency[],
 ): KeepIssuer {
   const declared = present ? [present] : [];
@@ -58,7 +58,12 @@ export function issuerKeeper(
     if (declared.some(({ generation }) => generation === shape.generation)) return [];
     const hasRoot = declared.some(({ issuerRef }) => !issuerRef);
     declared.push(shape);
-    return declareIssuer(place(), { ...facts, shape, from: (map) => map(shape) }, dependsOn, hasRoot);
+    return declareIssuer(
+      place(),
+      { ...facts, shape, namespace: shape.namespace, from: (map) => map(shape) },
+      dependsOn,
+      hasRoot,
+    );
   };
 }
 
@@ -73,6 +78,8 @@ export function declareOwnIssuer(
   const part = shape && new ResourceGroup("EtcdIssuer", place);
   const within = (): ChildContext => ({ ...place, parent: part ?? new ResourceGroup("EtcdIssuer", place) });
   const facts = { path: "tls.issuer", awaits: cluster.awaits };
-  const objects = shape ? declareIssuer(within(), { ...facts, shape, from }, dependsOn) : [];
+  const objects = shape
+    ? declareIssuer(within(), { ...facts, shape, from, namespace: cluster.namespace }, dependsOn)
+    : [];
   return { objects, keep: issuerKeeper(within, shape, facts, [...dependsOn, ...objects]) };
 }

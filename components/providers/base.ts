@@ -11,6 +11,7 @@ import {
   Refusal,
   tolerate,
 } from "../../rollout";
+import { appliesNothing } from "../state/cli-command";
 import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
@@ -65,6 +66,11 @@ export interface Methods<I extends CommonInputs, P> {
   recall?(outputs: I, session: Session): string[];
   /** Inputs whose change needs a new resource. Pulumi creates it before it deletes the old one. */
   replacing?: readonly (keyof I & string)[];
+  /**
+   * Called before Pulumi deletes another resource in order to replace it. `stored`: the inputs of the last update, of which those
+   * that come from there are unknown. A refusal ends the command before anything is deleted.
+   */
+  veto?(outputs: I, stored: I): Refusal | undefined;
   /** Creates the resource, or updates it from `olds`. Returns the outputs besides the inputs. */
   apply?(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Whether `apply` is called. Default: always. */
@@ -93,7 +99,7 @@ export function provider<I extends CommonInputs, P>(
   const parse = (state: object) => fromWire(state) as I;
   // Pulumi fails on undefined values, at any depth. JSON has none.
   const write = (fields: object) => toWire(JSON.parse(JSON.stringify(fields)));
-  const replaces = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
+  const renamed = (olds: I, news: I) => (methods.replacing ?? []).filter((field) => olds[field] !== news[field]);
   const apply = async (olds: Partial<I>, news: I) =>
     write({
       ...news,
@@ -130,11 +136,16 @@ export function provider<I extends CommonInputs, P>(
     /** Always says whether there are changes. Otherwise Pulumi would compare the inputs, and show the hidden ones. */
     async diff(_id: string, olds: object, news: object): Promise<pulumi.dynamic.DiffResult> {
       const [before, after] = [parse(olds), parse(news)];
+      // Pulumi asks without a check what a deletion would replace. `destroy --target` asks too, but is meant to delete.
+      const veto = checked.has(after.resourceUrn) ? undefined : methods.veto?.(before, after);
+      if (veto && !appliesNothing()) failWithCode(veto);
       const drifted = checked.has(after.resourceUrn) ? undefined : refreshed.get(before.resourceUrn);
       if (drifted !== undefined) return { changes: drifted };
       if (methods.recall) new EngineReport(after.resourceUrn).plan(methods.recall(before, command.sessionOf(after)));
-      const fields = replaces(before, after);
-      if (fields.length > 0) return { changes: true, replaces: fields.map(wireName) };
+      const fields = renamed(before, after);
+      // An unknown name is most likely the same. The update asks again.
+      const replaces = fields.filter((field) => !isUnknown(after[field])).map(wireName);
+      if (fields.length > 0) return { changes: true, ...(replaces.length > 0 && { replaces }) };
       return { changes: methods.diff(before, after) || isOldForm(olds) || isReconnected(before, after) };
     },
 

@@ -16,6 +16,8 @@ import type { Command } from "./session";
 
 /** What the first resource of a component checks before Pulumi may plan any of its Kubernetes objects. */
 export interface Clearance {
+  /** Whether a preview replaces the Namespace from which the argument `namespace` comes. */
+  replacesNamespace?: boolean;
   /** The explicit provider. `check` finds the fields below. */
   via?: ProviderRef;
   route?: Route;

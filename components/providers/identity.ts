@@ -25,11 +25,13 @@ import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
-import { type CommonInputs, ifKnown, type Methods } from "./base";
+import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
 import { failureText } from "./failure-text";
+import { demandUnmoved } from "./moved";
 import type { ProviderPorts } from "./ports";
+import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 
 interface IdentityInputs extends CommonInputs, Clearance, Corrections {
   /** Organization, project and stack: the owner's name for people. */
@@ -64,6 +66,8 @@ interface IdentityInputs extends CommonInputs, Clearance, Corrections {
   readOnlyPreview?: true;
 }
 
+const LOSS = "the members and their volumes";
+
 /**
  * The owner of the cluster: an ID that is created with the stack's state, and that stays if stack, project or backend
  * are renamed. It is the first resource of a cluster, so that an update of another stack's cluster fails before it
@@ -95,6 +99,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const live = early(ports.kube.workload(place as EtcdSpec));
     const existing = early(existingOf(ports, olds, news));
     const corrections = early(findCorrections(ports, olds, coming, { owner, recorded: news.recorded }));
+    if (news.replacesNamespace && (await live)) throw namespaceRefusal(place.namespace, LOSS);
     const step = await claimCluster(ports, place, { owner, adopt }).catch((error: unknown) => {
       // Only the program can look the owner up in the state.
       if (error instanceof ForeignOwner && dryRun && ownerId === undefined) return error;
@@ -117,6 +122,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     const workload = olds.ownerId === undefined || adopts ? await live : undefined;
     const isSizeOpen = backupSize !== undefined && (olds.backupSize === undefined || adopts);
     const { formerService, backupClass, seeded, ...found } = await corrections;
+    if (olds.place && !formerService) await demandUnmoved(ports, olds.place, place, coming, news.recorded);
     // Pulumi may ignore the class of a claim that it has imported, and would then not create it again.
     const isImported = Object.keys((await existing) ?? {}).some((key) => key.startsWith("PersistentVolumeClaim"));
     const remakesBackupClaim = isImported ? undefined : found.remakesBackupClaim;
@@ -139,6 +145,11 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
       ...(workload && { liveness: livenessOf(workload) }),
       backupSize: (isSizeOpen ? await deployedBackupSize(ports, place) : undefined) ?? backupSize,
     };
+  },
+
+  veto({ place }, stored) {
+    if (place && isUnknown(stored.place)) return oldDependenciesRefusal(place.name);
+    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.place!.namespace, LOSS) : undefined;
   },
 
   needsApply: ({ reclaims, shares, remakesBackupClaim, seeded }) =>

@@ -1,4 +1,4 @@
-import { CodedError, changedCaProblems, type IssuerSpec, withoutCode } from "../../config";
+import { CodedError, changedCaProblems, type IssuerSpec, movedCaProblem, withoutCode } from "../../config";
 import { renderOwnedIssuer } from "../../manifests";
 import {
   deletedObjects,
@@ -11,10 +11,12 @@ import {
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
 import { same } from "../state/same";
-import { ifKnown } from "./base";
+import { ifKnown, isUnknown } from "./base";
 import { type Clearance, checkRoute } from "./clearance";
 import type { Connection } from "./connection";
 import { type HeldSecret, secretMethods } from "./held-secret";
+import type { ProviderPorts } from "./ports";
+import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";
 import type { Route } from "./route";
 
 /** How the last generation of an issuer was reached. The state of earlier releases has only the connection. */
@@ -37,7 +39,11 @@ interface IssuerInputs extends HeldSecret, Clearance {
   former?: FormerRoute;
   /** Found by `check`: the objects that somebody has deleted. */
   drift?: string[];
+  /** Found by `check`, for policies: the CA that a new name replaces. */
+  replaces?: string | undefined;
 }
+
+const LOSS = "the key of the CA";
 
 /**
  * Stands for the Secret with the key of an issuer's CA. All objects of the issuer depend on it, so its check comes before any of
@@ -45,8 +51,9 @@ interface IssuerInputs extends HeldSecret, Clearance {
  */
 export const issuerSecret = secretMethods<IssuerInputs>({
   async check(ports, olds, { path, stack, awaits, dryRun, ...news }, session) {
+    const replaces = stack === undefined ? undefined : await findReplacedCa(ports, olds, news);
     const issuer = ifKnown(news.issuer);
-    if (!issuer) return {};
+    if (!issuer) return { replaces };
     const knownAs = ifKnown(news.knownAs);
     if (knownAs && olds.secretName === undefined)
       throw new CodedError("ETCD_NAME_IN_USE", renamedText(knownAs, news.resourceUrn, `-${issuer.generation}`));
@@ -56,6 +63,7 @@ export const issuerSecret = secretMethods<IssuerInputs>({
       ports.kube.get("v1", "Secret", news.namespace, last.secretName ?? news.secretName);
     const route = stack === undefined ? {} : await checkRoute(last, { ...news, dryRun }, key, session.command);
     if (route.stop) return route;
+    if (news.replacesNamespace && (await key())) throw namespaceRefusal(news.namespace, LOSS);
     const isNew = olds.secretName !== news.secretName || olds.namespace !== news.namespace;
     const [found, foreign] = await Promise.all([
       // A cluster reports the missing signer of its own issuer without holding an update up.
@@ -77,7 +85,12 @@ export const issuerSecret = secretMethods<IssuerInputs>({
     if (dryRun === false) await keepForeignFields(ports, objects, news.recorded);
     // An update with a refresh creates them right after this check.
     for (const line of drift) ports.report.warn(dryRun ? line : `${line}, unless this is such an update`);
-    return { ...route, existing, ...(drift.length > 0 && { drift }) };
+    return { ...route, existing, replaces, ...(drift.length > 0 && { drift }) };
+  },
+
+  veto({ issuer, stack }, stored) {
+    if (stack !== undefined && isUnknown(stored.issuer)) return oldDependenciesRefusal(issuer.name);
+    return isUnknown(stored.replacesNamespace) ? namespaceRefusal(stored.namespace, LOSS) : undefined;
   },
 
   unforeseen: ({ existing }) => ({ existing }),
@@ -87,6 +100,20 @@ export const issuerSecret = secretMethods<IssuerInputs>({
 
   delete: releaseIssuedSecret,
 });
+
+/** In another namespace or under another name, the issuer gets another key. Clusters can follow only the name. */
+async function findReplacedCa(
+  { kube, report }: ProviderPorts,
+  olds: Partial<IssuerInputs>,
+  news: HeldSecret,
+): Promise<string | undefined> {
+  const { issuer, namespace, secretName } = olds;
+  if (!issuer || (namespace === news.namespace && secretName === news.secretName)) return undefined;
+  if (!(await kube.get("cert-manager.io/v1", "Certificate", namespace, secretName!))) return undefined;
+  if (secretName === news.secretName) throw new Refusal([withoutCode(movedCaProblem(issuer, news.namespace))]);
+  report.warn(`the new name replaces the CA ${namespace}/${secretName}, whose key is deleted at the end of the update`);
+  return `the CA ${namespace}/${secretName}`;
+}
 
 /** The next generation finds the route in the outputs, which Pulumi writes only in an update. New credentials do not matter. */
 function isOutdated(stored: Route | undefined, route: Route | undefined): boolean {

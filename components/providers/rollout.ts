@@ -28,6 +28,7 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pending
 import { isReconnected } from "./connection";
 import { type LastRun, lastRun, printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import type { ProviderPorts } from "./ports";
+import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
@@ -58,6 +59,8 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
   workloadUid?: string | undefined;
   /** The uid of a workload whose members never formed a cluster, and which Pulumi must replace. */
   replacedWorkload?: string | undefined;
+  /** The same in words, for previews and policies. */
+  replaces?: string | undefined;
   /** An output, if the update has created or deleted the workload itself. */
   workloadChange?: WorkloadChange;
 }
@@ -111,6 +114,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       cost: summary.cost,
       workloadUid,
       replacedWorkload,
+      replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
     };
     if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
     session.onlyReconnects = true;
@@ -126,6 +130,10 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
   }),
 
   diff: differs,
+
+  // For a state in which a failed update has renewed only the first resources. The spec also depends on Identity, as the owner does.
+  veto: ({ spec }, stored) =>
+    isUnknown(stored.spec) && !isUnknown(stored.owner) ? oldDependenciesRefusal(spec.name) : undefined,
 
   recall: (outputs, { previewsRestarts }) => (previewsRestarts ? [lastRun(outputs) ?? []].flat() : []),
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { afterOrigins } from "../arguments/origins";
 import { runError } from "../arguments/run-error";
 import type { Connection, ExistingObjects } from "../providers";
 import { toWire, wireName } from "../state/wire";
@@ -26,7 +27,7 @@ export class EtcdDynamicResource extends pulumi.CustomResource {
     const dryRun = pulumi.runtime.isDryRun();
     const inputs = toWire({ ...props, resourceUrn: withoutDependencies(resourceUrn), dryRun, connection });
     const additionalSecretOutputs = [...(opts.additionalSecretOutputs ?? []), ...SECRETS];
-    super(token, name, { ...inputs, __provider: loader(provider) }, { ...opts, additionalSecretOutputs });
+    super(token, name, { ...inputs, __provider: loader(provider) }, { ...afterOrigins(opts), additionalSecretOutputs });
   }
 
   /** An output by its name without the prefix for hidden fields. */

@@ -36,6 +36,8 @@ export interface IdentityArgs {
   /** See `CommonInputs`. */
   coming?: pulumi.Input<EtcdSpec>;
   createNamespace?: boolean;
+  /** See `replacesNamespace`. */
+  replacesNamespace?: pulumi.Input<boolean | undefined>;
   defaultVersion?: pulumi.Input<string | undefined>;
   backupSize?: pulumi.Input<string | undefined>;
   adopt?: string | undefined;
@@ -281,6 +283,8 @@ export interface IssuerSecretArgs extends CertificateSecretArgs {
   via?: Promise<ProviderRef | undefined>;
   knownAs?: pulumi.Input<string | undefined>;
   former?: pulumi.Input<FormerRoute | undefined>;
+  /** See `replacesNamespace`. */
+  replacesNamespace?: pulumi.Input<boolean | undefined>;
   path: string;
   stack?: string | undefined;
   awaits?: boolean | undefined;

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec } from "../../config";
 import { type KubeObject, objectKey, PATCH_FIELD_MANAGER } from "../../manifests";
 import type { ClusterArgs, Guard } from "../arguments/cluster-args";
+import { afterOrigins } from "../arguments/origins";
 import type { ExistingObject, ExistingObjects } from "../providers";
 import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
@@ -53,7 +54,7 @@ export function kubernetesResource(
   const Kind = classOf(object);
   const declare = async (): ComingObject => {
     const found = (await existing)[objectKey(outline)];
-    const opts = { ...early, ...(await late) };
+    const opts = afterOrigins({ ...early, ...(await late) });
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
     const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), early.parent));
     const wanted = await withRemovals(urn!, withFieldManager(object, found));

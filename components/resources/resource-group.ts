@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { inheritOrigins } from "../arguments/origins";
 import type { ChildContext } from "./dynamic";
 import { ObjectParent } from "./object-parent";
 
@@ -9,6 +10,7 @@ export class ResourceGroup extends ObjectParent {
 
   constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent, first }: ChildContext) {
     super(`etcd:index:${type}`, name, {}, { parent });
+    inheritOrigins(this, parent);
     this.within = { parent: this, aliases: [{ parent }] };
     // If a check fails while this call waits in the engine, Pulumi prints a stack trace below the reason.
     this.registerOutputs(first ? first.urn.apply(() => ({})) : {});

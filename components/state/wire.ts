@@ -11,6 +11,7 @@ const SHOWN = new Set([
   "operation",
   "cost",
   "drift",
+  "replaces",
   "steps",
   "conditions",
   "restarts",

@@ -3,7 +3,7 @@ export { certificateLines, lostServerNames } from "./certificate-lines";
 export { classify, restartingKeys } from "./classify";
 export { diffSpecs } from "./diff";
 export { droppedHosts, hostChanges } from "./hosts";
-export { changedCaProblems } from "./issuer";
+export { changedCaProblems, movedCaProblem } from "./issuer";
 export { isRestore } from "./kinds";
 export { changeLines } from "./lines";
 export { fixedProblems, isMoved, surroundingProblems } from "./refusals";

@@ -14,3 +14,9 @@ export function changedCaProblems(old: IssuerSpec, next: IssuerSpec, path: strin
   const fix = `Set etcd:${joinPath(path, "generation")} to ${next.generation + 1} as well, which creates a new CA, or take the change back`;
   return changed.map((key) => problem(joinPath(path, key), next[key], "cannot be changed in a CA that exists", fix));
 }
+
+/** The CA would get another key under the same name, so that no cluster would see the change coming. */
+export function movedCaProblem({ namespace, generation }: IssuerSpec, next: string): ConfigProblem {
+  const fix = `Set it back to "${namespace}", or set etcd:generation to ${generation + 1} as well, which creates a new CA`;
+  return problem("namespace", next, "cannot be changed in a CA that exists, because its key would be deleted", fix);
+}

@@ -37,5 +37,14 @@ new PolicyPack("etcd", {
           reportViolation("this update may cut off clients that the preview cannot see");
       },
     },
+    {
+      name: "no-replacements",
+      description: "An update must not replace the workload of a cluster, or the CA of an issuer.",
+      enforcementLevel: "mandatory",
+      validateResource: ({ type, props }, reportViolation) => {
+        if (type.includes(":dynamic/etcd:") && props.replaces)
+          reportViolation(`this update replaces ${props.replaces}`);
+      },
+    },
   ],
 });

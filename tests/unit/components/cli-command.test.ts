@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { appliesNothing } from "../../../components/cluster/cli-command";
+import { appliesNothing } from "../../../components/state/cli-command";
 
 const running = (pid, parent, line) => ({ pid, parent, args: line.split(" ") });
 const below = (line) => [running(2, 1, line), running(3, 2, "pulumi-language-nodejs"), running(4, 3, "node run")];
@@ -28,7 +28,7 @@ test("an inline program counts as applying while any of its runs does", () => {
 });
 
 (process.platform === "win32" ? test.skip : test)("the command line is read from the system", () => {
-  const module = JSON.stringify(join(__dirname, "../../../dist/components/cluster/cli-command"));
+  const module = JSON.stringify(join(__dirname, "../../../dist/components/state/cli-command"));
   const run = (command) =>
     execFileSync(process.execPath, ["-", command], {
       argv0: "pulumi",

@@ -20,8 +20,8 @@ const spec = plainSpec(3);
 const restart = plainSpec(3, { rollout: { stepTimeout: "2m", restart: "1" } });
 
 /** The inputs of Rollout in the preview of a change. Pulumi passes these to a policy. */
-async function previewed(to: EtcdSpec): Promise<Record<string, unknown>> {
-  const { faults, state } = await Scenario.settled(spec);
+async function previewed(to: EtcdSpec, scenario?: Scenario): Promise<Record<string, unknown>> {
+  const { faults, state } = scenario ?? (await Scenario.settled(spec));
   const { inputs: last } = state.dynamic.resources.get("rollout ")!;
   return faults.run(async (ports) => {
     const report = { step() {}, plan() {}, warn() {}, progress() {} };
@@ -62,6 +62,16 @@ test("an update without restarts is allowed", async () => {
 test("an update whose restarts the preview does not know is refused", async () => {
   const inputs = await previewed({ ...spec, namespace: UNKNOWN });
   expect(await violations(ROLLOUT, inputs)).toEqual([expect.stringMatching(/^this update may restart members/)]);
+});
+
+test("an update that replaces the workload of a failed first install is refused", async () => {
+  const scenario = new Scenario(spec);
+  const wrong = plainSpec(3, { rollout: { stepTimeout: "1m" }, storage: { class: "absent" } });
+  await expect(scenario.once(wrong)).rejects.toThrow("get no volume");
+  expect(await violations(ROLLOUT, await previewed(spec, scenario), 3)).toEqual([
+    expect.stringContaining("replaces the workload"),
+  ]);
+  expect(await violations(ROLLOUT, await previewed(restart), 3)).toEqual([]);
 });
 
 test("other resources are allowed, whatever properties they have", async () => {

@@ -1,0 +1,42 @@
+import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
+import { NOT_KNOWN } from "./placeholder";
+import type { Args } from "./read-args";
+
+/** What the state knows of a cluster. After a first update that has failed early, that is only the namespace. */
+export type LastSpec = Partial<Pick<EtcdSpec, "namespace" | "clusterDomain" | "backup">>;
+
+/**
+ * Fills in the last value of each key that cannot change, if a preview does not know it. Pulumi would take an unknown value for
+ * another one, and plan to replace objects.
+ */
+export function withFixedValues(args: Args, last: LastSpec, warn: (problem: ConfigProblem) => void): Args {
+  const filled = { ...args };
+  for (const key of ["namespace", "clusterDomain"] as const) {
+    if (args[key] !== NOT_KNOWN || last[key] === undefined) continue;
+    warn(assumption(key, last[key]));
+    filled[key] = last[key];
+  }
+  const volume = last.backup?.volume;
+  if (backupClassOf(args) !== NOT_KNOWN || !volume || "claim" in volume) return filled;
+  warn(assumption("backup.volume.class", volume.class));
+  return withBackupClass(filled, volume.class);
+}
+
+export function assumption(path: string, last: string | undefined): ConfigProblem {
+  const rule = `is not known yet, so this preview assumes that it stays ${JSON.stringify(last) ?? "unset"}`;
+  return problem(path, undefined, rule, "Check that it does, because the update may refuse another value");
+}
+
+interface Backup {
+  volume?: { class?: unknown };
+}
+
+export function backupClassOf({ backup }: Args): unknown {
+  return (backup as Backup | undefined)?.volume?.class;
+}
+
+export function withBackupClass(args: Args, name: unknown): Args {
+  if (backupClassOf(args) === name) return args;
+  const backup = args.backup as Backup;
+  return { ...args, backup: { ...backup, volume: { ...backup.volume, class: name } } };
+}

@@ -1,0 +1,32 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { IssuerSpec, ParsedIssuer } from "../../config";
+import { assumption } from "../arguments/fixed-values";
+import { isDeferred } from "../arguments/inputs";
+import type { Args, Reader } from "../arguments/read-args";
+import { readingArgsOf } from "../arguments/run-error";
+import { knownOf } from "../resources/known";
+import { recordedChildren } from "../resources/recorded-children";
+
+/**
+ * The namespace of an `EtcdIssuer`, whatever else a preview does not know: an unknown one would replace the CA. If that argument
+ * itself is unknown, it is the last one.
+ */
+export function namespaceOfIssuer(
+  resource: pulumi.Resource,
+  args: Args,
+  { component, parse, decidingOnly, warn }: Reader<ParsedIssuer>,
+  real: pulumi.Input<ParsedIssuer>,
+): pulumi.Input<string> {
+  if (!isDeferred(real)) return (real as ParsedIssuer).spec.namespace;
+  const validated = pulumi.output(real).apply(({ spec }) => spec.namespace);
+  const find = async (): Promise<pulumi.Output<string> | string> => {
+    if (!pulumi.runtime.isDryRun() || (await knownOf(validated)).known) return validated;
+    const { known, value: namespace } = await knownOf(pulumi.output(args.namespace));
+    if (known) return readingArgsOf(component, () => parse(decidingOnly({ ...args, namespace })).spec.namespace);
+    const keys = await recordedChildren<{ issuer: IssuerSpec }>(resource, "IssuerSecret", /^-\d+$/);
+    const [last] = keys.map(({ issuer }) => issuer).sort((a, b) => b.generation - a.generation);
+    if (last) warn(assumption("namespace", last.namespace));
+    return last?.namespace ?? validated;
+  };
+  return pulumi.output(find() as Promise<string>);
+}

@@ -1,0 +1,29 @@
+import { diffSpecs, type EtcdSpec, fixedProblems, withoutCode } from "../../config";
+import { fullName } from "../../manifests";
+import { Cluster, isVacant, type RecordedObjects, Refusal } from "../../rollout";
+import type { ProviderPorts } from "./ports";
+
+type Place = Pick<EtcdSpec, "name" | "namespace" | "workload">;
+
+/**
+ * Refuses another name or namespace for a cluster that has formed. Rollout does so too, but in an update Pulumi has by then
+ * replaced the Services and the issuer. `spec`: undefined if a preview does not know it.
+ */
+export async function demandUnmoved(
+  ports: ProviderPorts,
+  former: Place,
+  place: Place,
+  spec: EtcdSpec | undefined,
+  recorded: RecordedObjects | undefined,
+): Promise<void> {
+  if (former.name === place.name && former.namespace === place.namespace) return;
+  const workload = fullName({ kind: former.workload.kind, metadata: former });
+  if (recorded?.names.includes(workload) === false) return;
+  if (!spec)
+    return ports.report.warn(
+      `another name or namespace would replace ${workload}. The update refuses that if its members have ever run`,
+    );
+  const left = { ...spec, ...former };
+  if (await isVacant(new Cluster(ports, left))) return;
+  throw new Refusal(fixedProblems(left, spec, diffSpecs(left, spec)).map(withoutCode));
+}

@@ -1,0 +1,19 @@
+import { codedProblem } from "../../config";
+import { Refusal } from "../../rollout";
+
+/** The refusal to replace the Namespace from which the argument `namespace` comes. */
+export function namespaceRefusal(namespace: string, loss: string): Refusal {
+  const rule = `comes from a Namespace that this update would replace, and Kubernetes would delete ${loss} with it`;
+  const fix =
+    "Take that change back, or remove this component in an update before. See docs/pulumi.md (Outputs of other resources)";
+  return new Refusal([codedProblem(null, "namespace", namespace, rule, fix)]);
+}
+
+/** Pulumi goes by the dependencies in the state, and asks before the program can declare the component with others. */
+export function oldDependenciesRefusal(name: string): Refusal {
+  const rule =
+    "has an argument from a resource that this update deletes and creates again. The state is that of an earlier release of pulumi-etcd, so Pulumi would delete this component's objects, too";
+  const fix =
+    "Run pulumi up once without that change, and then make it. See docs/pulumi.md (Outputs of other resources)";
+  return new Refusal([codedProblem(null, "name", name, rule, fix)]);
+}

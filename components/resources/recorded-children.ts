@@ -1,0 +1,23 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { fromWire } from "../state/wire";
+import { stateIfReadable } from "./own-state";
+import { urnsOf } from "./urns";
+
+/**
+ * The stored outputs of a component's dynamic resources of one type, also if this update renames the component. `suffix`: what
+ * their names add to that of the component.
+ */
+export async function recordedChildren<Outputs>(
+  component: pulumi.Resource,
+  type: string,
+  suffix = /^$/,
+): Promise<Outputs[]> {
+  const [state = {}, urns] = await Promise.all([stateIfReadable(), urnsOf(component)]);
+  const stems = urns.map((urn) => {
+    const [stack, project, types, ...names] = urn.split("::");
+    return [stack, project, `${types}$pulumi-nodejs:dynamic/etcd:${type}`, ...names].join("::");
+  });
+  return Object.entries(state)
+    .filter(([urn]) => stems.some((stem) => urn.startsWith(stem) && suffix.test(urn.slice(stem.length))))
+    .map(([, { outputs }]) => fromWire(outputs) as Outputs);
+}

@@ -79,7 +79,7 @@ const MAY_USE = {
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],
-  "components/certificates": ["config", "components/arguments"],
+  "components/certificates": ["config", "components/arguments", "components/resources"],
   "components/providers": ["config", "manifests", "rollout", "components/state"],
   "components/resources": ["config", "manifests", "components/state", "components/arguments", "components/providers"],
   "components/issuer": ["config", "manifests", "components/state", "components/arguments", "components/resources"],

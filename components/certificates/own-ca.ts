@@ -14,6 +14,7 @@ import {
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import { hasOutputArguments } from "../arguments/origins";
+import { renewalHours } from "./renewal-hours";
 
 const NEVER_ROTATED = "";
 
@@ -69,7 +70,7 @@ export class OwnCa {
     this.keyId = this.#key.id;
     announceRenewal(signed, `the CA ${ca.commonName}`, ca);
     this.leaves = ownCertificates(made).map(({ alias }) =>
-      this.#leaf(`${name}-${alias}`, alias, leaf(alias), made.rotate),
+      this.#leaf(name, `-${alias}`, alias, leaf(alias), made.rotate),
     );
   }
 
@@ -82,11 +83,18 @@ export class OwnCa {
     rotate: string | undefined,
   ): pulumi.Output<PemLeaf> {
     const own = new OwnCa(name, { certificates: [] }, ca, opts, () => server);
-    const { certificate, key } = own.#leaf(`${name}-server-held-${ca.generation}`, "server", server, rotate);
+    const { certificate, key } = own.#leaf(name, `-server-held-${ca.generation}`, "server", server, rotate);
     return pulumi.secret({ certificate, key });
   }
 
-  #leaf(title: string, alias: LeafAlias, spec: pulumi.Input<LeafSpec>, rotate: string | undefined): OwnLeaf {
+  #leaf(
+    name: string,
+    suffix: string,
+    alias: LeafAlias,
+    spec: pulumi.Input<LeafSpec>,
+    rotate: string | undefined,
+  ): OwnLeaf {
+    const title = name + suffix;
     const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
     // A preview that does not know their settings plans to replace these, and would fail if they inherited `protect`.
     const opts = { ...this.#opts, ...(hasOutputArguments(this.#opts.parent) && { protect: false }) };
@@ -117,7 +125,11 @@ export class OwnCa {
         allowedUses: of(({ usages }) => usages.map(allowedUse)),
         setSubjectKeyId: true,
         validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
-        earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
+        earlyRenewalHours: renewalHours(
+          mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
+          opts.parent,
+          suffix,
+        ),
       },
       opts,
     );

@@ -23,7 +23,11 @@ export function namespaceOfIssuer(
     if (!pulumi.runtime.isDryRun() || (await knownOf(validated)).known) return validated;
     const { known, value: namespace } = await knownOf(pulumi.output(args.namespace));
     if (known) return readingArgsOf(component, () => parse(decidingOnly({ ...args, namespace })).spec.namespace);
-    const keys = await recordedChildren<{ issuer: IssuerSpec }>(resource, "IssuerSecret", /^-\d+$/);
+    const keys = await recordedChildren<{ issuer: IssuerSpec }>(
+      resource,
+      "pulumi-nodejs:dynamic/etcd:IssuerSecret",
+      /^-\d+$/,
+    );
     const [last] = keys.map(({ issuer }) => issuer).sort((a, b) => b.generation - a.generation);
     if (last) warn(assumption("namespace", last.namespace));
     return last?.namespace ?? validated;

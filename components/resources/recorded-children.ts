@@ -4,7 +4,7 @@ import { stateIfReadable } from "./own-state";
 import { urnsOf } from "./urns";
 
 /**
- * The stored outputs of a component's dynamic resources of one type, also if this update renames the component. `suffix`: what
+ * The stored outputs of a component's children of one type, also if this update renames the component. `suffix`: what
  * their names add to that of the component.
  */
 export async function recordedChildren<Outputs>(
@@ -15,7 +15,7 @@ export async function recordedChildren<Outputs>(
   const [state = {}, urns] = await Promise.all([stateIfReadable(), urnsOf(component)]);
   const stems = urns.map((urn) => {
     const [stack, project, types, ...names] = urn.split("::");
-    return [stack, project, `${types}$pulumi-nodejs:dynamic/etcd:${type}`, ...names].join("::");
+    return [stack, project, `${types}$${type}`, ...names].join("::");
   });
   return Object.entries(state)
     .filter(([urn]) => stems.some((stem) => urn.startsWith(stem) && suffix.test(urn.slice(stem.length))))

@@ -16,10 +16,6 @@ export function inheritOrigins(group: pulumi.Resource, component: pulumi.Resourc
   if (found) origins.set(group, found);
 }
 
-export function hasOutputArguments(component: pulumi.Resource | undefined): boolean {
-  return component !== undefined && origins.has(component);
-}
-
 /**
  * The options of a child, so that it is deleted before the origins of the arguments. Every child needs them: if an update
  * deletes only some resources, Pulumi orders them by their direct dependencies.

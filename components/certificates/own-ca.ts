@@ -13,8 +13,7 @@ import {
   wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
-import { hasOutputArguments } from "../arguments/origins";
-import { renewalHours } from "./renewal-hours";
+import { withLastSettings } from "./last-settings";
 
 const NEVER_ROTATED = "";
 
@@ -95,25 +94,25 @@ export class OwnCa {
     rotate: string | undefined,
   ): OwnLeaf {
     const title = name + suffix;
+    const settings = <T extends object>(type: string, all: T): T =>
+      withLastSettings(all, this.#opts.parent, type, suffix);
     const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
-    // A preview that does not know their settings plans to replace these, and would fail if they inherited `protect`.
-    const opts = { ...this.#opts, ...(hasOutputArguments(this.#opts.parent) && { protect: false }) };
+    const kind = settings("privateKey:PrivateKey", fieldsOf(of((leaf) => keyArgs(leaf.privateKey))));
     // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
     // set, because Pulumi ignores a change from no trigger to a first one.
-    const key = new tls.PrivateKey(title, fieldsOf(of((leaf) => keyArgs(leaf.privateKey))), {
-      ...opts,
-      replacementTrigger: rotate ?? NEVER_ROTATED,
-    });
+    const key = new tls.PrivateKey(title, kind, { ...this.#opts, replacementTrigger: rotate ?? NEVER_ROTATED });
     const request = new tls.CertRequest(
       title,
       {
         privateKeyPem: key.privateKeyPem,
-        subject: of(({ commonName, subject }) => subjectArgs(commonName, subject)),
-        dnsNames: of(({ dnsNames }) => dnsNames),
-        ipAddresses: of(({ ipAddresses }) => ipAddresses),
-        uris: of(({ uris }) => uris),
+        ...settings("certRequest:CertRequest", {
+          subject: of(({ commonName, subject }) => subjectArgs(commonName, subject)),
+          dnsNames: of(({ dnsNames }) => dnsNames),
+          ipAddresses: of(({ ipAddresses }) => ipAddresses),
+          uris: of(({ uris }) => uris),
+        }),
       },
-      opts,
+      this.#opts,
     );
     const ends = of(({ duration, renewBefore }) => ({ duration: duration!, renewBefore: renewBefore! }));
     const signed = new tls.LocallySignedCert(
@@ -122,16 +121,14 @@ export class OwnCa {
         certRequestPem: request.certRequestPem,
         caPrivateKeyPem: this.#key.privateKeyPem,
         caCertPem: this.certificate,
-        allowedUses: of(({ usages }) => usages.map(allowedUse)),
         setSubjectKeyId: true,
-        validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
-        earlyRenewalHours: renewalHours(
-          mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
-          opts.parent,
-          suffix,
-        ),
+        ...settings("locallySignedCert:LocallySignedCert", {
+          allowedUses: of(({ usages }) => usages.map(allowedUse)),
+          validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
+          earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
+        }),
       },
-      opts,
+      this.#opts,
     );
     announceRenewal(signed, `the ${alias} certificate`, ends);
     const pem = pulumi

@@ -28,7 +28,6 @@ import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
-import { ownTlsOf } from "./own-tls";
 import { casOfHosts } from "./stored-cas";
 
 export interface HostCertificate {
@@ -78,7 +77,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     // The type in releases before 0.1.0.
     const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
     super("etcd:index:EtcdHosts", name, {}, { ...opts, aliases });
-    const { certificates, ca: handed, ...others } = args;
+    const { certificates, ca: _, ...others } = args;
     // The certificates reach only HostRollout, which is never replaced.
     const keys = takeArguments(this, others);
     const hosts = readHosts(name, keys, certificates, opts, (problem) =>
@@ -90,7 +89,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
     const former = hosts.shape.spec.tls?.pauseCAChange ? this.declareFormerCas(name, hosts, owner) : undefined;
-    const { ca, leaves } = this.declareTls(name, { ...keys, certificates, ca: handed }, hosts, former);
+    const { ca, leaves } = this.declareTls(name, args, hosts, former);
     const formerLeaves = former && pulumi.secret(former);
     const ownServer = hosts.shape.own?.ca && mapInput(hosts.real, serverOfOwnCa);
     // `protect: false` would override the option of a protected component.
@@ -144,19 +143,18 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   /** The members' CA and certificates: those of the cluster's own CA, or those that the program provides. */
   private declareTls(
     name: string,
-    { certificates, ca, ...keys }: EtcdHostsArgs,
+    { certificates, ca }: EtcdHostsArgs,
     { shape, real }: ReadArgs<ParsedHosts>,
     former?: Promise<unknown>,
   ): Tls {
     const { spec, own } = shape;
     if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
-    const settings = own?.ca && ownTlsOf(keys, real);
-    const leafOf = (alias: LeafAlias) => mapInput(settings, (tls) => certificateOf(tls, alias)!);
+    const leafOf = (alias: LeafAlias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
     // A CA that the pause refuses must not take the place of the present one.
     const opts = { parent: this, dependsOn: former?.then(() => []) };
     const made = own?.ca && new OwnCa(name, own, own.ca, opts, leafOf);
     const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
-    const trusted = mapInput(settings, (tls) => tls?.trustedCAs ?? []);
+    const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
     return {
       ca: made ? bundle(made.certificate, trusted) : handedCa(name, ca),
       leaves: pulumi.secret(leaves) as pulumi.Output<HandedLeaves>,

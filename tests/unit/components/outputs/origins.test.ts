@@ -91,7 +91,10 @@ test("a preview takes the last namespace and StorageClass for unknown ones", asy
   expect(objects.find(({ kind }) => kind === "PersistentVolumeClaim").spec.storageClassName).toBe("slow");
 });
 
-test("a preview knows the certificates of hosts without their SSH key", async () => {
-  const all = await declare((from) => hosts("192.0.2.1", from("key")), {});
-  expect(all.flatMap(({ inputs }) => inputs.ipAddresses ?? [])).toContain("192.0.2.1");
+test("a preview takes the last names of a certificate if it does not know the address of a host", async () => {
+  const type = "tls:index/certRequest:CertRequest";
+  const all = await declare((from) => hosts(from("192.0.2.1"), "key"), {
+    [`urn:pulumi:test::etcd::etcd:index:EtcdHosts$${type}::db-peer`]: { type, outputs: { ipAddresses: ["192.0.2.9"] } },
+  });
+  expect(all.map(({ inputs }) => inputs.ipAddresses).filter(Array.isArray)).toEqual([["192.0.2.9"]]);
 });

@@ -1,0 +1,31 @@
+import * as pulumi from "@pulumi/pulumi";
+import { isDeferred } from "../arguments/inputs";
+import { knownOf } from "../resources/known";
+import { recordedChildren } from "../resources/recorded-children";
+
+/**
+ * The settings of a resource of `@pulumi/tls`, with the stored value for each that a preview does not know. Its provider would
+ * plan a replacement, and fails on an unknown `earlyRenewalHours`. `suffix`: what the resource's name adds to that of its parent.
+ */
+export function withLastSettings<Settings extends object>(
+  settings: Settings,
+  parent: pulumi.Resource | undefined,
+  type: string,
+  suffix: string,
+): Settings {
+  if (!parent || !pulumi.runtime.isDryRun()) return settings;
+  const orLast = async (key: string, wanted: pulumi.Output<unknown>): Promise<unknown> => {
+    if ((await knownOf(wanted)).known) return wanted;
+    const [stored] = await recordedChildren<Record<string, unknown>>(
+      parent,
+      `tls:index/${type}`,
+      RegExp(`^${suffix}$`),
+    );
+    return stored ? stored[key] : wanted;
+  };
+  const fields = Object.entries(settings).map(([key, value]) => [
+    key,
+    isDeferred(value) ? pulumi.output(orLast(key, pulumi.output(value))) : value,
+  ]);
+  return Object.fromEntries(fields);
+}

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { detached } from "../arguments/detached";
 import { isDeferred } from "../arguments/inputs";
 import { knownOf } from "../resources/known";
 import { recordedChildren } from "../resources/recorded-children";
@@ -8,11 +9,13 @@ import { recordedChildren } from "../resources/recorded-children";
  * plan a replacement, and fails on an unknown `earlyRenewalHours`. `suffix`: what the resource's name adds to that of its parent.
  */
 export function withLastSettings<Settings extends object>(
-  settings: Settings,
+  given: Settings,
   parent: pulumi.Resource | undefined,
   type: string,
   suffix: string,
 ): Settings {
+  // They depend on Identity, so `destroy --target` would pass them as unknown, too.
+  const settings = detached(given);
   if (!parent || !pulumi.runtime.isDryRun()) return settings;
   const orLast = async (key: string, wanted: pulumi.Output<unknown>): Promise<unknown> => {
     if ((await knownOf(wanted)).known) return wanted;

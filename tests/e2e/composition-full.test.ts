@@ -1,9 +1,10 @@
-import { chmodSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeOnCluster, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
 import { lockedVersion } from "./harness/program/locked";
+import { policyPack } from "./harness/program/policy-pack";
 import { Project } from "./harness/program/project";
 import { small } from "./harness/program/small";
 import { plannedRecord } from "./harness/program/step-log";
@@ -53,18 +54,6 @@ for (const namespace of ${JSON.stringify(namespaces)}) {
 }
 process.stdout.write(JSON.stringify(found));
 `;
-
-/**
- * The policy pack of examples/policy, as an executable that the CLI starts itself. The language host of the tests cannot
- * start policy packs.
- */
-function policyPack(project: Project): string {
-  const path = join(project.example("policy").folder, "start");
-  const program = "../node_modules/@pulumi/pulumi/cmd/run-policy-pack";
-  writeFileSync(path, `#!/bin/sh\ncd "$(dirname "$0")" && exec node ${program} "$@" .\n`);
-  chmodSync(path, 0o755);
-  return path;
-}
 
 describeOnCluster("a program in a project of its own, with transforms, state surgery and the Automation API", () => {
   const step = steps();

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import type { EtcdUser } from "../writer/config";
 import { leafSecret, type Source } from "./certificates/certificates";
 import { deleteClusterIssuer, issuerSettings, makeClusterIssuer, makeIssuer } from "./certificates/issuers";
 import { deployerKubeconfig, mayReadCa, revokeDeployer } from "./cluster/deployer";
-import { type Environment, environment, workFolder } from "./cluster/environment";
+import { type Environment, environment, repository, workFolder } from "./cluster/environment";
 import { Kube } from "./cluster/kube";
 import { putUserSecret } from "./cluster/user-secret";
 import { onPetSets } from "./cluster/workload";
@@ -16,6 +16,7 @@ import { memberPod } from "./evidence/pod-watch";
 import { type SecretValue, secretsOfKubeconfig, secretsOfObject } from "./evidence/secret-scan";
 import { isUp, type PodState } from "./evidence/timeline";
 import { demandKnown, type Known } from "./known-options";
+import { Project } from "./program/project";
 import { PulumiStack } from "./program/pulumi";
 import { installUnlocked, NO_DOWNLOADS, type Versions } from "./program/unlocked";
 
@@ -33,6 +34,8 @@ export interface ScenarioOptions {
   restricted?: boolean;
   /** Runs in a new project with the packed package, and these versions of its dependencies. Default: in this repository. */
   installed?: Versions;
+  /** Source text that takes the place of index.ts, in a new project that links to this repository. */
+  program?: string;
 }
 
 export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
@@ -43,6 +46,7 @@ export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
   petSet: true,
   restricted: true,
   installed: true,
+  program: true,
 };
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
@@ -130,7 +134,7 @@ export class Scenario {
     this.#cleanUps.push(() => revokeDeployer(this.kube, this.namespace));
     const [KUBECONFIG, project] = await Promise.all([
       deployerKubeconfig(this.kube, this.namespace, this.folder),
-      this.options.installed && this.#install(this.options.installed),
+      this.options.installed ? this.#install(this.options.installed) : this.#link(this.options.program),
       this.options.issuerKind === "Issuer"
         ? makeIssuer(this.kube, this.namespace, this.issuerName)
         : makeClusterIssuer(this.kube, this.issuerName),
@@ -160,6 +164,13 @@ export class Scenario {
   async #install(versions: Versions): Promise<string> {
     this.#project = mkdtempSync(join(tmpdir(), "pulumi-etcd-project-"));
     await installUnlocked(this.#project, versions, this.environment.variables);
+    return this.#project;
+  }
+
+  async #link(program: string | undefined): Promise<string | undefined> {
+    if (program === undefined) return undefined;
+    this.#project = (await Project.create({ main: "index.ts", program, packageManager: "npm", linked: true })).folder;
+    copyFileSync(join(repository, "Pulumi.yaml"), join(this.#project, "Pulumi.yaml"));
     return this.#project;
   }
 

@@ -1,0 +1,66 @@
+import { HostsCluster } from "../hosts/ssh/cluster";
+import { describeWithHosts, type TestHost, testHosts } from "../hosts/ssh/test-host";
+import { describeOnCluster, steps } from "./harness";
+import { Project } from "./harness/program/project";
+import { doomed, FATES, keyIds, ORIGIN } from "./outputs/origin";
+
+const UPDATE_MS = 300_000;
+
+const program = ({ address, access }: TestHost): string => `${ORIGIN}
+import { EtcdHosts } from "pulumi-etcd";
+
+const address = from("${address}");
+const ssh = { port: ${access.port}, privateKeyFile: from("${access.privateKeyFile}"), hostKey: from("${access.hostKey}") };
+const protect = process.env.PROTECT === "true";
+export const { completedAt } = new EtcdHosts("etcd", { hosts: [{ name: "a", address, ssh }], tls: { ca: {} }, protect }, { protect }).lastOperation;
+`;
+
+// Needs no Kubernetes, but the Pulumi CLI of this suite.
+describeOnCluster("EtcdHosts", () =>
+  describeWithHosts("with the address and the SSH keys of another resource", describeHosts),
+);
+
+function describeHosts(): void {
+  const step = steps();
+  let hosts: HostsCluster<TestHost>;
+  let project: Project;
+  let created: string[];
+  const state = async (): Promise<string[]> => [
+    await project.pulumi("stack", "output", "--json"),
+    ...(await keyIds(project)),
+  ];
+
+  beforeAll(async () => {
+    hosts = new HostsCluster(testHosts("127.0.85.1"));
+    await hosts.start();
+    project = await Project.create({
+      main: "index.ts",
+      program: program(hosts.hosts[0]!),
+      packageManager: "npm",
+      linked: true,
+    });
+    await project.pulumi("stack", "init", "dev");
+    await project.pulumi("up", "--yes");
+    created = await state();
+  }, UPDATE_MS);
+  afterAll(async () => {
+    await hosts?.remove();
+    project?.remove();
+  }, UPDATE_MS);
+
+  for (const PROTECT of ["true", "false"]) {
+    for (const fate of FATES) {
+      step(`keeps its member, CA and certificates if that is ${fate} (protect: ${PROTECT})`, async () => {
+        project = project.with({ PROTECT, FATE: `${fate} ${PROTECT}` });
+        expect(await doomed(project)).toEqual([]);
+        await project.pulumi("up", "--yes", "--skip-preview");
+        expect(await state()).toEqual(created);
+      });
+    }
+  }
+
+  step("is deleted before that resource", async () => {
+    const printed = await project.pulumi("destroy", "--yes", "--skip-preview");
+    expect(printed.slice(0, printed.indexOf(" origin deleting") + 1)).toContain("HostRollout etcd deleted");
+  });
+}

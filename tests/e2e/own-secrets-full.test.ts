@@ -32,7 +32,12 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   const options = { name: "own-secrets", replicas: 3, issuerKind: "Issuer", program: PROGRAM } as const;
   const { step, current } = onScenario(options, (scenario) => {
     scenario.user = ROOT;
-    return scenario.stack.set({ "shop:season": "spring", "etcd:service.stableEndpoints": "true" });
+    // All clients sign in again when a member stops, which takes seconds at the usual cost if they share two cores with etcd.
+    return scenario.stack.set({
+      "etcd:extraArgs.bcrypt-cost": "4",
+      "shop:season": "spring",
+      "etcd:service.stableEndpoints": "true",
+    });
   });
   const identities = (...further: string[]): Promise<string[]> =>
     current().kube.identities(current().namespace, [

@@ -27,13 +27,13 @@ const MAY_USE = {
   "rollout/plan": ["config", "manifests"],
   "rollout/x509": ["config", "manifests"],
   "rollout/cluster": ["config", "manifests", "rollout/x509"],
-  "rollout/data": ["config", "manifests", "rollout/cluster"],
+  "rollout/data": [...BASE, "rollout/requests"],
   "rollout/requests": ["config", "manifests", "rollout/cluster"],
   "rollout/users": ["config", ...engine("cluster", "requests", "applications")],
   "rollout/applications": [...BASE, "rollout/x509"],
   "rollout/certificates": [...BASE, ...engine("x509", "applications")],
   "rollout/sources": ["config", "manifests", "rollout/x509", "rollout/cluster", "rollout/certificates"],
-  "rollout/members": [...BASE, "rollout/data"],
+  "rollout/members": [...BASE, ...engine("data", "requests", "scheduling")],
   "rollout/scheduling": [...BASE, "rollout/data"],
   "rollout/restarts": [...BASE, ...engine("data", "members", "scheduling")],
   "rollout/checks": [
@@ -117,6 +117,8 @@ const DOORS = [
   ...engine(
     "applications",
     "members",
+    "members/stop",
+    "data/deletion",
     "plan",
     "update",
     "users",
@@ -128,6 +130,12 @@ const DOORS = [
   "components/providers",
   "commands/shared",
 ];
+
+/** The calls that stop members or delete their data, and the only files besides the adapters that may know them. */
+const RAW_CALLS = {
+  "rollout/ports/stopping.ts": ["rollout/members/stop/stop-member.ts", "rollout/applications/evictions.ts"],
+  "rollout/ports/deleting.ts": ["rollout/data/deletion/delete-data.ts"],
+};
 
 const ROOMS = "^(config|manifests|rollout|components|construct|commands|index[.]ts)";
 
@@ -142,7 +150,7 @@ function direction([room, uses]) {
       path: ROOMS,
       pathNot: [
         `^(${allowed.join("|")})`,
-        ...(room.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$"] : []),
+        ...(room.startsWith("rollout/") ? ["^rollout/(ports|plan)/index[.]ts$", ...Object.keys(RAW_CALLS)] : []),
       ],
     },
   };
@@ -173,6 +181,12 @@ module.exports = {
     },
     ...Object.entries(MAY_USE).map(direction),
     ...DOORS.map(door),
+    ...Object.entries(RAW_CALLS).map(([calls, users]) => ({
+      name: `only ${users.join(" and ")} may use ${calls}`,
+      severity: "error",
+      from: { pathNot: ["^rollout/adapters/", ...users] },
+      to: { path: calls },
+    })),
   ],
   options: {
     doNotFollow: { path: "node_modules" },

@@ -15,7 +15,7 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: help demo demo-down test-quick test test-e2e test-hosts test-release release-report docs lint format typecheck simulate bench
+.PHONY: help demo demo-down test-quick test test-e2e test-hosts test-release release-report docs lint format typecheck simulate mutate bench
 .PHONY: cluster cluster-petsets cluster-zones cluster-vault cluster-down env build architecture schema record-states
 
 help: ## List the targets.
@@ -76,6 +76,12 @@ typecheck: build ## Check types, including those of tools/.
 
 simulate: build ## Run the simulation with coverage, and write docs/reports/simulation.md; in pieces with FILE="PATH-PREFIX ...".
 	@node tools/simulate.ts $(FILE)
+
+# Fetched only for this target, so that `npm ci` stays small.
+STRYKER := npx --yes $(foreach part,core jest-runner,--package=@stryker-mutator/$(part)@10.1.1) stryker
+
+mutate: build ## Change the code that stops members and deletes data, and list the changes that no test notices; FILE=PATH,PATH.
+	@$(STRYKER) run tests/mutation/stryker.config.js $(if $(FILE),--mutate $(FILE))
 
 bench: build ## Time previews and TLS changes; more with PARTS=far,clusters; updates docs/reports/speed.md and the README.
 	@PULUMI_ETCD_BENCH_PARTS="$(PARTS)" PULUMI_ETCD_BENCH_RUNS=$(RUNS) node tools/test.ts bench

@@ -90,7 +90,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = olds.spec
       ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
-      : await verifyFirstStart(cluster, holder);
+      : await verifyFirstStart(cluster);
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () =>
         timeDependentOutputs(new Cluster(viewOf(ports), spec)),

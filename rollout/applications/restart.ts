@@ -3,6 +3,7 @@ import type { KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, overdue } from "../cluster";
 import type { PlanStep } from "../plan";
 import { endangered, type Restart, type Stakes } from "./due";
+import { Evictions } from "./evictions";
 import { outdatedPods, stampName, stampText } from "./loaded";
 import { PAUSE_KEY } from "./problems";
 import type { Application, ApplicationPod } from "./workloads";
@@ -115,40 +116,6 @@ function wayOn({ spec }: KubeCluster, { application, isVital }: Restart): string
   return [state, fix, ...statefulAdvice(application), `To go on without the application, remove it from ${paths}`].join(
     ". ",
   );
-}
-
-/**
- * A StatefulSet replaces no pod while one is not ready, not even that one. One restart evicts such pods one at a time, and each
- * once: the controller may bring it back from the old template, and then another eviction would change nothing.
- */
-export class Evictions {
-  private readonly evicted = new Set<string>();
-  private last: { name: string; uid: string; at: number } | undefined;
-
-  constructor(private readonly cluster: KubeCluster) {}
-
-  async unblock({ object, pods }: Application, outdated: ApplicationPod[]): Promise<void> {
-    if (object.kind !== "StatefulSet" || this.isWaiting(pods)) return;
-    const { ports, spec } = this.cluster;
-    const newest = object.status?.updateRevision;
-    // A pod with the new files blocks as well, if its template was broken and has been fixed since.
-    const isOld = (pod: ApplicationPod): boolean => outdated.includes(pod) || (pod.revision ?? newest) !== newest;
-    // The controller creates no pod before those with lower ordinals are ready.
-    const [next] = pods
-      .filter((pod) => !pod.ready && isOld(pod) && !this.evicted.has(pod.name))
-      .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
-    if (!next || (await ports.kube.evict(spec.namespace, next.name, next.uid)) === "blocked") return;
-    this.evicted.add(next.name);
-    this.last = { name: next.name, uid: next.uid, at: ports.clock.monotonic() };
-  }
-
-  /** Pods may need each other to become ready, so one that has come back is not awaited for the whole deadline. */
-  private isWaiting(pods: ApplicationPod[]): boolean {
-    const { last, cluster } = this;
-    if (pods.some(({ uid, isTerminating }) => isTerminating || uid === last?.uid)) return true;
-    if (!last || pods.some(({ name, ready }) => name === last.name && ready)) return false;
-    return cluster.ports.clock.monotonic() - last.at < (cluster.spec.rollout.stepTimeoutSeconds * 1000) / 2;
-  }
 }
 
 /** What else a fix of its template needs to reach the pods. */

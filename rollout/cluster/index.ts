@@ -13,7 +13,7 @@ export { Journal, type RestartRecord, type UpdateRecord } from "./journal";
 export { runningUpdate, withLease } from "./lease";
 export { untilAnswered } from "./long-call";
 export { managersOf } from "./managers";
-export { isMigrated, oldWorkload, recordMigration, scaleOld } from "./migration";
+export { isMigrated, MIGRATION_MANAGER, oldWorkload, recordMigration } from "./migration";
 export { hasKubernetes, type KubeObservation, type Observation, observe, votersOf, withFirstMember } from "./observe";
 export { leaseName, platformPorts } from "./platform-ports";
 export { codeOf, Refusal, refuse } from "./refusal";
@@ -21,6 +21,7 @@ export { type Replacement, type ReplacementRecord, readReplacement, writeReplace
 export { MADE_FOR } from "./secrets";
 export { isRegisteredAt, MOST_MEMBERS, namedOrdinal, ordinalOf, readSize, type Size } from "./size";
 export { carryOutSteps, type StepwiseChange } from "./stepwise";
+export { awaitTemplate, refuseForeignTemplate } from "./template";
 export {
   type NamedCluster,
   pruneBundle,

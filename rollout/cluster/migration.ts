@@ -6,7 +6,7 @@ import type { KubePort, LivePod, LiveWorkload, Member } from "../ports";
 const MIGRATED = "pulumi-etcd/migrated";
 
 /** What belongs to the migration needs its own field manager: every other apply of the workload would remove it. */
-const MIGRATION_MANAGER = "pulumi-etcd-migration";
+export const MIGRATION_MANAGER = "pulumi-etcd-migration";
 
 /** The spec as the Kubernetes port reads the other StatefulSet by it. */
 function oldSpec(spec: EtcdSpec): EtcdSpec | undefined {
@@ -41,16 +41,6 @@ export function withPodNames(members: Member[], old: LivePod[]): Member[] {
     const pod = old.find(({ name }) => hosts.includes(name));
     return pod ? { ...member, name: pod.name } : member;
   });
-}
-
-/** Sets the number of pods of the other StatefulSet. */
-export async function scaleOld(kube: KubePort, { object }: LiveWorkload, replicas: number): Promise<void> {
-  const { apiVersion, kind, metadata } = object;
-  const { name, namespace } = metadata;
-  await kube.apply(
-    { apiVersion, kind, metadata: { name, namespace: namespace! }, spec: { replicas } },
-    { fieldManager: MIGRATION_MANAGER },
-  );
 }
 
 /** Whether the members of the other StatefulSet have left. From then on, it has nothing to do with this cluster. */

@@ -20,8 +20,6 @@ function membersOn(kube: KubePort): MembersPort {
     workload: (spec) => kube.workload(spec),
     pods: (spec) => readPods(kube, spec),
     setTemplate: async (workload) => void (await kube.apply(workload)),
-    restart: ({ namespace }, { name, uid }) => kube.evict(namespace, name, uid),
-    force: async ({ namespace }, { name, uid }) => void (await kube.deletePod(namespace, name, uid)),
     bootstrap: (cluster) => kube.configMapData(cluster.namespace, bootstrapName(cluster)),
   };
 }

@@ -3,6 +3,7 @@ import type { KubeObject } from "../../manifests";
 import { type KubeCluster, managersOf, waitFor } from "../cluster";
 import type { KubePorts, Named } from "../ports";
 import { type Claim, isUnbound } from "./claim";
+import { deleteData } from "./deletion";
 
 const KIND = "PersistentVolumeClaim";
 
@@ -32,14 +33,17 @@ function readBackupClaim(cluster: KubeCluster): Promise<(KubeObject & Claim) | u
 }
 
 /** Pulumi never deletes this claim, so it could not replace it. */
-export function deleteUnusedBackupClaim({ kube, clock }: KubePorts, place: Named): Promise<void> {
+export function deleteUnusedBackupClaim(ports: KubePorts, place: Named): Promise<void> {
+  const { kube, clock } = ports;
   const name = backupClaimName(place as EtcdSpec);
   const what = `${KIND} ${name} to be deleted`;
   return waitFor({ clock, code: "ETCD_DELETION_BLOCKED", what, deadlineMs: DELETION_MS }, async () => {
     const claim = await kube.get("v1", KIND, place.namespace, name);
     if (!claim || !isUnbound(claim as Claim)) return { done: undefined };
-    await kube.delete("v1", KIND, place.namespace, name);
-    return "it is still there";
+    return (
+      (await deleteData({ reason: "unbound-backup", cluster: { ports, spec: place }, claims: [claim] })) ??
+      "it is still there"
+    );
   });
 }
 

@@ -1,6 +1,7 @@
 import { type EtcdSpec, memberName, quantityValue } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
-import { type KubeCluster, MOST_MEMBERS } from "../cluster";
+import { type Cluster, isOnKubernetes, type KubeCluster, MOST_MEMBERS } from "../cluster";
+import type { LivePod } from "../ports";
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
@@ -70,4 +71,22 @@ export function asksOtherSize(claim: Claim | undefined, size: string): boolean {
 /** Whether a claim has never had a volume. */
 export function isUnbound({ spec, status }: Claim): boolean {
   return status?.phase === "Pending" && !spec?.volumeName;
+}
+
+/** Kubernetes annotates a claim when it asks a provisioner for its volume. */
+export function hasStaticVolume({ metadata, spec }: KubeObject & Claim): boolean {
+  return (
+    Boolean(spec?.volumeName) &&
+    !Object.keys(metadata.annotations ?? {}).some((key) => key.endsWith("/storage-provisioner"))
+  );
+}
+
+/** A claim that somebody has deleted lives only as long as its pod. */
+export async function keepsVolume(cluster: Cluster, { ordinal }: LivePod): Promise<boolean> {
+  const claim = isOnKubernetes(cluster) ? await readClaim(cluster, ordinal) : undefined;
+  return claim?.metadata.deletionTimestamp === undefined;
+}
+
+export function namesOf(volumes: { claim: KubeObject }[]): string[] {
+  return volumes.map(({ claim }) => claim.metadata.name);
 }

@@ -15,15 +15,20 @@ export {
   type Claim,
   claimName,
   claimNames,
+  hasStaticVolume,
   isLess,
   isUnbound,
+  keepsVolume,
   keptOrdinals,
   type MemberClaim,
+  namesOf,
   readClaim,
   readClaims,
 } from "./claim";
 export { claimDrift } from "./claim-metadata";
+export { holdsOnlyMemberData, isEmpty, readVolumes, type Volume } from "./content";
 export { waitsForCertificate, waitsForConfigMap } from "./deleted-object";
+export { awaitDeletion, deleteData } from "./deletion";
 export { deployedBackupSize, livenessOf } from "./kept-defaults";
 export {
   fixedByRestart,
@@ -34,9 +39,10 @@ export {
   replaceAdvice,
   withAdvice,
 } from "./lost-data";
+export { foreignClaims, hasOwnLabels, isFilled, isForeign, isMadeBy } from "./ownership";
 export { roomProblem } from "./room";
 export { classProblems, missingClass } from "./storage-classes";
-export { defaultClassNotes, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "./supply";
+export { defaultClassNotes, hasSpareVolume, LIST_VOLUMES, may, readSupply } from "./supply";
 export {
   deleteVolume,
   isMisplaced,

@@ -2,7 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { claimFromTemplate, type KubeCluster, type KubeObservation } from "../cluster";
 import { type LiveWorkload, type Right, tolerate } from "../ports";
-import { type Claim, isLess, keptOrdinals, readClaim } from "./claim";
+import { type Claim, hasStaticVolume, isLess, keptOrdinals, readClaim } from "./claim";
 import { classOf, nextStorage } from "./volume-class";
 
 /** Where new volumes come from. */
@@ -40,14 +40,6 @@ export async function readSupply(
     };
   const alike = claims.find((claim) => classOf(claim) === className);
   return { className, isStatic: alike && hasStaticVolume(alike) };
-}
-
-/** Kubernetes annotates a claim when it asks a provisioner for its volume. */
-export function hasStaticVolume({ metadata, spec }: KubeObject & Claim): boolean {
-  return (
-    Boolean(spec?.volumeName) &&
-    !Object.keys(metadata.annotations ?? {}).some((key) => key.endsWith("/storage-provisioner"))
-  );
 }
 
 interface Volume {

@@ -9,7 +9,17 @@ import {
   templateStorage,
 } from "../cluster";
 import type { LiveWorkload } from "../ports";
-import { asksOtherSize, type Claim, claimName, claimNames, isLess, keptOrdinals, readClaim } from "./claim";
+import {
+  asksOtherSize,
+  type Claim,
+  claimName,
+  claimNames,
+  isLess,
+  keptOrdinals,
+  type MemberClaim,
+  readClaim,
+} from "./claim";
+import { deleteData } from "./deletion";
 
 /**
  * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class and size. If the spec
@@ -26,15 +36,15 @@ export function nextStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["s
   return ownStorage(workload, spec) ?? templateStorage(workload) ?? spec.storage;
 }
 
-/** The ordinals of members whose volumes have another StorageClass than the spec. */
+/** The claims of members whose volumes have another StorageClass than the spec. */
 export async function misplacedMembers(
   { cluster, workload }: Pick<KubeObservation, "cluster" | "workload">,
   spec: EtcdSpec,
-): Promise<number[]> {
+): Promise<MemberClaim[]> {
   if (!workload || spec.storage.className === undefined) return [];
   const ordinals = keptOrdinals(cluster, spec);
   const claims = await Promise.all(ordinals.map((ordinal) => readClaim(cluster, ordinal)));
-  return ordinals.filter((_, index) => isMisplaced(claims[index], spec.storage));
+  return claims.flatMap((claim, ordinal) => (claim && isMisplaced(claim, spec.storage) ? { ordinal, claim } : []));
 }
 
 /** Whether a volume has another StorageClass than it should; false if that is not said. */
@@ -86,19 +96,22 @@ export function isUnwanted(claim: Claim, wanted: EtcdSpec["storage"], made: Etcd
   return isMisplaced(claim, wanted) || isClassDropped || isStuck;
 }
 
-/** Deletes the old volume of a member. Kubernetes keeps the claim as long as a pod uses it. */
-export async function deleteVolume(cluster: KubeCluster, ordinal: number, volume: ReplacedVolume): Promise<void> {
-  const { kube } = cluster.ports;
+/** Deletes the old volume of a member. Returns why it may not do so yet. */
+export async function deleteVolume(
+  cluster: KubeCluster,
+  ordinal: number,
+  volume: ReplacedVolume,
+): Promise<string | undefined> {
   const { storage: own } = volume;
   const claim = await readClaim(cluster, ordinal);
   // The new one may have taken its place a moment ago.
-  if (!claim || !isOld(claim, volume)) return;
-  const { name, namespace, deletionTimestamp } = claim.metadata;
+  if (!claim || !isOld(claim, volume)) return undefined;
+  const { deletionTimestamp } = claim.metadata;
   // The class may have been set back since an interrupted update.
   if (own === undefined && isHeld(claim)) await release(cluster, ordinal);
-  if (deletionTimestamp !== undefined) return;
+  if (deletionTimestamp !== undefined) return undefined;
   if (own) await applyFinalizers(cluster, ordinal, [HELD]);
-  await kube.delete("v1", "PersistentVolumeClaim", namespace, name);
+  return deleteData({ reason: "replacement", cluster, claims: [claim] });
 }
 
 /** Makes the next volume of a member. Does nothing if it is there. Returns the uid of its claim. */

@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import type { Claim } from "../checks";
-import { FatalError, withLease } from "../cluster";
+import { Cluster, FatalError, withLease } from "../cluster";
+import { stopMember } from "../members";
 import { expected, type HostFacts, type HostsPorts } from "../ports";
 import { GUIDE } from "./health";
 import { keptOn } from "./kept";
@@ -16,7 +17,7 @@ export async function destroyHosts(ports: HostsPorts, spec: EtcdSpec, claim: Cla
     const own = await ownHosts(guarded, claim);
     if (own.length === 0) return;
     await guarded.hosts.keep(own.filter(({ isForeign }) => !isForeign).map((host) => keptOn(spec, host)));
-    await guarded.hosts.uninstall(own.map(({ name }) => name));
+    await stopMember(new Cluster(guarded, spec), { reason: "destroy", units: own.map(({ name }) => name) });
     // The host with the Lease may have had nothing else.
     await ports.lock.remove();
   });

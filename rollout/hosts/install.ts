@@ -9,7 +9,9 @@ import {
   stageOf,
   TRUST_REVISION,
 } from "../../manifests";
-import { type Cluster, observe } from "../cluster";
+import { type Cluster, type HostsCluster, observe } from "../cluster";
+import { awaitDeletion } from "../data";
+import { stopMember } from "../members";
 import type { PlanStep } from "../plan";
 import type { HostFacts, HostsPort } from "../ports";
 import { renderStage } from "../restarts";
@@ -50,7 +52,7 @@ export function installPlan(standing: Standing): PlanStep[] {
 
 /** Starts the members of `installPlan`, and does not wait for them. */
 export async function installMembers(
-  cluster: Cluster,
+  cluster: HostsCluster,
   hosts: HostsPort,
   standing: Standing,
   equipment: Equipment,
@@ -73,17 +75,18 @@ async function spreadTemplate(cluster: Cluster, { owner, running }: Equipment): 
 }
 
 async function installAll(
-  { ports, platform, spec }: Cluster,
+  cluster: HostsCluster,
   hosts: HostsPort,
   standing: Standing,
   { owner, writeTls }: Equipment,
 ): Promise<void> {
+  const { ports, platform, spec } = cluster;
   const { start, facts } = standing;
   const names = (some: HostFacts[]): string[] => some.map(({ name }) => name);
   const final = finalStage(spec);
-  // The data is only set aside, because a moment passes between the proof and the stop.
-  if (standing.startsOver) await hosts.wipe(names(facts), true);
-  await hosts.retire(names(facts.filter(({ isInstalled, kept }) => isInstalled || kept)));
+  const units = names(facts.filter(({ isInstalled, kept }) => isInstalled || kept));
+  await stopMember(cluster, { reason: standing.discards ? "discard" : "never-formed", units });
+  if (standing.startsOver) await awaitDeletion({ reason: "set-aside", cluster, hosts: names(facts) });
   // etcd derives its IDs from the token, which has the namespace. With the same IDs, a member on a former disk could tell
   // a new one that it was removed. The update restarts the members with the usual token, which they ignore by then.
   const first = isSuccessor(standing)

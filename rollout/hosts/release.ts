@@ -1,6 +1,7 @@
 import { droppedHosts, type HostSpec, hostChanges } from "../../config";
 import type { Action } from "../action";
 import { FatalError, untilAnswered } from "../cluster";
+import { tryStop } from "../members";
 import type { PlanStep } from "../plan";
 import { expected } from "../ports";
 import { changeLedger, withUnsettled } from "../requests";
@@ -15,10 +16,10 @@ export const uninstallDropped: Action<HostsWork> = {
   async run({ previous, journal }, { cluster, request }) {
     const { ports, spec } = cluster;
     for (const host of droppedHosts(previous, spec)) {
-      const releasing = untilAnswered(cluster, ports.hosts.release(host, request.owner));
-      const failure = await releasing
-        .then(() => undefined)
-        .catch((error) => expected(error, "no-answer", "other").message);
+      const stopping = tryStop(cluster, { reason: "removed", dropped: host, owner: request.owner });
+      const failure = await untilAnswered(cluster, stopping).catch(
+        (error) => expected(error, "no-answer", "other").message,
+      );
       journal.note(releaseStep(host), "UpdateDatabase", failure);
       if (failure !== undefined)
         ports.report.warn?.(

@@ -1,4 +1,5 @@
 import type { Cluster } from "../cluster";
+import type { LivePod } from "../ports";
 import { readHealth, type Verdict } from "./health";
 import { missingLinksWithout } from "./links";
 import { stalledRenewalsWithout } from "./renewals";
@@ -85,4 +86,20 @@ export class HealthCheck {
   private now(): number {
     return this.cluster.ports.clock.monotonic();
   }
+}
+
+/** Whether etcd runs in this pod. It may vote then, even if a sidecar keeps the pod from being ready. */
+export function mayVote({ running, ready, terminating }: LivePod): boolean {
+  return (running || ready) && !terminating;
+}
+
+/** The health check of etcd alone: every member that runs is asked, whatever its sidecars do. */
+export function votingHealth(cluster: Cluster): HealthCheck {
+  return new HealthCheck(cluster, async (exempt) => {
+    const [workload, pods] = await Promise.all([cluster.workload(), cluster.pods()]);
+    return readHealth(cluster, exempt, [], [], {
+      workload,
+      pods: pods.map((pod) => ({ ...pod, ready: mayVote(pod) })),
+    });
+  });
 }

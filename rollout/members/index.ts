@@ -1,11 +1,12 @@
 export { awaitCaches, CACHED_MS, createdAfter, heirAmong, waitOut } from "./ages";
 export { causeLines, remedyAmong, remedyFor } from "./causes";
 export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./health";
-export { HealthCheck } from "./health-check";
+export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
 export { moveLeader } from "./leadership";
 export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";
+export { awaitStop, type Stop, scaling, stopMember, tryStop } from "./stop";
 export { type Dial, failedDials, type Registration, register } from "./url-trial";

@@ -5,6 +5,7 @@ import { admitMember, withAdvice } from "../data";
 import { expected, type LivePod } from "../ports";
 import type { HealthCheck } from "./health-check";
 import { type Members, memberAt } from "./read";
+import { tryStop } from "./stop";
 
 /**
  * Registers a new member without a vote. It will start on the template that the workload has now, also in the middle of a change
@@ -37,8 +38,7 @@ export async function letJoin(
   const isAdmitted = await admitMember(cluster, ordinal, members);
   const pod = pods.find((each) => each.ordinal === ordinal);
   // A pod that was there before could not join, and Kubernetes would wait for minutes before the next attempt.
-  if (pod && isAdmitted) await cluster.ports.kube.evict(cluster.spec.namespace, pod.name, pod.uid);
-  return notJoined(pod);
+  return (pod && isAdmitted && (await tryStop(cluster, { reason: "learner", pod }))) || notJoined(pod);
 }
 
 export function notJoined(pod: LivePod | undefined): string {

@@ -1,7 +1,7 @@
 import { CALL_DEADLINE_MS, type Cluster, lastingProblem } from "../cluster";
 import { type LivePod, type Member, tolerate } from "../ports";
-import type { Verdict } from "./health";
 import type { HealthCheck } from "./health-check";
+import { keepsQuorumWithout, stopMember } from "./stop";
 
 export interface Leaving extends Pick<Member, "id" | "name" | "isLearner"> {
   /** Absent: it has none, or its machine does not answer. */
@@ -31,29 +31,29 @@ async function prepare(health: HealthCheck, { id, name, pod, isBehindService }: 
     const verdict = await health.askWithout(name);
     if (typeof verdict === "string") return verdict;
     if (verdict.leaderId === id) return `${name} has just become the leader`;
-    if (!isBehindService || !keepsQuorumWithout(verdict, id)) return undefined;
-    await drain(health, pod);
+    if (!isBehindService || !keepsQuorumWithout(verdict, name)) return undefined;
+    if ((await drain(health, pod)) === "leads") return `${name} has just become the leader`;
   } else if (pod?.stopping && isBehindService) await untilStopped(health, pod);
   const verdict = await health.ask(name);
   return typeof verdict === "string" ? verdict : undefined;
-}
-
-function keepsQuorumWithout({ members, voters = [] }: Verdict, id: string): boolean {
-  return 2 * voters.filter((voter) => voter.id !== id).length > members.filter(({ isLearner }) => !isLearner).length;
 }
 
 /**
  * A removed member fails the requests of its clients until its process ends. A pod that is stopped leaves the Service first, and
  * then tells its clients to reconnect. A disruption budget that stays exhausted does not prevent the removal.
  */
-async function drain(health: HealthCheck, pod: LivePod): Promise<void> {
+async function drain(health: HealthCheck, pod: LivePod): Promise<"stopped" | "leads" | undefined> {
   const { cluster } = health;
-  const isKept = await lastingProblem(cluster.ports.clock, async () => {
-    if (await health.problem()) return true;
-    return (await cluster.platform.members.restart(cluster.spec, pod)) === "blocked" || undefined;
+  let result: "stopped" | "leads" | undefined;
+  await lastingProblem(cluster.ports.clock, async () => {
+    const outcome = await stopMember(cluster, { reason: "removal", pod, health });
+    if (typeof outcome === "string") return outcome;
+    result = outcome.done;
+    return undefined;
   });
-  if (isKept) health.forget();
-  else await untilStopped(health, pod);
+  if (result === "stopped") await untilStopped(health, pod);
+  else health.forget();
+  return result;
 }
 
 async function untilStopped(health: HealthCheck, pod: LivePod): Promise<void> {

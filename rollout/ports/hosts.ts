@@ -73,16 +73,10 @@ export interface HostsPort {
   survey(): Promise<HostFacts[]>;
   /** Starts these members, whose hosts have a template but no service yet, as a StatefulSet's controller would. */
   start(names: string[]): Promise<void>;
-  /** Removes the services of these members, so that they can be started anew. */
-  retire(names: string[]): Promise<void>;
-  /** As `retire`, and deletes their data. `keeps`: it is moved to another folder instead. */
-  wipe(names: string[], keeps?: boolean): Promise<void>;
   /** Sets annotations of the workload that no template has. Those of the last call are removed. */
   annotate(annotations: Record<string, string>): Promise<void>;
   /** The member on a machine that the config has dropped; undefined if that does not answer. */
   formerPod(host: Pick<HostSpec, "name">): Promise<LivePod | undefined>;
-  /** Uninstalls the member there, and moves its data to another folder. Throws if the machine does not answer. */
-  release(host: Pick<HostSpec, "name">, owner: string): Promise<void>;
   writeBootstrap(names: string[], data: Bootstrap): Promise<void>;
   writeOwner(names: string[], owner: string): Promise<void>;
   /** Leaves each mark next to the data of its member. */
@@ -96,8 +90,6 @@ export interface HostsPort {
   lostFolders(): Promise<LostFolder[]>;
   /** Copies these folders from where they still are. */
   restoreFolders(lost: LostFolder[]): Promise<void>;
-  /** Stops and disables the members, and removes the installed files. Their data stays. */
-  uninstall(names: string[]): Promise<void>;
 }
 
 /** On hosts the update itself installs and removes the certificates. */

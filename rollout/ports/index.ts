@@ -4,7 +4,7 @@ import type { EtcdPort } from "./etcd";
 import type { Objection } from "./failure";
 
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
-import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial } from "./platform";
+import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial, Unscaled } from "./platform";
 import type { TlsPort } from "./tls";
 
 export * from "./etcd";
@@ -65,6 +65,9 @@ export interface ManagedFields {
 /** Which workload is meant. */
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
 
+/** Pods and workloads are left to `stopMember`, and claims to `deleteData`. */
+type DeletableKind = "Secret" | "ConfigMap" | "Lease" | "Job" | "Certificate" | "CertificateRequest";
+
 /** Kubernetes, as the engine sees it. Every method may throw `Failure`. */
 export interface KubePort {
   /**
@@ -84,7 +87,7 @@ export interface KubePort {
   /** Pods that the workload owns, by ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
   /** Server-side apply, forced, under the field manager `pulumi-etcd`. In a dry run, a pod with an owner counts as new. */
-  apply(object: KubeObject, options?: ApplyOptions): Promise<KubeObject>;
+  apply<T extends KubeObject>(object: Unscaled<T>, options?: ApplyOptions): Promise<KubeObject>;
   get(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<KubeObject | undefined>;
   list(
     apiVersion: string,
@@ -101,13 +104,9 @@ export interface KubePort {
   replace(object: KubeObject): Promise<KubeObject>;
   /** Replaces the status through the status subresource; fails with `Conflict` if the object has changed since. */
   replaceStatus(object: KubeObject): Promise<void>;
-  delete(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<void>;
-  /** Eviction API, with the pod's uid as precondition. `blocked`: disruption budgets do not allow it now. */
-  evict(namespace: string, pod: string, uid: string): Promise<"evicted" | "blocked" | "gone">;
-  /** A dry run of `evict`. Fails if anything but a disruption budget would refuse. */
+  delete(apiVersion: string, kind: DeletableKind, namespace: string | undefined, name: string): Promise<void>;
+  /** A dry run of an eviction. Fails if anything but a disruption budget would refuse. */
   tryEviction(namespace: string, pod: string): Promise<void>;
-  /** Deletes a pod even if a PodDisruptionBudget forbids it, with the pod's uid as precondition. */
-  deletePod(namespace: string, pod: string, uid: string): Promise<"deleted" | "gone">;
   /** Does nothing if the pod is gone: the next pod starts with the present content of its mounts. */
   annotatePod(namespace: string, pod: string, annotations: Record<string, string>): Promise<void>;
   configMapData(namespace: string, name: string): Promise<Record<string, string> | undefined>;

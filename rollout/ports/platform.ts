@@ -90,6 +90,9 @@ export interface SecretMaterial {
 /** Which cluster is meant. */
 export type Named = Pick<EtcdSpec, "name" | "namespace">;
 
+/** Rules out an object whose number of replicas the caller has set, because a lower one stops members. */
+export type Unscaled<T> = T extends { spec?: infer Spec } ? ("replicas" extends keyof Spec ? never : T) : T;
+
 /** The members' processes: pods, or systemd services. */
 export interface MembersPort {
   /** Their time, in milliseconds since 1970; undefined if they do not tell it. Throws if they cannot be reached. */
@@ -98,11 +101,7 @@ export interface MembersPort {
   /** By ordinal. */
   pods(spec: EtcdSpec): Promise<LivePod[]>;
   /** Sets what members start with from now on. None restarts because of it. */
-  setTemplate(workload: KubeObject): Promise<void>;
-  /** Restarts a member if this process of it still runs. `blocked`: a budget does not allow it now. */
-  restart(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<"evicted" | "blocked" | "gone">;
-  /** Restarts it whatever the budget. Absent if nothing blocks a restart. */
-  force?(cluster: Named, member: Pick<LivePod, "name" | "uid">): Promise<void>;
+  setTemplate<T extends KubeObject>(workload: Unscaled<T>): Promise<void>;
   /** The bootstrap settings that all members share. Absent if each has its own. */
   bootstrap?(cluster: Named): Promise<Record<string, string> | undefined>;
 }

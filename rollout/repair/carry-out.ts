@@ -1,6 +1,7 @@
 import type { EtcdSpec } from "../../config";
 import { type KubeObject, TEMPLATE_HASH } from "../../manifests";
 import {
+  awaitTemplate,
   type Cluster,
   DeadlineError,
   FatalError,
@@ -8,23 +9,14 @@ import {
   type Journal,
   type Observation,
   readRevisions,
+  refuseForeignTemplate,
   startedBundle,
 } from "../cluster";
 import { keepClosed, lostMember, withAdvice } from "../data";
-import { NO_SPACE, readHealth } from "../members";
+import { NO_SPACE, readHealth, stopMember } from "../members";
 import type { RollingRestart } from "../plan";
 import { isFailure, type LivePod, type LiveWorkload, tolerate } from "../ports";
-import {
-  awaitTemplate,
-  CannotStart,
-  FailureWatch,
-  hashOf,
-  isStuck,
-  refuseForeignTemplate,
-  renderStage,
-  rollingStep,
-} from "../restarts";
-import { whyNotStop } from "../scheduling";
+import { CannotStart, FailureWatch, hashOf, isStuck, renderStage, rollingStep } from "../restarts";
 import { subjectsBeyond } from "../x509";
 import { claimSign } from "./evidence";
 import { fallbackOf } from "./fallback";
@@ -195,24 +187,12 @@ class RepairRestarter {
     if (sign) throw new FatalError("ETCD_TRUST_BROKEN", `no further member is restarted: ${sign}`);
   }
 
-  /**
-   * Evicts the member's pod. Members that refuse each other are not ready, so a PodDisruptionBudget allows no eviction.
-   * There is no quorum left that it could protect, and the pod is deleted. If members trust each other, the
-   * PodDisruptionBudget counts.
-   */
-  private async remove(pod: LivePod, workload: LiveWorkload): Promise<void> {
-    const { name, uid } = pod;
-    const { platform, spec } = this.cluster;
-    await this.cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
-      const hindrance = await whyNotStop(this.cluster, pod, workload, !this.repair.pauses);
-      if (hindrance) return hindrance;
-      const unseen = refuseForeignTemplate(await this.cluster.workload(), workload.updateRevision);
-      if (unseen) return unseen;
-      const answer = await platform.members.restart(spec, { name, uid });
-      if (answer !== "blocked") return { done: undefined };
-      if (!this.repair.pauses) return "a PodDisruptionBudget allows no disruption now";
-      await platform.members.force?.(spec, { name, uid });
-      return { done: undefined };
+  private async remove({ name, uid }: LivePod, workload: LiveWorkload): Promise<void> {
+    const { cluster, journal } = this;
+    const reason = this.repair.pauses ? "trust-repair-with-pause" : "trust-repair";
+    await cluster.wait("ETCD_RESTART_BLOCKED", `the eviction of ${name}`, async () => {
+      const pod = (await cluster.pods()).find((each) => each.name === name && each.uid === uid);
+      return pod ? stopMember(cluster, { reason, pod, workload, journal }) : { done: undefined };
     });
   }
 

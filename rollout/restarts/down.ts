@@ -1,5 +1,5 @@
-import { type Cluster, isOnKubernetes } from "../cluster";
-import { hasNoData, readClaim } from "../data";
+import type { Cluster } from "../cluster";
+import { hasNoData } from "../data";
 import type { LivePod } from "../ports";
 
 /** Whether a member fails in a way that another template may end. No template brings data back. */
@@ -15,17 +15,6 @@ export function isDown(pod: LivePod): boolean {
 /** Whether nothing is gained by waiting for the present process. */
 export function isStuck(pod: LivePod): boolean {
   return isDown(pod) || (isFailing(pod) && pod.failure?.isSidecar === true);
-}
-
-/** A claim that somebody has deleted lives only as long as its pod. */
-export async function keepsVolume(cluster: Cluster, { ordinal }: LivePod): Promise<boolean> {
-  const claim = isOnKubernetes(cluster) ? await readClaim(cluster, ordinal) : undefined;
-  return !(claim && "deletionTimestamp" in claim.metadata);
-}
-
-/** Restarts a member that is not ready. A budget protects nothing then, but somebody else's may still refuse the eviction. */
-export async function restartUnready({ platform, spec }: Cluster, pod: LivePod): Promise<void> {
-  if ((await platform.members.restart(spec, pod)) === "blocked") await platform.members.force?.(spec, pod);
 }
 
 /** In this time the kubelet or systemd has made three attempts. */

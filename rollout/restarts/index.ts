@@ -1,6 +1,6 @@
 export { afterRestarts } from "./after-restarts";
 export { allSteps } from "./all-steps";
-export { FailureWatch, isDown, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
+export { FailureWatch, isDown, isFailing, isStuck } from "./down";
 export { detectEdits } from "./edits";
 export { formerSettings } from "./former-template";
 export { refuseUnhealthy } from "./health";
@@ -16,7 +16,6 @@ export { CannotStart, Rollback } from "./rollback";
 export { hasImage, imageOf, runningRelease } from "./running-release";
 export { deployedVersion, reportedVersion } from "./running-version";
 export { sameStage } from "./stages";
-export { awaitTemplate, refuseForeignTemplate } from "./template";
 export { nextToRestart, transferee } from "./turns";
 export { awaitAnswer, prepareVersion, restarts, settleVersion } from "./version-steps";
 export {

@@ -1,36 +1,7 @@
 import type { Stage } from "../../manifests";
 import { type Cluster, DeadlineError, FatalError, restoreFromCopy, watchingMemberProgress } from "../cluster";
 import { guardBootstrap, isUnknownMember, replaceAdvice, waitsForConfigMap, withAdvice } from "../data";
-import type { HealthCheck, Verdict } from "../members";
-import type { LivePod, LiveWorkload } from "../ports";
-import { whyNotStop } from "../scheduling";
-import { isFailing, keepsVolume } from "./down";
-import { refuseForeignTemplate } from "./template";
-
-/** One attempt to stop a member. `leads`: it has become the leader meanwhile, and still runs. */
-export async function evictMember(
-  health: HealthCheck,
-  pod: LivePod,
-  workload: LiveWorkload,
-): Promise<{ done: "evicted" | "leads" } | string> {
-  const { cluster } = health;
-  if (isFailing(pod) && !(await keepsVolume(cluster, pod)))
-    throw new FatalError(
-      "ETCD_RESTART_BLOCKED",
-      `the PersistentVolumeClaim of ${pod.name} is being deleted, so a restart would delete its data. Name the member in etcd:rollout.replace`,
-    );
-  const ask = (): Promise<Verdict | string> => (pod.ready ? health.askWithout(pod.name) : health.ask(pod.name));
-  const [hindrance, first] = await Promise.all([whyNotStop(cluster, pod, workload), ask()]);
-  // The members are asked again only if their answer has grown old meanwhile.
-  const verdict = typeof first === "string" ? first : await ask();
-  if (typeof verdict === "string") return verdict;
-  const isSamePod = verdict.seen?.pods.some(({ uid }) => uid === pod.uid);
-  if (isSamePod && verdict.leader === pod.name && cluster.spec.replicas > 1) return { done: "leads" };
-  const obstacle = hindrance ?? refuseForeignTemplate(await cluster.workload(), workload.updateRevision);
-  if (obstacle) return obstacle;
-  const answer = await cluster.platform.members.restart(cluster.spec, pod);
-  return answer === "blocked" ? "a PodDisruptionBudget allows no disruption now" : { done: "evicted" };
-}
+import type { LivePod } from "../ports";
 
 /** Waits until the successor of a pod is ready, on the template with this revision and stage. `watch` sees all pods meanwhile. */
 export function awaitNewPod(

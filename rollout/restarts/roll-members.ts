@@ -59,11 +59,8 @@ export async function rollMembers(
     await guardBootstrap(observation.cluster, to.peer);
     // Behind a DNS cache, clients would otherwise never see all members accept both schemes.
     if (servesBoth && to.client !== "bridge") await awaitNames(observation.cluster);
-    const rollback = new Rollback(observation.cluster, manifest, {
-      rendering,
-      previous,
-      workload: observation.workload,
-    });
+    const history = { rendering, previous, workload: observation.workload };
+    const rollback = new Rollback(observation.cluster, manifest, history, journal);
     await new RollingRestarter(observation.cluster, planned, manifest, journal, rollback).run().catch(async (error) => {
       throw await rollback.after(error);
     });

@@ -1,13 +1,20 @@
 import { memberName, minorOf } from "../../config";
 import { type KubeObject, PLAIN, peerScheme, stageOf } from "../../manifests";
-import { type Cluster, DeadlineError, FatalError, failedStep } from "../cluster";
-import { withAdvice } from "../data";
-import { HealthCheck, remedyFor } from "../members";
-import { isFailure, type LivePod } from "../ports";
-import { FailureWatch, isFailing, isStuck, keepsVolume, restartUnready } from "./down";
+import {
+  awaitTemplate,
+  type Cluster,
+  DeadlineError,
+  FatalError,
+  failedStep,
+  type Journal,
+  refuseForeignTemplate,
+} from "../cluster";
+import { keepsVolume, withAdvice } from "../data";
+import { HealthCheck, mayVote, remedyFor, tryStop } from "../members";
+import { isFailure, type LivePod, type LiveWorkload, tolerate } from "../ports";
+import { FailureWatch, isFailing, isStuck } from "./down";
 import { formerTemplate, type History } from "./former-template";
 import { awaitNewPod } from "./restart";
-import { awaitTemplate, refuseForeignTemplate } from "./template";
 import { type LiveVersions, refuseNewerRelease } from "./versions";
 
 /** Members have failed on the new template for so long that waiting ends. */
@@ -19,6 +26,15 @@ export class CannotStart extends FatalError {
     const remedy = (first.exit ?? "other") === "other" ? `\n${remedyFor(cluster, first.failure!)}` : "";
     super("ETCD_MEMBER_NOT_READY", `${names.join(", ")} cannot start: ${withAdvice(cluster, first)}${remedy}`);
   }
+}
+
+function hasFailed(pod: LivePod): boolean {
+  return isStuck(pod) || (isFailing(pod) && !pod.starting);
+}
+
+async function followersFirst(cluster: Cluster, pods: LivePod[]): Promise<LivePod[]> {
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
+  return [...pods.filter((_, index) => !vitals[index]?.leads), ...pods.filter((_, index) => vitals[index]?.leads)];
 }
 
 interface RollbackTarget {
@@ -40,6 +56,7 @@ export class Rollback {
     private readonly cluster: Cluster,
     private readonly next: KubeObject,
     private readonly history: History,
+    private readonly journal: Journal,
   ) {
     this.failures = new FailureWatch(cluster);
   }
@@ -74,8 +91,8 @@ export class Rollback {
         error.message = new CannotStart(this.cluster, stuck).message;
       const way = this.wayBack(pods);
       if (!way) return this.withAdvice(error, pods);
-      await this.goBack(way);
-      error.message += `\nThe update has given ${way.members.join(", ")} the former ${template} again, and all members serve. Each update with this config tries the new one again`;
+      const members = await this.goBack(way);
+      error.message += `\nThe update has given ${members.join(", ")} the former ${template} again, and all members serve. Each update with this config tries the new one again`;
     } catch (second) {
       error.message += `\nThe former ${template} has not helped: ${failedStep(second).message}`;
     }
@@ -85,7 +102,7 @@ export class Rollback {
   private wayBack(pods: LivePod[]): RollbackTarget | undefined {
     const { served, revision } = this;
     const updated = pods.filter((pod) => pod.revision === revision);
-    const failed = updated.filter((pod) => isStuck(pod) || (isFailing(pod) && !pod.starting));
+    const failed = updated.filter(hasFailed);
     const members = [...failed.map(({ name }) => name), ...this.withoutPod(pods)].sort();
     if (!served || members.length === 0) return undefined;
     // Members that have changed their scheme could not be found if their pods came back with the former one.
@@ -104,7 +121,8 @@ export class Rollback {
     return platform.recreatesMembers ? all.filter((name) => !pods.some((pod) => pod.name === name)) : [];
   }
 
-  private async goBack({ manifest, members, witness }: RollbackTarget): Promise<void> {
+  /** Returns the members that have gone back, which include those that begin to fail meanwhile. */
+  private async goBack({ manifest, members, witness }: RollbackTarget): Promise<string[]> {
     const { cluster } = this;
     const { template } = cluster.platform.words;
     cluster.ports.report.progress?.(
@@ -112,20 +130,54 @@ export class Rollback {
     );
     refuseForeignTemplate(await cluster.workload(), this.revision!);
     await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
-    const { updateRevision } = await awaitTemplate(cluster);
-    const restarted = await cluster.retry(`${members.join(", ")} to restart`, async () => {
-      const pods = (await cluster.pods()).filter(
-        (pod) => members.includes(pod.name) && pod.revision !== updateRevision,
-      );
-      for (const pod of pods) if (!pod.ready && (await keepsVolume(cluster, pod))) await restartUnready(cluster, pod);
-      return pods;
-    });
-    for (const name of members) {
-      const old = restarted.find((pod) => pod.name === name);
-      if (!old?.ready)
-        await awaitNewPod(cluster, { name, uid: old?.uid }, updateRevision, stageOf(witness.annotations)!);
+    const workload = await awaitTemplate(cluster);
+    const stopped = new Map<string, string>();
+    const awaited = new Set<string>();
+    for (;;) {
+      const coming = await cluster.wait("ETCD_QUORUM_AT_RISK", "the cluster to be healthy", async () => {
+        const pods = await cluster.pods();
+        const failed = pods.filter(
+          (pod) =>
+            pod.revision === this.revision &&
+            stopped.get(pod.name) !== pod.uid &&
+            (hasFailed(pod) || (members.includes(pod.name) && !pod.ready)),
+        );
+        const obstacle = await this.stopNext(failed, workload, stopped);
+        const names = [...stopped.keys()].filter((name) => !awaited.has(name));
+        if (obstacle) return obstacle;
+        return names.length > 0 ? { done: names } : ((await new HealthCheck(cluster).problem()) ?? { done: [] });
+      });
+      if (coming.length === 0) return [...new Set([...members, ...awaited])].sort();
+      for (const name of coming) {
+        await awaitNewPod(
+          cluster,
+          { name, uid: stopped.get(name) },
+          workload.updateRevision,
+          stageOf(witness.annotations)!,
+        );
+        awaited.add(name);
+      }
     }
-    await new HealthCheck(cluster).untilHealthy();
+  }
+
+  /** Stops all that are down, or else one whose etcd runs. `stopped` gets their uids. Returns what there is to wait for. */
+  private async stopNext(
+    failed: LivePod[],
+    workload: LiveWorkload,
+    stopped: Map<string, string>,
+  ): Promise<string | undefined> {
+    const { cluster, journal } = this;
+    const kept = await Promise.all(failed.map((pod) => keepsVolume(cluster, pod)));
+    const pods = failed.filter((_, index) => kept[index]);
+    const down = pods.filter((pod) => !mayVote(pod));
+    for (const pod of down.length > 0 ? down : (await followersFirst(cluster, pods)).slice(0, 1)) {
+      const obstacle = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
+      if (obstacle) return `${pod.name} cannot restart yet: ${obstacle}`;
+      stopped.set(pod.name, pod.uid);
+    }
+    // One that crashes in turns runs at this moment, and the others may need it for their quorum.
+    const crashing = pods.find((pod) => !stopped.has(pod.name) && !pod.failure?.isSidecar);
+    return crashing && `${crashing.name} has not restarted yet`;
   }
 
   private withAdvice(error: FatalError, pods: LivePod[]): FatalError {

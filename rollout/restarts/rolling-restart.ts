@@ -1,22 +1,30 @@
 import { type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type KubeObject, peerScheme } from "../../manifests";
-import { type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
-import { fixedByRestart } from "../data";
-import { awaitPeerResolvable, HealthCheck, moveLeader, readHealth, unreadyPods } from "../members";
+import { awaitTemplate, type Cluster, early, FatalError, type Journal, watchingMemberProgress } from "../cluster";
+import { fixedByRestart, keepsVolume } from "../data";
+import {
+  awaitPeerResolvable,
+  HealthCheck,
+  moveLeader,
+  readHealth,
+  stopMember,
+  tryStop,
+  unreadyPods,
+  votingHealth,
+} from "../members";
 import { displayText, type MoveLeader, type RestartAction } from "../plan";
 import { expected, type LivePod, type LiveWorkload } from "../ports";
 import { awaitPodObjects } from "../scheduling";
 import { decide, isFullyHealthy, type RestartObservation, type Wait } from "./decide";
-import { isDown, keepsVolume, restartUnready } from "./down";
+import { isDown } from "./down";
 import { memberStates } from "./member-states";
 import type { RestartTarget } from "./next-step";
 import { BOTH_SCHEMES, urlsWith } from "./peer-urls";
 import type { PlannedRestart } from "./plan";
 import { rollingStep } from "./plan";
 import { templateHash } from "./render";
-import { awaitNewPod, evictMember } from "./restart";
+import { awaitNewPod } from "./restart";
 import type { Rollback } from "./rollback";
-import { awaitTemplate, refuseForeignTemplate } from "./template";
 import { NO_ANSWER_TIMEOUT_MS } from "./version-steps";
 import { type LiveVersions, readVersions, startProblem } from "./versions";
 
@@ -95,8 +103,8 @@ export class RollingRestarter {
     this.rollback.watch(revision, pods, versions);
     if (!isHeldUp || !pods.some((pod) => pod.revision === revision && pod.running && !pod.failure)) return;
     for (const pod of pods.filter((each) => each.revision !== revision && isDown(each) && each.failure?.repeats)) {
-      if (!(await keepsVolume(cluster, pod)) || refuseForeignTemplate(await cluster.workload(), revision)) continue;
-      await restartUnready(cluster, pod);
+      if (!(await keepsVolume(cluster, pod))) continue;
+      if (await tryStop(cluster, { reason: "revival", pod, workload: this.workload! })) continue;
       const step = rollingStep(plan.rolling, { kind: "restart", member: pod.name });
       this.journal.note(step, "RestartEtcdPods", "it was down", { member: pod.name, durationMs: 0, wasLeader: false });
     }
@@ -139,7 +147,7 @@ export class RollingRestarter {
   private perform(turn: Turn): Promise<void> {
     const { step } = turn;
     if (step.kind === "template") return this.setTemplate(turn);
-    if (step.kind === "move-leader") return this.moveLeader(step, turn.health);
+    if (step.kind === "move-leader") return this.moveLeader(step, turn);
     return step.kind === "restart" ? this.restart(step.member, turn) : this.register(step, turn);
   }
 
@@ -195,8 +203,10 @@ export class RollingRestarter {
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
   }
 
-  private async moveLeader(step: MoveLeader, health: HealthCheck): Promise<void> {
+  private async moveLeader(step: MoveLeader, turn: Turn): Promise<void> {
     const { member, heir } = step;
+    // A leader whose pod is not ready would never pass the ordinary check.
+    const health = turn.observed.down === member ? votingHealth(this.cluster) : turn.health;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
       return (await moveLeader(health, step, this.journal)) ?? { done: undefined };
     });
@@ -222,7 +232,7 @@ export class RollingRestarter {
         `the eviction of ${member}`,
         async (observed) => {
           const tooNew = startProblem(this.cluster, observed.pods, observed.versions, startedAt + NO_ANSWER_TIMEOUT_MS);
-          return tooNew ?? evictMember(turn.health, pod, workload);
+          return tooNew ?? this.stop(pod, observed, turn.health);
         },
       );
       if (outcome === "leads") {
@@ -234,6 +244,19 @@ export class RollingRestarter {
       this.handleFailingPods(now, true),
     );
     this.restarted = { member, startedAt };
+  }
+
+  private async stop(
+    { name, uid }: LivePod,
+    { pods }: RestartObservation,
+    health: HealthCheck,
+  ): ReturnType<typeof stopMember> {
+    const { cluster } = this;
+    const pod = pods.find((each) => each.name === name && each.uid === uid);
+    if (!pod) return { done: "stopped" };
+    // A plan has no handover to the old members of a migration.
+    const journal = cluster.spec.replicas === 1 ? this.journal : undefined;
+    return stopMember(cluster, { reason: "rolling-restart", pod, workload: this.workload!, health, journal });
   }
 
   private completeRestart(): void {

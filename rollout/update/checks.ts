@@ -6,6 +6,7 @@ import { withAdvice } from "../data";
 import { causeLines, NO_SPACE } from "../members";
 import { mentionFreeSpace } from "../operations/defragment";
 import { checkOldMembers, mentionOldMembers, oldMembersCause } from "../operations/migrate";
+import { mentionSparedClaims } from "../operations/move";
 import { mentionSpread } from "../operations/replace";
 import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
@@ -25,6 +26,7 @@ export const CHECKS_AFTER: Check[] = [
   mentionKeptAuthentication,
   mentionOldMembers,
   mentionSpread,
+  mentionSparedClaims,
   mentionFreeSpace,
 ];
 

@@ -3,7 +3,7 @@ import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
 import { readHealth } from "../members";
-import { explainHang, renewLeftVolumes, startMembers } from "../operations/create";
+import { explainHang, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
 
 export interface MemberFacts {
@@ -35,9 +35,8 @@ export function verifyMembership(cluster: Cluster, knocks = true): Promise<Membe
 }
 
 /** As `verifyMembership`, for a cluster that no update has verified yet. */
-export async function verifyFirstStart(cluster: KubeCluster, holder: string | undefined): Promise<MembershipFacts> {
+export async function verifyFirstStart(cluster: KubeCluster): Promise<MembershipFacts> {
   await startMembers(cluster);
-  await renewLeftVolumes(cluster, holder);
   return awaitVerified(cluster, true).catch(async (error) => {
     throw await explainFailure(cluster, await explainHang(cluster, error));
   });

@@ -80,14 +80,20 @@ describeOnCluster("a first install with a wrong domain that is destroyed", () =>
   const { step, current } = onScenario({ name: "destroyed", replicas: 3, issuerKind: "Issuer" });
 
   step(
-    "forms on new volumes in one update",
+    "keeps its volumes, and forms on new ones after the printed command",
     async () => {
-      const { stack, environment } = current();
+      const { stack, environment, kube, namespace } = current();
       await stack.set({ ...SHORT, "etcd:clusterDomain": "corp.invalid" });
       await failureOf(stack.up({ skipPreview: true }));
       const before = await claimsOf(current());
       await stack.destroy("--skip-preview");
-      await stack.set({ ...PATIENT, "etcd:clusterDomain": environment.clusterDomain });
+      await stack.set({ "etcd:clusterDomain": environment.clusterDomain });
+      const printed = await failureOf(stack.up({ skipPreview: true }));
+      expect(await claimsOf(current())).toEqual(before);
+      const [, claims, pods] = /delete pvc ([^`]+) --wait=false && kubectl -n \S+ delete pod ([^`]+)/.exec(printed);
+      for (const name of claims.split(" ")) await kube.delete("v1", "PersistentVolumeClaim", name, namespace);
+      for (const name of pods.split(" ")) await kube.delete("v1", "Pod", name, namespace);
+      await stack.set(PATIENT);
       await stack.up({ skipPreview: true });
       const after = await claimsOf(current());
       for (const name of ["data-etcd-0", "data-etcd-1", "data-etcd-2"])

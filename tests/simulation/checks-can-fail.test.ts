@@ -312,3 +312,23 @@ describe("each promise, broken once", () => {
     expect(scenario.invariants.broken.join()).toContain("the asked state was not reached: Refusal");
   });
 });
+
+test("the eviction of a leader that could hand over is noticed", async () => {
+  const scenario = await settled();
+  await evict(scenario, scenario.world.raft.leader.ordinal);
+  expect(scenario.invariants.broken.join()).toContain("is stopped while it leads");
+});
+
+test("a workload that drops a voter is noticed", async () => {
+  const scenario = await settled();
+  await applyStage(scenario, PLAIN, { ...plain, replicas: 2 });
+  expect(scenario.invariants.broken.join()).toContain("drops the pod of the voter db-2");
+});
+
+test("the deletion of somebody else's claim is noticed", async () => {
+  const { world, faults, invariants } = await settled();
+  world.volumes.leave(4, "chart");
+  const { name, uid } = world.volumes.object("data-db-4").metadata;
+  await faults.run(({ kube }) => kube.delete("v1", "PersistentVolumeClaim", "data", name, uid));
+  expect(invariants.broken.join()).toContain("data-db-4 is deleted, which the cluster has not made");
+});

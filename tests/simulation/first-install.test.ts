@@ -169,12 +169,26 @@ test("without the permission to delete claims, only a correction that needs it i
   }
 });
 
-test.each(["class", "domain"])("after a wrong %s and a destroy, one update creates the cluster", async (name) => {
-  const scenario = await failed(config(ALL[name]));
-  destroy(scenario);
-  const { preview } = await forms(scenario, config());
-  expect(preview.notes.join(" ").replace(/\s+/g, " ")).toMatch(/data-db-0, data-db-1, data-db-2.* never held a write/);
-});
+test.each(["class", "domain"])(
+  "after a wrong %s and a destroy, the claims stay until a person runs the printed command",
+  async (name) => {
+    const scenario = await failed(config(ALL[name]));
+    const { world, faults, state } = scenario;
+    destroy(scenario);
+    const before = claimUids(scenario);
+    const command = "kubectl -n data delete pvc data-db-0 data-db-1 data-db-2";
+    const { notes } = await faults.run((ports) => previewOnly(ports, config(), state));
+    expect(notes.join(" ").replace(/\s+/g, " ")).toContain(command);
+    await expect(scenario.once(config())).rejects.toThrow(
+      `${command} --wait=false && kubectl -n data delete pod db-0 db-1 db-2`,
+    );
+    expect(claimUids(scenario)).toEqual(before);
+    for (const claim of CLAIMS.split(", ")) world.volumes.deleteClaim(claim);
+    for (const pod of world.pods) world.deletePod(pod);
+    world.timeline.advance(30_000);
+    await forms(scenario, config());
+  },
+);
 
 test.each([
   ["class", {}],

@@ -20,6 +20,7 @@ import {
   type Named,
   type PlatformPorts,
 } from "../../ports";
+import type { UnitRestarting } from "../../ports/stopping";
 import type { Memory } from "../memory";
 import type { ForeignMember } from "./adoption";
 import { CertificateFiles } from "./certificate-files";
@@ -40,7 +41,7 @@ import { type Place, SshTransport } from "./transport";
  *
  * Without a memory, nothing is cached between two calls.
  */
-export class HostsAdapter implements MembersPort {
+export class HostsAdapter implements MembersPort, UnitRestarting {
   /** This and the other ports to the same hosts. */
   readonly ports: Pick<HostsPorts, keyof PlatformPorts | "hosts" | "snapshots">;
   readonly #hosts: Host[];

@@ -2,6 +2,8 @@ import { basename, dirname } from "node:path/posix";
 import type { CodedProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
 import { type Bootstrap, bootstrapFile, type HostFile, OWNER, trustFiles } from "../../../manifests";
 import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } from "../../ports";
+import type { HostsDeleting } from "../../ports/deleting";
+import type { HostsStopping } from "../../ports/stopping";
 import { takeoverOf } from "./adoption";
 import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
@@ -13,7 +15,7 @@ import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScri
 import { strangersOn } from "./strangers";
 
 /** What is installed on the hosts: finds what others have there, and starts, restores and removes members. */
-export class Installation implements HostsPort {
+export class Installation implements HostsPort, HostsStopping, HostsDeleting {
   readonly #hosts: Host[];
   readonly #spec: HostsSpec;
   /** Whether members that somebody else has set up may be taken over. */

@@ -12,6 +12,8 @@ import type {
   SecretMaterial,
   WorkloadPlace,
 } from "../../ports";
+import type { KubeDeleting } from "../../ports/deleting";
+import type { KubeStopping } from "../../ports/stopping";
 import type { Memory } from "../memory";
 import { ApiClient, type ApiClientOptions, type ApiRequest } from "./api-client";
 import type { ApiServer } from "./api-server";
@@ -50,7 +52,7 @@ interface Lasting {
  * If the API server does not serve a kind, reading returns `undefined` or an empty list, and writing fails. All
  * failures are `KubeError`.
  */
-export class KubeAdapter implements KubePort {
+export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
   readonly #api: ApiClient;
   readonly #server: ApiServer;
   readonly #discovery: Discovery;
@@ -187,11 +189,27 @@ export class KubeAdapter implements KubePort {
     return items.map((item) => listed({ ...item, apiVersion, kind }));
   }
 
-  /** Deletes the object and its dependents in the background. An object that does not exist counts as deleted. */
-  async delete(apiVersion: string, kind: string, namespace: string | undefined, name: string): Promise<void> {
+  /** Deletes the object and its dependents in the background. One that does not exist, or not with this uid, counts as deleted. */
+  async delete(
+    apiVersion: string,
+    kind: string,
+    namespace: string | undefined,
+    name: string,
+    uid?: string,
+  ): Promise<void> {
     const request = await this.#request("delete", { apiVersion, kind, namespace, name });
-    const body = { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Background" };
-    if (request) await this.#api.find({ ...request, method: "DELETE", body });
+    const body = {
+      apiVersion: "v1",
+      kind: "DeleteOptions",
+      propagationPolicy: "Background",
+      ...(uid && { preconditions: { uid } }),
+    };
+    try {
+      if (request) await this.#api.find({ ...request, method: "DELETE", body });
+    } catch (error) {
+      const isConflict = uid !== undefined && error instanceof KubeError && error.status === 409;
+      if (!isConflict || (await this.get(apiVersion, kind, namespace, name))?.metadata.uid === uid) throw error;
+    }
   }
 
   async evict(namespace: string, pod: string, uid: string): Promise<"evicted" | "blocked" | "gone"> {

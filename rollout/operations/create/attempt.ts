@@ -9,21 +9,20 @@ import {
 } from "../../../config";
 import { finalStage, TEMPLATE_HASH } from "../../../manifests";
 import { lookAt, renderingOf, type UpdateRequest } from "../../action";
-import { checkOwnership, volumeRightsProblems } from "../../checks";
+import { checkOwnership } from "../../checks";
 import { isBeingDeleted, type KubeCluster, refuse } from "../../cluster";
-import { isMisplaced, isVerified, readClaims } from "../../data";
+import { isVerified, readClaims, readVolumes, type Volume } from "../../data";
 import { type LiveWorkload, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
 import { hashOf, imageOf } from "../../restarts";
 import { discardedVolumes, otherDataKey, otherStorageKey } from "./discarded";
-import { readVolumes, type Volume } from "./evidence";
 import { findSeeded } from "./seeded";
 import type { Attempt } from "./types";
 
 interface Unformed {
   workload: LiveWorkload | undefined;
-  /** The value of ETCD_INITIAL_CLUSTER; absent after a destroy. */
-  founders: string | undefined;
+  /** The value of ETCD_INITIAL_CLUSTER. */
+  founders: string;
   volumes: Volume[];
 }
 
@@ -42,7 +41,6 @@ export async function findAttempt(
   const found = await readUnformed(cluster);
   if (!found) return undefined;
   const { workload, founders, volumes } = found;
-  if (founders === undefined) return previous ? undefined : afterDestroy(cluster, volumes);
   if (workload && checkOwnership(cluster.spec, request, workload, previous).length > 0) return undefined;
   const ofClaims = workload && otherStorageKey(workload, spec);
   const tried = versionInTag(imageOf(workload)) ?? previous?.version ?? spec.version;
@@ -55,7 +53,7 @@ export async function findAttempt(
 
 /** Whether nothing shows that the members have ever had a leader. */
 export async function isUnformed(cluster: KubeCluster): Promise<boolean> {
-  return (await readUnformed(cluster))?.founders !== undefined;
+  return (await readUnformed(cluster)) !== undefined;
 }
 
 /** Whether there is neither a workload, nor a volume on which a member was seen. */
@@ -68,30 +66,19 @@ export async function isVacant(cluster: KubeCluster): Promise<boolean> {
 async function readUnformed(cluster: KubeCluster): Promise<Unformed | undefined> {
   const read = async (): Promise<Unformed | undefined> => {
     const bootstrap = await cluster.platform.members.bootstrap!(cluster.spec);
-    if (bootstrap && bootstrap.ETCD_INITIAL_CLUSTER_STATE !== "new") return undefined;
+    const founders = bootstrap?.ETCD_INITIAL_CLUSTER;
+    if (bootstrap?.ETCD_INITIAL_CLUSTER_STATE !== "new" || founders === undefined) return undefined;
     const workload = await cluster.workload();
-    if (workload && (!bootstrap || isBeingDeleted(workload))) return undefined;
+    if (workload && isBeingDeleted(workload)) return undefined;
     const pods = workload ? await cluster.allPods() : [];
     if (pods.some(({ ready }) => ready)) return undefined;
     const volumes = await readVolumes(cluster, pods, workload?.replicas ?? 0);
     if (volumes.some(({ claim, content }) => isVerified(claim) || content === "written")) return undefined;
-    if (bootstrap && (await readLedger(cluster, workload)).restoring) return undefined;
-    return { workload, founders: bootstrap?.ETCD_INITIAL_CLUSTER, volumes };
+    if ((await readLedger(cluster, workload)).restoring) return undefined;
+    return { workload, founders, volumes };
   };
   // The checks that follow name the missing permission, or kind of workload.
   return read().catch(tolerate("forbidden", "not-found"));
-}
-
-/** Claims that somebody has prepared lack the labels of the controller. */
-async function afterDestroy(cluster: KubeCluster, volumes: Volume[]): Promise<Attempt | undefined> {
-  const discarded = volumes.filter(
-    ({ claim, content }) =>
-      content === "no-volume" && claim.metadata.labels?.["app.kubernetes.io/instance"] === cluster.spec.name,
-  );
-  if (discarded.length === 0) return undefined;
-  const rights = await volumeRightsProblems(cluster, ["delete"]);
-  refuse(discarded.some(({ claim }) => isMisplaced(claim, cluster.spec.storage)) ? rights : []);
-  return rights.length > 0 ? undefined : { cluster, discarded, isReplaced: false };
 }
 
 /** Keys that only say how the update runs. */

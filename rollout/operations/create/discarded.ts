@@ -2,9 +2,18 @@ import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../.
 import { finalStage, openBootstrap } from "../../../manifests";
 import { volumeRightsProblems } from "../../checks";
 import { type KubeCluster, refuse, templateStorage } from "../../cluster";
-import { asksOtherSize, hasStaticVolume, isLess, isMisplaced } from "../../data";
+import {
+  asksOtherSize,
+  isEmpty,
+  isForeign,
+  isLess,
+  isMadeBy,
+  isMisplaced,
+  isUnbound,
+  namesOf,
+  type Volume,
+} from "../../data";
 import type { LiveWorkload } from "../../ports";
-import { isEmpty, namesOf, type Volume } from "./evidence";
 
 /** The corrected config, and the keys in which it differs from the failed attempt. */
 export interface Correction {
@@ -40,16 +49,29 @@ export async function discardedVolumes(
   volumes: Volume[],
   { spec, ofClaims, ofData }: Correction,
 ): Promise<Volume[]> {
+  // Whoever makes a claim in advance chooses its class and size.
   const isUnfit = ({ claim }: Volume): boolean =>
-    ofClaims === "storage.class" || isMisplaced(claim, spec.storage) || asksOtherSize(claim, spec.storage.size);
-  const isBegun = ({ content, ordinal }: Volume): boolean => content !== "untouched" || ordinal >= spec.replicas;
-  const inTheWay = volumes.filter((volume) => (ofClaims && isUnfit(volume)) || (ofData && isBegun(volume)));
-  const unproven = inTheWay.filter((volume) => !isEmpty(volume) && !isGoing(volume));
-  if (unproven.length > 0) refuse([unprovenProblem((ofClaims ?? ofData)!, cluster.spec, workload, unproven)]);
+    isMadeBy(claim, workload) &&
+    (ofClaims === "storage.class" || isMisplaced(claim, spec.storage) || asksOtherSize(claim, spec.storage.size));
+  const isBegun = ({ content, ordinal }: Volume): boolean =>
+    !["untouched", "no-volume"].includes(content) || ordinal >= spec.replicas;
+  // Under another name, the members get other claims, and somebody else's can stay as they are.
+  const isLeftBehind = ({ claim }: Volume): boolean =>
+    (ofData === "name" || ofData === "namespace") && isForeign(claim, cluster.spec);
+  const isInTheWay = (volume: Volume): boolean =>
+    Boolean((ofClaims && isUnfit(volume)) || (ofData && isBegun(volume) && !isLeftBehind(volume)));
+  const inTheWay = volumes.filter(isInTheWay);
+  const unproven = inTheWay.filter((volume) => !isEmpty(volume, workload) && !isGoing(volume));
+  // The printed commands stop the pods, and with them ends the proof for the other volumes.
+  const byHand = volumes.filter((volume) =>
+    isInTheWay(isUnbound(volume.claim) ? volume : { ...volume, content: "unknown" }),
+  );
+  if (unproven.length > 0) refuse([unprovenProblem((ofClaims ?? ofData)!, cluster.spec, workload, unproven, byHand)]);
   const rights = await volumeRightsProblems(cluster, ["delete"]);
   refuse(inTheWay.length > 0 ? rights : []);
   // A volume may be in a zone that the corrected config excludes.
-  const isSpare = (volume: Volume): boolean => rights.length === 0 && isEmpty(volume) && volume.content !== "unformed";
+  const isSpare = (volume: Volume): boolean =>
+    rights.length === 0 && isEmpty(volume, workload) && volume.content !== "unformed";
   return volumes.filter((volume) => inTheWay.includes(volume) || isSpare(volume) || isGoing(volume));
 }
 
@@ -63,23 +85,18 @@ function unprovenProblem(
   { namespace, name }: EtcdSpec,
   workload: LiveWorkload | undefined,
   volumes: Volume[],
+  byHand: Volume[],
 ): CodedProblem {
   const claims = namesOf(volumes);
   const commands = [
     // Otherwise the controller would make the same claims again.
     ...(workload ? [`\`kubectl -n ${namespace} scale ${workload.kind.toLowerCase()} ${name} --replicas=0\``] : []),
-    `\`kubectl -n ${namespace} delete pvc ${claims.join(" ")}\``,
+    `\`kubectl -n ${namespace} delete pvc ${namesOf(byHand).join(" ")}\``,
   ];
   const rule = `this change needs new volumes. The cluster has never been seen running, but nothing proves that PersistentVolumeClaim ${claims.join(", ")} never held a write`;
-  const fix = `If you need nothing on them, run ${commands.join(", ")}, and then the update again. Otherwise first start the members with their former addresses, number, volumes and release of etcd`;
+  const otherwise = volumes.every(({ claim }) => isForeign(claim, { namespace, name }))
+    ? "This cluster has not made them. To keep them, choose another etcd:name, which gives the members other claims"
+    : "Otherwise first start the members with their former addresses, number, volumes and release of etcd";
+  const fix = `If you need nothing on them, run ${commands.join(", ")}, and then the update again. ${otherwise}`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
-}
-
-/** The warning that a deleted claim leaves a volume behind which no new claim can bind. */
-export function staticVolumeWarnings(volumes: Volume[]): string[] {
-  const names = volumes.flatMap(({ claim }) => (hasStaticVolume(claim) && claim.spec?.volumeName) || []);
-  if (names.length === 0) return [];
-  return [
-    `the members give up the PersistentVolumes ${names.join(", ")}, which were made in advance. Unless there are others, empty them and make them available again`,
-  ];
 }

@@ -1,11 +1,10 @@
 import { describeProblem, memberHost, PEER_PORT } from "../../../config";
 import { deniedConnections } from "../../checks";
 import { DeadlineError, eventsOf, type KubeCluster } from "../../cluster";
-import { isUnbound, type MemberClaim, missingClass, readClaims } from "../../data";
+import { isUnbound, type MemberClaim, missingClass, namesOf, readClaims } from "../../data";
 import { ANY_FAILURE, isFailure, type LivePod, tolerate } from "../../ports";
 import { CannotStart, isFailing } from "../../restarts";
-import { namesOf } from "./evidence";
-import { readLeft } from "./left-volumes";
+import { leftVolumeAdvice } from "./left-volumes";
 
 /** Gives the timeout of a cluster's first start its cause, and the keys that can end it. */
 export async function explainHang(cluster: KubeCluster, error: unknown): Promise<unknown> {
@@ -27,7 +26,7 @@ async function causeOf(cluster: KubeCluster, timeout: string): Promise<string | 
   );
   const failing = pods.filter(isFailing);
   const cause =
-    (unbound.length > 0 && (await withoutVolumes(cluster, unbound))) ||
+    (unbound.length > 0 && [await withoutVolumes(cluster, unbound), ...(await leftVolumeAdvice(cluster))].join("\n")) ||
     (failing.length > 0 && new CannotStart(cluster, failing).message) ||
     (pods.every(({ running, ready }) => running && !ready) && (await withoutPeers(cluster, pods)));
   return cause
@@ -59,15 +58,10 @@ async function withoutPeers(cluster: KubeCluster, pods: LivePod[]): Promise<stri
   if (spec.replicas === 1 || answers.length === 0 || answers.some((each) => each.length > 0)) return undefined;
   const [denied] = await deniedConnections(cluster);
   if (denied) return denied;
-  const left = namesOf(await readLeft(cluster, []));
   const members = pods.map(({ name }) => name);
   return [
     `${members.join(", ")} run, but do not reach each other under DNS names such as ${memberHost(spec, 0)}`,
     `Set etcd:clusterDomain to the domain of Kubernetes, which usually is cluster.local. If it is right, check DNS${spec.tls ? ", the peer certificate" : ""} and what filters port ${PEER_PORT}; \`kubectl -n ${spec.namespace} logs ${members[0]} -c etcd\` shows what etcd sees`,
-    ...(left.length > 0
-      ? [
-          `The volumes are those of an earlier cluster, which may have had other names. If you need nothing on them, run \`kubectl -n ${spec.namespace} delete pvc ${left.join(" ")} --wait=false && kubectl -n ${spec.namespace} delete pod ${members.join(" ")}\``,
-        ]
-      : []),
+    ...(await leftVolumeAdvice(cluster)),
   ].join("\n");
 }

@@ -18,13 +18,12 @@ import { ADD_PEER_SERVICES } from "../peers";
 import { planSize, sizePlanStep } from "../resize";
 import { callOffStep, firstRestore, planRestore, recordFirstRestore } from "../restore";
 import { classWarnings } from "./classes";
-import { leftVolumeNotes } from "./left-volumes";
+import { leftVolumeRemarks } from "./left-volumes";
 import { startOver } from "./start-over";
 
 export { findAttempt, isUnformed, isVacant } from "./attempt";
 export { explainHang } from "./hang";
 export { clearLeftPlace } from "./left-place";
-export { renewLeftVolumes } from "./left-volumes";
 export { findSeeded } from "./seeded";
 export { deleteReplaced, setStoppedWorkload, startMembers } from "./start-over";
 export type { Attempt } from "./types";
@@ -74,9 +73,9 @@ export async function planNewCluster(planning: Planning<KubePorts>): Promise<Par
   const steps = [...(ended ? [callOffStep(ended)] : []), ...plan.steps];
   if (usesPeerServices(spec) && steps.some(({ kind }) => kind === "start" || kind === "resume"))
     steps.push(ADD_PEER_SERVICES);
-  const left = previous || restoring || planning.did(startOver) ? [] : await leftVolumeNotes(cluster);
-  const warnings = [...(await classWarnings(cluster)), ...(old.warnings ?? [])];
-  return { steps, notes: [...notes, ...left, ...old.notes], warnings };
+  const left = await leftVolumeRemarks(cluster, Boolean(previous || restoring || planning.did(startOver)));
+  const warnings = [...left.warnings, ...(await classWarnings(cluster)), ...(old.warnings ?? [])];
+  return { steps, notes: [...notes, ...left.notes, ...old.notes], warnings };
 }
 
 async function planData(

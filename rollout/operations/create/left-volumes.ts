@@ -1,64 +1,78 @@
-import { volumeRightsProblems } from "../../checks";
-import { Cluster, type KubeCluster, overdue, withLease } from "../../cluster";
-import { isUnbound, isVerified, readClaims } from "../../data";
-import { CACHED_MS } from "../../members";
-import { displayText } from "../../plan";
-import type { LivePod } from "../../ports";
-import { isStuck, restartUnready } from "../../restarts";
-import { staticVolumeWarnings } from "./discarded";
-import { createdAt, isEmpty, isFilled, namesOf, readVolumes, type Volume } from "./evidence";
-import { deleteClaims, discardSteps } from "./start-over";
+import { type EtcdSpec, memberName } from "../../../config";
+import type { Part } from "../../action";
+import type { KubeCluster } from "../../cluster";
+import {
+  isFilled,
+  isForeign,
+  isMadeBy,
+  isMisplaced,
+  isUnbound,
+  isVerified,
+  type MemberClaim,
+  namesOf,
+  readClaims,
+} from "../../data";
 
 /*
- * `pulumi destroy` keeps the volumes of a cluster that has never formed. They name the members of that attempt, who may never find
- * each other. Only an etcd that runs on them can prove that they have no data, so this follows the creation of the workload.
+ * A new cluster may find claims under the names of its own: those of an uninstalled chart, of a destroyed attempt, or of a person
+ * who has made them in advance. Nothing proves what they hold, so the members start on them, and no update deletes them unasked.
  */
 
-/** What the preview of a new cluster says of such volumes. */
-export async function leftVolumeNotes(cluster: KubeCluster): Promise<string[]> {
-  const left = (await readClaims(cluster)).filter(({ claim }) => isFilled(claim) || !isUnbound(claim));
-  if (left.length === 0 || left.some(({ claim }) => isVerified(claim))) return [];
+/** What the preview of a new cluster says of them. `isRetry`: whether an earlier attempt may have made them. */
+export async function leftVolumeRemarks(
+  cluster: KubeCluster,
+  isRetry: boolean,
+): Promise<Required<Pick<Part, "notes" | "warnings">>> {
+  const { spec } = cluster;
+  const left = await readLeft(cluster);
+  const foreign = left.filter(({ claim }) => isForeign(claim, spec));
+  const waiting = left.filter(({ claim }) => isUnbound(claim) && !isFilled(claim));
+  const misplaced = waiting.filter(({ claim }) => isMisplaced(claim, spec.storage));
+  const others = left.filter((each) => !isRetry && !foreign.includes(each) && !misplaced.includes(each));
+  const about = (claims: MemberClaim[], text: (named: string) => string): string[] =>
+    claims.length > 0 ? [text(`PersistentVolumeClaim ${namesOf(claims).join(", ")}`)] : [];
+  return {
+    warnings: [
+      ...about(
+        foreign,
+        (named) =>
+          `the members start on ${named}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the former etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`,
+      ),
+      ...about(
+        misplaced,
+        (named) =>
+          `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run \`${deletion(spec, misplaced)}\``,
+      ),
+    ],
+    notes: about(
+      others,
+      (named) =>
+        `the members start on the existing ${named}. If a failed install has left these claims, and you need nothing on them, first run \`${deletion(spec, others)}\``,
+    ),
+  };
+}
+
+/** For members that do not form a cluster. A claim ends with its pod, and the controller then makes both again. */
+export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> {
+  const { spec } = cluster;
+  const left = await readLeft(cluster);
+  if (left.length === 0) return [];
+  const pods = left.map(({ ordinal }) => memberName(spec, ordinal));
+  const origin = left.some(({ claim }) => isForeign(claim, spec))
+    ? "Somebody else has made the claims, and may have data on them"
+    : "The claims are older than this cluster, and may be left from an install with other settings";
   return [
-    `the members start on PersistentVolumeClaim ${namesOf(left).join(", ")}. If they do not find each other, and show that these never held a write, the update makes them again`,
+    `${origin}. If you need nothing on them, run \`${deletion(spec, left)} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,
   ];
 }
 
-/** Returns as soon as a member is ready or fails, and otherwise when the volumes that held them back are deleted. */
-export async function renewLeftVolumes(cluster: KubeCluster, holder: string | undefined): Promise<void> {
-  const { ports, spec } = cluster;
-  const left = await cluster.retry("the volumes to be read", () => readLeft(cluster, []));
-  if (left.length === 0 || left.some(({ claim }) => isVerified(claim))) return;
-  let since: number | undefined;
-  const look = async (): Promise<{ done: boolean } | string> => {
-    const pods = await cluster.pods();
-    if (pods.some((pod) => pod.ready || (isStuck(pod) && pod.failure?.repeats))) return { done: false };
-    since =
-      pods.filter(({ running }) => running).length < spec.replicas ? undefined : (since ?? ports.clock.monotonic());
-    return since !== undefined && ports.clock.monotonic() - since > CACHED_MS ? { done: true } : "none is ready";
-  };
-  const deadlineMs = spec.rollout.stepTimeoutSeconds * 1000 + CACHED_MS;
-  const waited = cluster.wait("ETCD_MEMBER_NOT_READY", "the members to find each other", look, { deadlineMs });
-  if ((await waited.catch(overdue)) !== true || (await volumeRightsProblems(cluster, ["delete"])).length > 0) return;
-  await withLease(ports, spec, holder, (guarded) => discard(new Cluster(guarded, spec)));
+function deletion({ namespace }: EtcdSpec, claims: MemberClaim[]): string {
+  return `kubectl -n ${namespace} delete pvc ${namesOf(claims).join(" ")}`;
 }
 
-async function discard(cluster: KubeCluster): Promise<void> {
-  const pods = await cluster.pods();
-  // Members on new volumes have begun with the same list as the next ones will.
-  const left = await readLeft(cluster, pods);
-  if (pods.some(({ ready }) => ready) || !left.every(isEmpty)) return;
-  for (const step of discardSteps(left)) cluster.ports.report.warn?.(`the update will ${displayText(step)}`);
-  for (const line of staticVolumeWarnings(left)) cluster.ports.report.warn?.(line);
-  await deleteClaims(cluster, left);
-  for (const pod of pods.filter(({ ordinal }) => left.some((volume) => volume.ordinal === ordinal)))
-    await cluster.retry(`${pod.name} to restart`, () => restartUnready(cluster, pod));
-}
-
-/** The members' volumes that are older than the workload. */
-export async function readLeft(cluster: KubeCluster, pods: LivePod[]): Promise<Volume[]> {
-  const { replicas } = cluster.spec;
-  const [workload, volumes] = await Promise.all([cluster.workload(), readVolumes(cluster, pods, replicas)]);
-  return volumes.filter(
-    ({ claim, ordinal }) => workload && ordinal < replicas && createdAt(claim) < createdAt(workload.object),
+async function readLeft(cluster: KubeCluster): Promise<MemberClaim[]> {
+  const [workload, claims] = await Promise.all([cluster.workload(), readClaims(cluster)]);
+  return claims.filter(
+    ({ claim, ordinal }) => ordinal < cluster.spec.replicas && !isVerified(claim) && !isMadeBy(claim, workload),
   );
 }

@@ -10,12 +10,20 @@ import {
 import { OWNER } from "../../../manifests";
 import { type Claim, isOurs, volumeRightsProblems } from "../../checks";
 import { isBeingDeleted, isMigrated, type KubeCluster, refuse } from "../../cluster";
-import { claimName, hasStaticVolume, isUnbound, isVerified, type MemberClaim, readClaims } from "../../data";
+import {
+  claimName,
+  holdsOnlyMemberData,
+  isFilled,
+  isUnbound,
+  isVerified,
+  type MemberClaim,
+  namesOf,
+  readClaims,
+} from "../../data";
 import { type LiveWorkload, type Member, tolerate } from "../../ports";
 import { type Restore, readLedger } from "../../requests";
 import { ordinalInAnyDomain } from "../migrate";
 import { otherStorageKey } from "./discarded";
-import { createdAt, isFilled, namesOf } from "./evidence";
 import type { Attempt, Seed } from "./types";
 
 /*
@@ -44,7 +52,7 @@ export async function findSeeded(cluster: KubeCluster, claim: Claim, wanted: Etc
   if (!restoring && claims.filter((each) => isVerified(each.claim)).length >= spec.replicas) return undefined;
   const seed = isMigration
     ? await migrationSeed(cluster, workload, claims)
-    : await restoreSeed(cluster, restoring, claims, workload.replicas + pods.length);
+    : await restoreSeed(cluster, workload, restoring, claims, workload.replicas + pods.length);
   // The checks that follow say why the old members do not answer.
   if (seed === "silent" && !movedKey(spec, wanted) && workload.replicas === 0) return undefined;
   if (typeof seed === "string") {
@@ -52,7 +60,7 @@ export async function findSeeded(cluster: KubeCluster, claim: Claim, wanted: Etc
     return undefined;
   }
   const discarded = claims
-    .filter(({ ordinal }) => ordinal === 0)
+    .filter((each) => each.ordinal === 0 && holdsOnlyMemberData(each.claim, workload))
     .map((each) => ({ ...each, content: "copy" as const }));
   refuse(discarded.length > 0 ? await volumeRightsProblems(cluster, ["delete"]) : []);
   return { cluster, workload, discarded, isReplaced: false, seed };
@@ -71,13 +79,15 @@ function otherDomainKey({ object }: LiveWorkload, { clusterDomain }: EtcdSpec): 
 /** The ledger gets the phase `written` before the first member starts. `pods`: how many exist or are asked for. */
 async function restoreSeed(
   cluster: KubeCluster,
+  workload: LiveWorkload,
   restoring: Restore | undefined,
   claims: MemberClaim[],
   pods: number,
 ): Promise<Seed | "unproven"> {
   if (restoring?.members !== 0 || restoring.phase === "written" || pods > 0) return "unproven";
   const isCopy = ({ claim, ordinal }: MemberClaim): boolean =>
-    !isFilled(claim) && (isUnbound(claim) || (ordinal === 0 && restoring.phase === "emptied"));
+    !isFilled(claim) &&
+    (isUnbound(claim) || (ordinal === 0 && restoring.phase === "emptied" && holdsOnlyMemberData(claim, workload)));
   if (!claims.every(isCopy)) return "unproven";
   const names = recoveryClaimNames(cluster.spec);
   const trials = await Promise.all(names.map((name) => cluster.get("v1", "PersistentVolumeClaim", name)));
@@ -92,9 +102,7 @@ async function migrationSeed(
 ): Promise<Seed | "unproven" | "silent"> {
   const { spec } = cluster;
   const first = claims.find(({ ordinal }) => ordinal === 0)?.claim;
-  const isNew = (claim: MemberClaim["claim"]): boolean =>
-    isUnbound(claim) || (createdAt(claim) >= createdAt(workload.object) && !hasStaticVolume(claim));
-  if (first && (isFilled(first) || !isNew(first))) return "unproven";
+  if (first && (isFilled(first) || !(isUnbound(first) || holdsOnlyMemberData(first, workload)))) return "unproven";
   if (workload.replicas > 1 || claims.some(({ claim }) => claim !== first && isVerified(claim))) return "unproven";
   const members = await listMembers(cluster, workload);
   if (!members) return "silent";
@@ -124,7 +132,7 @@ function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): Code
     `pvc ${[...namesOf(claims), ...recoveryClaimNames(spec)].join(" ")} --ignore-not-found`,
     `configmap ${bootstrapName(spec)}`,
   ].map((objects) => `\`kubectl -n ${namespace} delete ${objects}\``);
-  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it`;
+  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, or its volume may have other writes`;
   const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it anew. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
 }

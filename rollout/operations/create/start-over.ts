@@ -1,25 +1,21 @@
 import { isMoved, recoveryClaimNames } from "../../../config";
-import { finalStage } from "../../../manifests";
+import { finalStage, type KubeObject } from "../../../manifests";
 import { type KubeAction, type Running, renderingOf } from "../../action";
 import { shareFields } from "../../checks";
-import { CALL_DEADLINE_MS, type Cluster, type Journal, type KubeCluster } from "../../cluster";
-import { readClaim } from "../../data";
+import { awaitTemplate, CALL_DEADLINE_MS, type Cluster, type Journal, type KubeCluster } from "../../cluster";
+import { awaitDeletion, deleteData, isEmpty, namesOf, readVolumes, type Volume } from "../../data";
+import { awaitStop, scaling, tryStop } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { LiveWorkload } from "../../ports";
-import { awaitTemplate, renderStage } from "../../restarts";
+import { renderStage } from "../../restarts";
 import { deleteRestoreClaims } from "../restore";
-import { staticVolumeWarnings } from "./discarded";
-import { namesOf, type Volume } from "./evidence";
 import type { Attempt, Seed } from "./types";
 
 /** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {
   needsKubernetes: true,
 
-  plan: async (_planning, attempt) => ({
-    steps: stepsOf(attempt),
-    warnings: staticVolumeWarnings(attempt.discarded),
-  }),
+  plan: async (_planning, attempt) => ({ steps: stepsOf(attempt) }),
 
   run: ({ journal }, attempt) => clear(attempt, journal),
 };
@@ -36,17 +32,28 @@ export async function clear(attempt: Attempt, journal: Journal): Promise<void> {
 }
 
 async function stop({ cluster, workload, discarded, seed }: Attempt): Promise<void> {
+  const claims = discarded.map(({ claim }) => claim);
   // The claims come first, because the proof that they are empty ends with the pods. That of a copy does not.
-  if (!seed) await deleteClaims(cluster, discarded);
-  if (workload) await scale(cluster, workload, 0);
+  if (!seed) await awaitDeletion({ reason: "never-written", cluster, claims });
+  const reason = seed?.learner ? "learner" : "never-formed";
+  if (workload) await awaitStop(cluster, "the members to stop", { reason, ...scaling(workload, 0, SCALE_MANAGER) });
   await cluster.wait("ETCD_DELETION_BLOCKED", "the pods and claims of the failed attempt to be gone", async () => {
     const pods = workload ? (await cluster.allPods()).map(({ name }) => name) : [];
     if (pods.length > 0) return `the pods ${pods.join(", ")} are still there`;
-    // The controller makes a claim again at once for a pod that has no node yet.
-    const claims = await Promise.all(discarded.map(({ ordinal }) => readClaim(cluster, ordinal)));
-    const left = claims.flatMap((claim) => (claim ? { claim } : []));
-    await deleteClaims(cluster, left);
-    return left.length > 0 ? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there` : { done: undefined };
+    // The controller makes a claim again at once for a pod that has no node yet. It goes, too, unless it has a volume by now.
+    const left = (await readVolumes(cluster, [], 0)).filter((now) =>
+      discarded.some(
+        ({ ordinal, claim }) =>
+          ordinal === now.ordinal && (claim.metadata.uid === now.claim.metadata.uid || isEmpty(now, workload)),
+      ),
+    );
+    if (left.length === 0) return { done: undefined };
+    const doubt = await deleteData({
+      reason: seed ? "copy" : "never-written",
+      cluster,
+      claims: left.map(({ claim }) => claim),
+    });
+    return doubt ?? `PersistentVolumeClaim ${namesOf(left).join(", ")} is still there`;
   });
 }
 
@@ -69,15 +76,8 @@ function stepsOf({ workload, discarded, seed }: Attempt): PlanStep[] {
   ];
 }
 
-export function discardSteps(volumes: Pick<Volume, "claim">[]): PlanStep[] {
+function discardSteps(volumes: Pick<Volume, "claim">[]): PlanStep[] {
   return volumes.length > 0 ? [{ kind: "discard-claims", claims: namesOf(volumes) }] : [];
-}
-
-/** Kubernetes keeps a claim until its pod is gone. */
-export async function deleteClaims(cluster: KubeCluster, volumes: Pick<Volume, "claim">[]): Promise<void> {
-  const { ports, spec } = cluster;
-  for (const { claim } of volumes.filter((each) => !each.claim.metadata.deletionTimestamp))
-    await ports.kube.delete("v1", "PersistentVolumeClaim", spec.namespace, claim.metadata.name);
 }
 
 /** Pulumi does not wait for the deletion, and could not create a workload of the same name right afterwards. */
@@ -86,12 +86,9 @@ export async function deleteReplaced({ spec }: Cluster, attempt: Attempt): Promi
 }
 
 async function deleteWorkload({ cluster, workload }: Attempt): Promise<void> {
-  const { spec } = cluster;
-  const { apiVersion, kind } = workload!.object;
-  await cluster.wait("ETCD_DELETION_BLOCKED", `the former ${kind} to be gone`, async () => {
+  await cluster.wait("ETCD_DELETION_BLOCKED", `the former ${workload!.kind} to be gone`, async () => {
     if (!(await cluster.workload())) return { done: undefined };
-    await cluster.ports.kube.delete(apiVersion, kind, spec.namespace, spec.name);
-    return "it is still there";
+    return (await tryStop(cluster, { reason: "never-formed", deleted: workload! })) ?? "it is still there";
   });
 }
 
@@ -104,10 +101,8 @@ export async function setStoppedWorkload(running: Running, { cluster, workload, 
   const { request } = running;
   running.forget();
   const manifest = renderStage(renderingOf(request, await running.look()), finalStage(request.spec), false);
-  await cluster.retry("the template to be set", async () => {
-    await shareFields(cluster.ports, cluster.spec);
-    await cluster.platform.members.setTemplate({ ...manifest, spec: { ...(manifest.spec as object), replicas: 0 } });
-  });
+  await cluster.retry("the fields to be shared", () => shareFields(cluster.ports, cluster.spec));
+  await awaitStop(cluster, "the template to be set", { reason: "never-formed", scaled: manifest, replicas: 0 });
   await awaitTemplate(cluster);
   // Pulumi cannot change a field that has a second owner.
   await scale(cluster, workload, undefined);
@@ -121,14 +116,12 @@ export async function startMembers(cluster: KubeCluster): Promise<void> {
 
 const SCALE_MANAGER = "pulumi-etcd-start-over";
 
-/** Without a number, it gives up the ownership of the field. */
+/** For a workload without pods. Without a number, it gives up the ownership of the field. */
 function scale(cluster: KubeCluster, { object }: LiveWorkload, replicas: number | undefined): Promise<unknown> {
   const { apiVersion, kind } = object;
   const metadata = { name: cluster.spec.name, namespace: cluster.spec.namespace };
+  const scaled: KubeObject = { apiVersion, kind, metadata, ...(replicas !== undefined && { spec: { replicas } }) };
   return cluster.retry(`the ${kind} to be scaled`, () =>
-    cluster.ports.kube.apply(
-      { apiVersion, kind, metadata, ...(replicas !== undefined && { spec: { replicas } }) },
-      { fieldManager: SCALE_MANAGER },
-    ),
+    cluster.ports.kube.apply(scaled, { fieldManager: SCALE_MANAGER }),
   );
 }

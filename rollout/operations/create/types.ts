@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../manifests";
 import type { KubeCluster } from "../../cluster";
+import type { Volume } from "../../data";
 import type { LiveWorkload } from "../../ports";
-import type { Volume } from "./evidence";
 
 /** What is left of a cluster that has never formed, if the config asks for something else now. See docs/adr/0030. */
 export interface Attempt {

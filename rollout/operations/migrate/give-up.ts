@@ -1,6 +1,7 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import { Cluster, isBeingDeleted, isMigrated, Journal, observe, withLease } from "../../cluster";
 import { forgetCluster } from "../../data";
+import { stopMember } from "../../members";
 import type { KubePorts } from "../../ports";
 import { onlyCopy, Withdrawal } from "./withdrawal";
 
@@ -26,7 +27,7 @@ export async function giveUpMigration(ports: KubePorts, spec: EtcdSpec, holder: 
   await leaveMigration(ports, spec, holder);
   const cluster = new Cluster(ports, spec);
   const workload = await cluster.workload();
-  if (workload) await ports.kube.delete(workload.object.apiVersion, workload.kind, spec.namespace, spec.name);
+  if (workload) await stopMember(cluster, { reason: "destroy", deleted: workload });
   // Secrets stay as long as a pod mounts them.
   for (let ordinal = 0; ordinal < (workload?.replicas ?? 0); ordinal++) {
     const pod = memberName(spec, ordinal);

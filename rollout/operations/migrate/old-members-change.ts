@@ -4,12 +4,12 @@ import {
   isMigrated,
   type Journal,
   type KubeCluster,
+  MIGRATION_MANAGER,
   oldWorkload,
   recordMigration,
   type StepwiseChange,
-  scaleOld,
 } from "../../cluster";
-import { HealthCheck, type Members, moveLeader, readMembers, removeMember } from "../../members";
+import { HealthCheck, type Members, moveLeader, readMembers, removeMember, scaling, tryStop } from "../../members";
 import type { PlanStep } from "../../plan";
 import type { ConditionType, LivePod, LiveWorkload } from "../../ports";
 import { nextOldMemberStep, type OldMemberStep, type OldMembersState, oldMembers, podsFor } from "./old-members";
@@ -83,7 +83,7 @@ export class OldMembersChange implements StepwiseChange<Look, OldMemberStep> {
       if (obstacle) return obstacle;
     }
     const needed = podsFor(state.members.filter((each) => each !== member));
-    if (old && state.pods > needed) await scaleOld(this.cluster.ports.kube, old, needed);
-    return undefined;
+    if (!old || state.pods <= needed) return undefined;
+    return tryStop(this.cluster, { reason: "removed", ...scaling(old, needed, MIGRATION_MANAGER) });
   }
 }

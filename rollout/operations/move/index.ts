@@ -1,8 +1,8 @@
 import { type EtcdSpec, memberName, problem, withoutToken } from "../../../config";
-import { type KubeOperation, type Part, withNewVolumes } from "../../action";
+import { type Check, type KubeOperation, kubeCheck, type Part, withNewVolumes } from "../../action";
 import { otherClassProblems } from "../../checks";
 import { type KubeObservation, namedOrdinal, type Replacement } from "../../cluster";
-import { misplacedMembers } from "../../data";
+import { hasOwnLabels, type MemberClaim, misplacedMembers, namesOf } from "../../data";
 import { planReplacements, replaceEach, replacementOf } from "../replace";
 
 /** Moves members whose volumes have another StorageClass than the spec to new volumes, one at a time. */
@@ -12,7 +12,7 @@ export const move: KubeOperation<Replacement[]> = {
 
   async due(update) {
     const { spec } = update.request;
-    const found = await update.whileAnswering((observation) => dueMoves(observation, spec));
+    const found = await update.whileAnswering((observation) => dueMoves(observation, spec, update.previous));
     const { newVolumes = [] } = await update.look();
     const moves = found.filter((each) => !newVolumes.includes(namedOrdinal(spec, each)));
     return moves.length > 0 ? moves : undefined;
@@ -41,11 +41,38 @@ export const move: KubeOperation<Replacement[]> = {
   },
 };
 
+/** A claim that somebody else has made may hold more than the member's data, so only a new StorageClass in the config moves it. */
+function isSpared({ claim }: MemberClaim, spec: EtcdSpec, previous = spec): boolean {
+  return !hasOwnLabels(claim, spec) && previous.storage.className === spec.storage.className;
+}
+
+export const mentionSparedClaims: Check = kubeCheck(async (planning) => {
+  const {
+    request: { spec },
+    previous,
+  } = planning;
+  const { observation } = await planning.live();
+  const { newVolumes = [] } = await planning.look();
+  const spared = (await misplacedMembers(observation, spec)).filter(
+    (each) => isSpared(each, spec, previous) && !newVolumes.includes(each.ordinal),
+  );
+  if (spared.length === 0) return {};
+  return {
+    warnings: [
+      `the update keeps PersistentVolumeClaim ${namesOf(spared).join(", ")}, which this cluster has not made, although etcd:storage.class names another StorageClass. To move a member, and delete its claim with all that is stored there, name it in etcd:rollout.replace`,
+    ],
+  };
+});
+
 /** The leader comes last. */
-async function dueMoves(observation: KubeObservation, spec: EtcdSpec): Promise<Replacement[]> {
+async function dueMoves(
+  observation: KubeObservation,
+  spec: EtcdSpec,
+  previous: EtcdSpec | undefined,
+): Promise<Replacement[]> {
   const { cluster, leader } = observation;
-  const ordinals = await misplacedMembers(observation, spec);
-  const names = ordinals.map((ordinal) => memberName(cluster.spec, ordinal));
+  const moving = (await misplacedMembers(observation, spec)).filter((each) => !isSpared(each, spec, previous));
+  const names = moving.map(({ ordinal }) => memberName(cluster.spec, ordinal));
   const ordered = [...names.filter((name) => name !== leader), ...names.filter((name) => name === leader)];
   return Promise.all(
     ordered.map(async (name) => ({ ...(await replacementOf(observation, spec, name)), reason: "class" as const })),

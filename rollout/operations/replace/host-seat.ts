@@ -2,7 +2,8 @@ import { withoutToken } from "../../../config";
 import { bootstrapIn, closedBootstrap, joiningBootstrap } from "../../../manifests";
 import { type HostsCluster, isRegisteredAt, namedOrdinal, type Replacement } from "../../cluster";
 import type { VolumeState } from "../../data";
-import { type Members, notJoined } from "../../members";
+import { deleteData } from "../../data";
+import { type Members, notJoined, tryStop } from "../../members";
 import type { HostFacts, LivePod, Member } from "../../ports";
 import type { ReplacementState } from "./replacement-steps";
 import type { Seat } from "./seat";
@@ -50,8 +51,13 @@ export class HostSeat implements Seat {
 
   /** Only a request deletes data. */
   async deleteVolume(): Promise<string> {
-    await this.cluster.ports.hosts.wipe([this.name], this.replacement.reason === "new");
-    return "it was emptied a moment ago";
+    const { cluster, name } = this;
+    const reason = this.replacement.reason === "new" ? "set-aside" : "replacement";
+    return (
+      (await tryStop(cluster, { reason: "removed", units: [name] })) ??
+      (await deleteData({ reason, cluster, hosts: [name] })) ??
+      "it was emptied a moment ago"
+    );
   }
 
   async letJoin({ pods, members }: Members): Promise<string> {
@@ -60,7 +66,8 @@ export class HostSeat implements Seat {
     const wanted = joiningBootstrap(spec, this.ordinal, members);
     if (isInstalled && bootstrapIn(bootstrap)?.ETCD_INITIAL_CLUSTER === wanted.ETCD_INITIAL_CLUSTER)
       return notJoined(pods.find(({ name }) => name === this.name));
-    await ports.hosts.retire([this.name]);
+    const obstacle = await tryStop(this.cluster, { reason: "learner", units: [this.name] });
+    if (obstacle) return obstacle;
     await ports.hosts.writeBootstrap([this.name], wanted);
     await ports.hosts.start([this.name]);
     return notJoined(undefined);

@@ -20,7 +20,7 @@ import {
   type VolumeState,
   volumeState,
 } from "../../data";
-import { letJoin, type Members } from "../../members";
+import { letJoin, type Members, tryStop } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
 import { dropReplacement, proveReplacement, recordReplacement } from "./replacement-proof";
 import type { ReplacementState } from "./replacement-steps";
@@ -80,16 +80,18 @@ export class PodSeat implements Seat {
 
   /** Kubernetes deletes a claim when no pod uses it any more, and the controller then makes both again. */
   async deleteVolume({ pods }: Members): Promise<string> {
-    const { ports, spec } = this.cluster;
+    const { spec } = this.cluster;
     if (this.refusal !== undefined && ++this.lostClaims > MOST_LOST_CLAIMS)
       throw new FatalError(
         "ETCD_VOLUME_UNAVAILABLE",
         `PersistentVolumeClaim ${claimName(spec, this.ordinal)} cannot be created: ${this.refusal}`,
       );
     this.refusal = undefined;
-    await deleteVolume(this.cluster, this.ordinal, this.replacement);
     const pod = this.podIn(pods);
-    if (pod && !pod.terminating) await ports.kube.evict(spec.namespace, pod.name, pod.uid);
+    const obstacle =
+      (await deleteVolume(this.cluster, this.ordinal, this.replacement)) ??
+      (pod && !pod.terminating && (await tryStop(this.cluster, { reason: "removed", pod })));
+    if (obstacle) return obstacle;
     const waiting = `PersistentVolumeClaim ${claimName(spec, this.ordinal)} is still there`;
     if (!pod?.terminating || !pod.node) return waiting;
     return `${waiting}, because its pod has not ended. If the node is gone for good: \`kubectl delete node ${pod.node}\``;

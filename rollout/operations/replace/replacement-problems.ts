@@ -17,7 +17,7 @@ import {
   type Replacement,
   readReplacement,
 } from "../../cluster";
-import { may, roomProblem } from "../../data";
+import { foreignClaims, isForeign, may, readClaim, roomProblem } from "../../data";
 import { learnerProblem } from "../resize";
 import { healthWithout, isBlamed, withReplaced } from "./replacement";
 import { mayProbe } from "./volume-probe";
@@ -137,7 +137,17 @@ export async function volumeProblem(
 ): Promise<CodedProblem | undefined> {
   const { cluster, workload } = observation;
   const { namespace } = cluster.spec;
-  const { storage, proof } = replacement;
+  const { storage, proof, formerClaim } = replacement;
+  const claim = await readClaim(cluster, namedOrdinal(cluster.spec, replacement));
+  if (
+    claim &&
+    claim.metadata.uid === formerClaim &&
+    !claim.metadata.deletionTimestamp &&
+    isForeign(claim, cluster.spec)
+  ) {
+    const { rule, fix } = foreignClaims(cluster.spec, [claim.metadata.name]);
+    return problem("ETCD_OLD_VOLUMES_FOUND", observation, replacement, rule, fix);
+  }
   if (storage && !(await may(cluster, { group: "", resource: "persistentvolumeclaims", verb: "create", namespace }))) {
     const rule = "the user of the kubeconfig context may not create persistentvolumeclaims";
     return problem(

@@ -1,7 +1,7 @@
 import { type EtcdSpec, volumeProbeName } from "../../../config";
 import { probeJob, probeMetadata } from "../../../manifests";
 import { claimFromTemplate, FatalError, type KubeCluster } from "../../cluster";
-import { claimName, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
+import { claimName, deleteData, hasSpareVolume, hasStaticVolume, LIST_VOLUMES, may, readSupply } from "../../data";
 import type { LiveWorkload } from "../../ports";
 import { HeldUp, removeJob, runJob } from "../snapshot";
 
@@ -100,9 +100,9 @@ export async function removeProbe(cluster: KubeCluster): Promise<void> {
   if (!(await cluster.retry("the user's permissions", () => mayProbe(cluster)))) return;
   await removeJob(cluster, name);
   await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
-    if (!(await cluster.get("v1", CLAIM, name))) return { done: undefined };
-    await cluster.ports.kube.delete("v1", CLAIM, cluster.spec.namespace, name);
-    return "it is still there";
+    const claim = await cluster.get("v1", CLAIM, name);
+    if (!claim) return { done: undefined };
+    return (await deleteData({ reason: "scratch", cluster, claims: [claim] })) ?? "it is still there";
   });
 }
 

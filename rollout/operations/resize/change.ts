@@ -1,6 +1,7 @@
 import { describeProblem, type EtcdSpec, memberName } from "../../../config";
-import { finalStage, TEMPLATE_HASH } from "../../../manifests";
+import { finalStage, type KubeObject, TEMPLATE_HASH } from "../../../manifests";
 import {
+  awaitTemplate,
   carryOutSteps,
   FatalError,
   type Journal,
@@ -21,10 +22,11 @@ import {
   readHealth,
   readMembers,
   removeMember,
+  tryStop,
 } from "../../members";
 import type { PlanStep, SizeStep } from "../../plan";
 import type { ConditionType, LiveWorkload } from "../../ports";
-import { awaitTemplate, type Rendering, renderStage, restartUnready, templateHash } from "../../restarts";
+import { type Rendering, renderStage, templateHash } from "../../restarts";
 import { nextSizeStep, type SizeState, sizePlanStep } from "./next-step";
 
 const CONDITIONS: Record<SizeStep["kind"], ConditionType> = {
@@ -139,7 +141,8 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     if (look.state.pods > ordinal) return letJoin(this.cluster, ordinal, look);
     if (!look.state.joining?.started) await admitMember(this.cluster, ordinal, look.members);
     if (this.storage) await makeVolume(this.cluster, ordinal, look.workload, this.storage);
-    await this.scale(ordinal + 1, look.workload);
+    await this.cluster.ports.kube.apply(this.sized(ordinal + 1, look.workload));
+    await awaitTemplate(this.cluster);
     return "its pod was created a moment ago";
   }
 
@@ -148,8 +151,8 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
     // It has begun to join in an earlier update, and rolling restarts leave it out. It may have failed for its settings.
     const pod = look.pods.find((each) => each.ordinal === ordinal);
     if (pod && pod.annotations[TEMPLATE_HASH] !== look.workload.templateAnnotations[TEMPLATE_HASH]) {
-      if (!pod.terminating) await restartUnready(this.cluster, pod);
-      return "it restarts with the present settings";
+      const obstacle = !pod.terminating && (await tryStop(this.cluster, { reason: "learner", pod }));
+      return obstacle || "it restarts with the present settings";
     }
     // From now on, the new member needs its data like any other.
     if (this.marked !== ordinal) {
@@ -179,12 +182,17 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
   private async stop(ordinal: number, { workload, state }: Look): Promise<string> {
     await markVolumes(this.cluster.ofSize(state.members));
     await markLeft(this.cluster, ordinal);
-    await this.scale(ordinal, workload);
-    return "its pod is still there";
+    const obstacle = await tryStop(this.cluster, {
+      reason: "removed",
+      scaled: this.sized(ordinal, workload),
+      replicas: ordinal,
+    });
+    await awaitTemplate(this.cluster);
+    return obstacle ?? "its pod is still there";
   }
 
-  /** Changes the number of pods. The last manifest is the one that Pulumi applies as well. */
-  private async scale(replicas: number, live: LiveWorkload): Promise<void> {
+  /** The workload with so many pods. The last manifest is the one that Pulumi applies as well. */
+  private sized(replicas: number, live: LiveWorkload): KubeObject {
     const { spec } = this.rendering;
     const sized = { ...this.rendering, spec: { ...spec, replicas } };
     const manifest = renderStage(sized, finalStage(spec), replicas !== spec.replicas);
@@ -194,8 +202,7 @@ export class SizeChange implements StepwiseChange<Look, SizeStep> {
         "ETCD_CHANGED_EXTERNALLY",
         `${live.kind} ${spec.name} has another template than the members: somebody else has changed it; run the update again`,
       );
-    await this.cluster.ports.kube.apply(manifest);
-    await awaitTemplate(this.cluster);
+    return manifest;
   }
 
   /** The health of a cluster of so many members. */

@@ -19,7 +19,8 @@ import {
   watchingMemberProgress,
   writeReplacement,
 } from "../../cluster";
-import { claimName, claimNames } from "../../data";
+import { awaitDeletion, claimName, claimNames } from "../../data";
+import { stopMember } from "../../members";
 import { expected, type HostsPorts, type HostTrial, tolerate } from "../../ports";
 import { dataRequest, requestProblem } from "../../requests";
 import { demandWorkload } from "./restore-workload";
@@ -74,14 +75,16 @@ export const ON_HOSTS: Site<HostsPorts> = {
   endTrial: (cluster) => endTrials(cluster, [SCRATCH]),
 
   async deleteClaims(cluster, names) {
-    const { ports, spec } = cluster;
-    const hosts = spec.hosts!.members.filter((_, ordinal) => names.includes(claimName(spec, ordinal)));
-    await cluster.retry("the data to be deleted", () => ports.hosts.wipe(hosts.map(({ name }) => name)));
+    const { spec } = cluster;
+    const hosts = namesOf(cluster).filter((_, ordinal) => names.includes(claimName(spec, ordinal)));
+    if (hosts.length > 0) {
+      await stopUnits(cluster, hosts);
+      await awaitDeletion({ reason: "restore", cluster, hosts });
+    }
     await endTrials(cluster, [SCRATCH, ...recoveryClaimNames(spec).filter((name) => names.includes(name))]);
   },
 
-  stop: (cluster) =>
-    cluster.retry("the members to stop", () => untilAnswered(cluster, cluster.ports.hosts.retire(namesOf(cluster)))),
+  stop: (cluster) => stopUnits(cluster, namesOf(cluster)),
 
   async write(cluster, { host, claim }, bump) {
     const { ports, spec } = cluster;
@@ -122,6 +125,12 @@ export const ON_HOSTS: Site<HostsPorts> = {
     });
   },
 };
+
+async function stopUnits(cluster: HostsCluster, units: string[]): Promise<void> {
+  await cluster.wait("ETCD_NO_ANSWER", "the members to stop", () =>
+    untilAnswered(cluster, stopMember(cluster, { reason: "restore", units })),
+  );
+}
 
 function namesOf({ spec }: HostsCluster): string[] {
   return spec.hosts!.members.map(({ name }) => name);

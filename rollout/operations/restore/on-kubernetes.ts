@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { mostData, restoreJobName } from "../../../config";
+import { mostData, recoveryClaimNames, restoreJobName } from "../../../config";
 import { PLAIN, peerScheme, renderTrialJob, renderWriteJob, SNAPSHOT_FOR, stageOf } from "../../../manifests";
 import { checkRestoreSource } from "../../checks";
 import { claimFromTemplate, FatalError, type KubeCluster, templateStorage } from "../../cluster";
-import { claimName, classProblems, releaseClaim } from "../../data";
+import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
+import { dataRequest, requestProblem } from "../../requests";
 import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
 import { deleteWorkload, demandWorkload, scale, startFirst, stopMembers } from "./restore-workload";
 import type { Site, Trial, TrialTask } from "./site";
@@ -28,6 +29,18 @@ export const ON_KUBERNETES: Site<KubePorts> = {
   membersOf: async ({ size, workload }) => Math.max(size?.members ?? 0, workload?.replicas ?? 0),
   isStopped: ({ workload }) => !workload?.replicas,
   firstFor: async () => 0,
+
+  async foreignData(cluster, goal, names) {
+    const { spec } = cluster;
+    const claims = await Promise.all(names.map((name) => cluster.get("v1", CLAIM, name)));
+    const foreign = names.filter((name, index) => {
+      const claim = claims[index];
+      if (!claim || claim.metadata.deletionTimestamp) return false;
+      return recoveryClaimNames(spec).includes(name) ? !hasOwnLabels(claim, spec) : isForeign(claim, spec);
+    });
+    if (foreign.length === 0) return [];
+    return [{ code: "ETCD_OLD_VOLUMES_FOUND", ...requestProblem(dataRequest(goal), foreignClaims(spec, foreign)) }];
+  },
 
   async problems(cluster, _goal, isAsked) {
     const problems = isAsked ? await checkRestoreSource(cluster) : [];
@@ -74,15 +87,15 @@ async function startTrialJob(cluster: KubeCluster, task: TrialTask): Promise<Tri
 
 /** Deletes claims, and waits until they are gone. The pod of a Job keeps its claims, also after its end. */
 export async function deleteClaims(cluster: KubeCluster, names: string[]): Promise<void> {
-  const { ports, spec } = cluster;
+  const { spec } = cluster;
   await removeJob(cluster, restoreJobName(spec));
   for (const name of names) {
     await cluster.wait("ETCD_DELETION_BLOCKED", `${CLAIM} ${name} to be deleted`, async () => {
       const claim = await cluster.get("v1", CLAIM, name);
       if (!claim) return { done: undefined };
       await releaseClaim(cluster, claim);
-      if (claim.metadata.deletionTimestamp === undefined) await ports.kube.delete("v1", CLAIM, spec.namespace, name);
-      return "a pod still uses it";
+      const reason = recoveryClaimNames(spec).includes(name) ? "scratch" : "restore";
+      return (await deleteData({ reason, cluster, claims: [claim] })) ?? "a pod still uses it";
     });
   }
 }

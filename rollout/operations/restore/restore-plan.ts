@@ -32,6 +32,8 @@ export async function planRestore(
   const state = await readRestoreState(observation, spec, ledger, asked);
   if (!state) return undefined;
   refuse(restoreProblems(state, spec, ledger));
+  const { cluster } = observation;
+  if (state.goal !== undefined) refuse((await siteOf(cluster).foreignData?.(cluster, state.goal, state.claims)) ?? []);
   const next = asked === state.goal ? undefined : asked;
   const states =
     next !== undefined && isSnapshot(next) ? [state, await following(observation, spec, state, next)] : [state];

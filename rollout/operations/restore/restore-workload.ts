@@ -10,6 +10,7 @@ import {
   writeReplacement,
 } from "../../cluster";
 import { closeBootstrap, markVolumes } from "../../data";
+import { awaitStop, scaling, stopMember, tryStop } from "../../members";
 import { Failure, type LiveWorkload } from "../../ports";
 import { offeredDefaults, renderStage, templateHash } from "../../restarts";
 
@@ -24,12 +25,12 @@ export async function demandWorkload(cluster: Cluster): Promise<LiveWorkload> {
 
 /** Without a number, only these annotations are removed. */
 export function scale(cluster: KubeCluster, wanted?: number): Promise<unknown> {
-  const { name, namespace } = cluster.spec;
-  return cluster.retry("the workload to be scaled", async () => {
+  return cluster.wait("ETCD_RESTORE_INCOMPLETE", "the workload to be scaled", async () => {
     const workload = await demandWorkload(cluster);
-    const { apiVersion, kind } = workload.object;
-    const object = { apiVersion, kind, metadata: { name, namespace }, spec: { replicas: wanted ?? workload.replicas } };
-    return cluster.ports.kube.apply(object, { fieldManager: RESTORE_MANAGER });
+    return stopMember(cluster, {
+      reason: "restore",
+      ...scaling(workload, wanted ?? workload.replicas, RESTORE_MANAGER),
+    });
   });
 }
 
@@ -74,21 +75,20 @@ export function withWantedTemplate(
 
 export async function startFirst(observation: KubeObservation, spec: EtcdSpec): Promise<void> {
   const cluster = observation.cluster.ofSize(1);
-  const { kube } = cluster.ports;
   const wanted = wantedWorkload(observation, spec, 1);
   await cluster.retry("the first member to be prepared", async () => {
     // A member whose replacement was interrupted would still count.
     await writeReplacement(cluster.ports, await demandWorkload(cluster), {});
     await closeBootstrap(cluster);
     await markVolumes(cluster);
-    await kube.apply(wanted);
   });
+  await awaitStop(cluster, "the workload to have one pod", { reason: "restore", scaled: wanted, replicas: 1 });
   const look = async (): Promise<{ done: unknown } | string> => {
     const [pod] = await cluster.pods();
     if (!pod || pod.terminating) return "it has no pod yet";
     if (pod.ready) return { done: await cluster.members([pod]) };
-    if (pod.annotations[TEMPLATE_HASH] !== templateHash(wanted)) await kube.evict(spec.namespace, pod.name, pod.uid);
-    return pod.trouble ?? "it is not ready yet";
+    const isOutdated = pod.annotations[TEMPLATE_HASH] !== templateHash(wanted);
+    return (isOutdated && (await tryStop(cluster, { reason: "restore", pod }))) || pod.trouble || "it is not ready yet";
   };
   await cluster.wait(
     "ETCD_RESTORE_INCOMPLETE",
@@ -100,9 +100,8 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
 
 /** The workload of a new cluster that has never had a pod. Pulumi creates it anew. */
 export function deleteWorkload(cluster: KubeCluster): Promise<void> {
-  const { namespace, name } = cluster.spec;
   return cluster.retry("the workload to be deleted", async () => {
-    const { object } = (await cluster.workload()) ?? {};
-    if (object) await cluster.ports.kube.delete(object.apiVersion, object.kind, namespace, name);
+    const deleted = await cluster.workload();
+    if (deleted) await stopMember(cluster, { reason: "never-formed", deleted });
   });
 }

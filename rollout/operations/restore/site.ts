@@ -46,6 +46,8 @@ export interface Site<P extends Ports = Ports> {
   firstFor(cluster: Cluster<P>, goal: string): Promise<number>;
   /** What is missing to read the data of the goal, and to write it. `isAsked`: the config names it. */
   problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<CodedProblem[]>;
+  /** The problem that some of these claims, all of which a restore deletes, are somebody else's. */
+  foreignData?(cluster: Cluster<P>, goal: string, names: string[]): Promise<CodedProblem[]>;
   sourceOf(cluster: Cluster<P>, survivor: Survivor): Promise<TrialSource>;
   /** How to tell a recovery that a member's data does not count. */
   givingUp(cluster: Cluster<P>, survivor: Survivor): string;

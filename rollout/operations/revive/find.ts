@@ -2,7 +2,7 @@ import { memberName, minorOf, versionInTag, withoutToken } from "../../../config
 import { PLAIN, peerScheme, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import { hasTlsMembers, type Update } from "../../action";
 import { lastingProblem, type Observation, readReplacement } from "../../cluster";
-import { hasNoData, waitsForCertificate, waitsForConfigMap } from "../../data";
+import { hasNoData, keepsVolume, waitsForCertificate, waitsForConfigMap } from "../../data";
 import type { RollingRestart } from "../../plan";
 import type { LivePod } from "../../ports";
 import {
@@ -11,7 +11,6 @@ import {
   imageOf,
   isFailing,
   isStuck,
-  keepsVolume,
   mayGoBack,
   memberStates,
   offeredDefaults,

@@ -1,18 +1,10 @@
 import { PLAIN, stageOf, TEMPLATE_HASH } from "../../../manifests";
 import type { Operation } from "../../action";
-import { namedOrdinal, ordinalOf, readReplacement } from "../../cluster";
+import { awaitTemplate, namedOrdinal, ordinalOf, readReplacement } from "../../cluster";
+import { awaitStop } from "../../members";
 import type { PlanStep, RollingRestart } from "../../plan";
 import type { LivePod } from "../../ports";
-import {
-  afterRestarts,
-  awaitTemplate,
-  hashOf,
-  isFailing,
-  type Rendering,
-  renderStage,
-  restartUnready,
-  rollingStep,
-} from "../../restarts";
+import { afterRestarts, hashOf, isFailing, type Rendering, renderStage, rollingStep } from "../../restarts";
 import { mayRunVersion, renderingFor } from "./find";
 
 interface LearnerRepair {
@@ -66,7 +58,7 @@ export const reviveLearner: Operation<LearnerRepair> = {
     await cluster.platform.members.setTemplate(renderStage(rendering, rolling.to, true));
     await awaitTemplate(cluster);
     for (const step of template) journal.note(step, "UpdateEtcdPetSet");
-    await cluster.retry(`${pod.name} to be restarted`, () => restartUnready(cluster, pod));
+    await awaitStop(cluster, `${pod.name} to be restarted`, { reason: "learner", pod });
     journal.note(restart, "RestartEtcdPods", "it was down", { member: pod.name, durationMs: 0, wasLeader: false });
   },
 };

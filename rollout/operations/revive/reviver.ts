@@ -1,22 +1,27 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
-import { type Cluster, type Journal, type Observation, overdue, watchingMemberProgress } from "../../cluster";
-import { guardBootstrap } from "../../data";
-import { CACHED_MS, HealthCheck, heirAmong, moveLeader, readHealth, unreadyPods } from "../../members";
-import type { LivePod, LiveWorkload } from "../../ports";
 import {
   awaitTemplate,
+  type Cluster,
+  type Journal,
+  type Observation,
+  overdue,
+  refuseForeignTemplate,
+  watchingMemberProgress,
+} from "../../cluster";
+import { guardBootstrap, withAdvice } from "../../data";
+import { CACHED_MS, readHealth, tryStop, unreadyPods } from "../../members";
+import type { LivePod, LiveWorkload } from "../../ports";
+import {
   CannotStart,
   FailureWatch,
   isFailing,
   Rollback,
-  refuseForeignTemplate,
   registerCutOff,
   renderStage,
-  restartUnready,
   rollingStep,
 } from "../../restarts";
-import { awaitPodObjects, whyNotStop } from "../../scheduling";
+import { awaitPodObjects } from "../../scheduling";
 import { type Revival, restartOrder } from "./find";
 
 /** Carries out a revival. Members that crash in turns are restarted as soon as each is seen down. */
@@ -37,7 +42,7 @@ export class Reviver {
     const { rendering, rolling } = revival;
     this.cluster = cluster;
     this.manifest = renderStage(rendering, rolling.to, true);
-    this.rollback = new Rollback(cluster, this.manifest, { rendering, previous, workload });
+    this.rollback = new Rollback(cluster, this.manifest, { rendering, previous, workload }, journal);
     this.failures = new FailureWatch(cluster);
   }
 
@@ -84,9 +89,11 @@ export class Reviver {
     const failed = this.failures.definite(pods.filter(({ revision }) => revision === updateRevision));
     if (failed.length > 0) throw new CannotStart(cluster, failed);
     for (const pod of restartOrder(pods.filter(({ revision }) => revision !== updateRevision))) {
-      const obstacle = pod.running && (await this.relieve(pod, workload));
+      // The config may not end the failure of a sidecar, so the members that have restarted must show that first.
+      const awaited = pods.find((each) => each.revision === updateRevision && !each.ready);
+      if (pod.running && awaited) return `${awaited.name}: ${withAdvice(cluster, awaited)}`;
+      const obstacle = await this.restart(pod, workload);
       if (obstacle) return obstacle;
-      await this.restart(pod);
     }
     await registerCutOff(cluster, pods);
     const names = [...Array(cluster.spec.replicas).keys()].map((ordinal) => memberName(cluster.spec, ordinal));
@@ -101,29 +108,14 @@ export class Reviver {
     return reasons.join("; ") || { done: undefined };
   }
 
-  private async restart(pod: LivePod): Promise<void> {
-    const { clock, report } = this.cluster.ports;
-    if (!this.restarted.has(pod.name)) {
-      report.progress?.(`repair: restarting ${pod.name}`);
-      this.restarted.set(pod.name, clock.monotonic());
-    }
-    await restartUnready(this.cluster, pod);
-  }
-
-  /** Beside a failing sidecar, etcd votes and may lead. Returns why the others cannot do without it yet. */
-  private async relieve(pod: LivePod, workload: LiveWorkload): Promise<string | undefined> {
-    const { cluster } = this;
-    const serving = (each: LivePod): LivePod =>
-      each.failure?.isSidecar && each.revision !== workload.updateRevision ? { ...each, ready: true } : each;
-    const health = new HealthCheck(cluster, async () =>
-      readHealth(cluster, undefined, [], [], { workload, pods: (await cluster.pods()).map(serving) }),
-    );
-    const verdict = await health.askWithout(pod.name);
-    if (typeof verdict === "string") return verdict;
-    const heir = heirAmong((verdict.voters ?? []).map((voter) => voter.pod).filter(({ name }) => name !== pod.name));
-    if (verdict.leader !== pod.name || !heir) return whyNotStop(cluster, pod, workload, false);
-    return (
-      (await moveLeader(health, { member: pod.name, heir: heir.name }, this.journal)) ?? `${pod.name} has just led`
-    );
+  /** Returns what there is to wait for; undefined if the member was told to stop. */
+  private async restart(pod: LivePod, workload: LiveWorkload): Promise<string | undefined> {
+    const { cluster, journal } = this;
+    const { clock, report } = cluster.ports;
+    const obstacle = await tryStop(cluster, { reason: "revival", pod, workload, journal });
+    if (obstacle || this.restarted.has(pod.name)) return obstacle;
+    report.progress?.(`repair: restarting ${pod.name}`);
+    this.restarted.set(pod.name, clock.monotonic());
+    return undefined;
   }
 }

@@ -1,5 +1,6 @@
 import { giveSecret, isGiven } from "./given";
 import type { Invariants } from "./invariants";
+import { crashSidecars } from "./mistakes";
 import type { Pod } from "./pods";
 import type { RaftMember } from "./raft";
 import type { World } from "./world";
@@ -16,6 +17,7 @@ export type FaultKind =
   | "issuer-pending" // an issuer is not Ready for a while
   | "kubelet-lags" // it sees Secrets and ConfigMaps as they were
   | "container-crash"
+  | "sidecars-crash" // those of the pods that have the newest template, for up to three minutes
   | "pod-deleted" // by a drain, or a person
   | "pods-replaced" // every node is drained, at once or in turn
   | "volume-lost" // with its node; never a majority of them
@@ -69,6 +71,9 @@ export class Disturbances {
         break;
       case "container-crash":
         if (pod) world.crashContainer(pod);
+        break;
+      case "sidecars-crash":
+        crashSidecars(world, 3000 * choice);
         break;
       case "pod-deleted":
         if (pod) this.replace(pod);

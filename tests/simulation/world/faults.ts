@@ -161,6 +161,8 @@ export class Faults {
         steps.push(step);
         this.course.note(step.step);
       },
+      progress: () => {},
+      warn: () => {},
     };
     const through = <T extends object>(port: T): T => {
       const method = (name: string) => {

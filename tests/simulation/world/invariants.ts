@@ -1,4 +1,4 @@
-import { trustBundleName } from "../../../config";
+import { ledgerName, trustBundleName } from "../../../config";
 import { PLAIN, type PlaneStage, type Stage, stageOf } from "../../../manifests";
 import { CopyJudge } from "./data/copy-judge";
 import { usersOf } from "./kube-port";
@@ -39,6 +39,7 @@ export class Invariants {
   private majoritySince: number | undefined;
   /** When the engine last restarted a failing member while none was running. */
   private revivedAllAt = Number.NEGATIVE_INFINITY;
+  private leading: { member?: RaftMember; since: number } = { since: 0 };
   private leavesSeen = "";
   private bundleSeen = "";
   private seen: { topology: number; workload: unknown } | undefined;
@@ -79,6 +80,7 @@ export class Invariants {
     this.checks += 1;
     this.ranOut ||= world.raft.members.some((member) => this.leaves.isOutOfTime(member));
     this.noteRecovery();
+    this.noteLeader();
     this.checkProgress();
     this.checkAcknowledged();
     for (const { name } of this.leases.expired()) this.fail(`a lease expires that is renewed through ${name}`);
@@ -106,6 +108,7 @@ export class Invariants {
     if (closure && pod?.ready && !this.isToLeave(target))
       this.fail(`${name} is stopped although its next pod meets a ${closure}`);
     if (this.isRefused(target)) return;
+    this.checkHandover(target);
     if (
       pod?.revision === this.world.workload?.observed.revision &&
       !this.world.extraReadinessMs &&
@@ -133,6 +136,55 @@ export class Invariants {
     this.takenDown.add(target);
   }
 
+  private noteLeader(): void {
+    const { leader } = this.world.raft;
+    if (leader !== this.leading.member) this.leading = { member: leader, since: this.world.now() };
+  }
+
+  /** An election between the last question and the eviction cannot be seen. */
+  private checkHandover(target: RaftMember): void {
+    const { world } = this;
+    this.noteLeader();
+    if (target !== this.leading.member || !world.available(target) || world.now() - this.leading.since <= UNSEEN_MS)
+      return;
+    // Nobody can ask for a handover whose client certificate the leader does not trust.
+    const clientLeaves = [...world.certManager.secrets]
+      .filter(([name]) => name.includes("client"))
+      .map(([, { certificate }]) => certificate);
+    const { stage, trust } = target.process!;
+    if (
+      stage.client === "tls" &&
+      clientLeaves.some((leaf) => world.certManager.unattended.has(leaf) && !trusts(trust, leaf))
+    )
+      return;
+    if (world.raft.voters.some((other) => other !== target && world.available(other) && !this.isRefused(other)))
+      this.fail(`${target.name} is stopped while it leads, although it could hand over`);
+  }
+
+  /** Fewer replicas stop members without any eviction. */
+  scaling(replicas: number): void {
+    const { world } = this;
+    if (replicas >= world.replicas || world.raft.committed === 0 || this.isRestoring()) return;
+    for (const { name, ordinal, isOld } of world.raft.voters)
+      if (!isOld && ordinal >= replicas && ordinal < world.replicas)
+        this.fail(`the workload drops the pod of the voter ${name}`);
+  }
+
+  private isRestoring(): boolean {
+    const ledger = this.world.configMaps.get(ledgerName(this.world.spec))?.data["ledger.json"];
+    return ledger !== undefined && JSON.parse(ledger).restoring?.phase !== undefined;
+  }
+
+  /** A claim of somebody else goes only on request, and only if it has the data of a member. */
+  private checkOrigin(claim: string): void {
+    const { volumes, workload, raft } = this.world;
+    const origin = volumes.originOf(claim);
+    if (!origin) return;
+    const isAsked = workload?.isReplacing || this.isRestoring();
+    if (!isAsked || raft.committed === 0 || volumes.dataOf(claim) === undefined)
+      this.fail(`${claim} is deleted, which the cluster has not made (${origin})`);
+  }
+
   /** A member is about to be defragmented on the engine's behalf, and answers nobody meanwhile. */
   defragmenting(name: string): void {
     const { raft, disturbedAt } = this.world;
@@ -152,6 +204,7 @@ export class Invariants {
     const users = usersOf(this.world, kind, name);
     if (users.length > 0) this.fail(`${kind} ${name} is deleted while ${users.join(", ")} mounts it`);
     if (kind !== "PersistentVolumeClaim") return;
+    this.checkOrigin(name);
     this.copies.deleting(name);
     if (this.world.replicas > 0 && this.world.volumes.isOfMember(name))
       this.fail(`${kind} ${name} is deleted with the data of a member`);

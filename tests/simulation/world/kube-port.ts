@@ -1,7 +1,7 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, labels } from "../../../manifests";
 import { listed } from "../../../rollout/adapters/kubernetes/listed";
-import { type ApplyOptions, Failure, type KubePort, type Right } from "../../../rollout/ports";
+import { type ApplyOptions, Failure, type KubePort, type ManagedFields, type Right } from "../../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
 import { frozen } from "./frozen";
 import { OLD } from "./old-set";
@@ -12,6 +12,8 @@ import type { World } from "./world";
 export interface KubeEvents {
   /** An eviction that takes effect. */
   evicting(pod: string): void;
+  /** The workload is applied with so many replicas. */
+  scaling?(replicas: number): void;
   /** A Secret or ConfigMap goes. */
   deleting(kind: string, name: string): void;
 }
@@ -50,6 +52,8 @@ export class SimulatedKube implements KubePort {
   async apply(object: KubeObject, options: ApplyOptions = {}) {
     if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
+    if (kind === this.world.workload?.object.kind && object.metadata.name === this.world.spec.name)
+      this.events.scaling?.(object.spec?.replicas ?? this.world.replicas);
     const application = this.world.clients.find(kind, object.metadata.name);
     if (application) application.patch(object);
     else if (options.fieldManager === "pulumi-etcd-instance") this.annotate(object);
@@ -203,12 +207,21 @@ export class SimulatedKube implements KubePort {
     return object;
   }
 
+  async setManagers({ kind }: KubeObject, managedFields: ManagedFields[]) {
+    const { workload } = this.world;
+    if (kind !== workload?.object.kind) throw new Error(`the simulated world knows no field managers of a ${kind}`);
+    workload.object = frozen({ ...workload.object, metadata: { ...workload.object.metadata, managedFields } });
+  }
+
   async replaceStatus(object: KubeObject) {
     this.world.certManager.replaceStatus(object as unknown as CertificateObject);
   }
 
-  async delete(_apiVersion: string, kind: string, _namespace: string | undefined, name: string) {
+  async delete(_apiVersion: string, kind: string, _namespace: string | undefined, name: string, uid?: string) {
     const { certManager, configMaps } = this.world;
+    if (kind === "PersistentVolumeClaim" && !uid)
+      throw new Error(`the engine must not delete ${name} by its name alone`);
+    if (kind === "PersistentVolumeClaim" && uid !== this.world.volumes.object(name)?.metadata.uid) return;
     this.events.deleting(kind, name);
     if (kind === "Certificate") certManager.delete(name);
     else if (kind === "Issuer") certManager.issuers.delete(`Issuer/${name}`);
@@ -228,7 +241,7 @@ export class SimulatedKube implements KubePort {
     const pod = this.world.pods.find((candidate) => candidate.name === name && candidate.uid === uid);
     if (!pod) return "gone" as const;
     if (pod.phase === "terminating") return "evicted" as const;
-    if (this.blocked(pod.ready)) return "blocked" as const;
+    if (this.blocked(pod.ready && !pod.hasBrokenSidecar)) return "blocked" as const;
     this.events.evicting(name);
     this.world.deletePod(pod);
     return "evicted" as const;
@@ -249,7 +262,9 @@ export class SimulatedKube implements KubePort {
   private blocked(ready: boolean): boolean {
     const { world } = this;
     if (world.now() < world.evictionsBlockedUntil || (ready && world.room.has("budget"))) return true;
-    const healthy = world.pods.filter((pod) => pod.ready && pod.phase !== "terminating").length;
+    const healthy = world.pods.filter(
+      (pod) => pod.ready && !pod.hasBrokenSidecar && pod.phase !== "terminating",
+    ).length;
     return world.budget && ready && healthy < world.replicas;
   }
 

@@ -39,6 +39,14 @@ export function needMemory(world: World, names: string[], amount: string): void 
   crashFaulty(world);
 }
 
+/** The pods on the newest template are not ready for so long, while their etcd goes on. */
+export function crashSidecars(world: World, ms: number): void {
+  for (const pod of world.pods.filter(({ revision }) => revision === world.workload?.observed.revision)) {
+    pod.hasBrokenSidecar = true;
+    world.timeline.after(ms, () => delete pod.hasBrokenSidecar);
+  }
+}
+
 export function crashFaulty(world: World): void {
   for (const pod of world.pods) if (mistakeIn(world, pod)) world.crashContainer(pod);
   world.disturbedAt = world.now();

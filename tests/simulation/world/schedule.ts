@@ -59,6 +59,7 @@ const KINDS: Record<Exclude<FaultKind, `application-${string}`>, number> = {
   "issuer-pending": 1,
   "kubelet-lags": 2,
   "container-crash": 3,
+  "sidecars-crash": 2,
   "pod-deleted": 2,
   "pods-replaced": 1,
   "volume-lost": 1,

@@ -1,5 +1,5 @@
 import { memberName, quantityValue, recoveryClaimNames } from "../../../config";
-import { DATA_VOLUME, type KubeObject } from "../../../manifests";
+import { COMPONENT, DATA_VOLUME, type KubeObject, memberSelector } from "../../../manifests";
 import { templateStorage } from "../../../rollout/cluster";
 import { PEER_SCHEME } from "../../../rollout/data/volumes";
 import { Failure } from "../../../rollout/ports";
@@ -11,6 +11,8 @@ import type { World } from "./world";
 interface Volume {
   uid: string;
   createdAt: number;
+  /** Absent if the workload or the update has made the claim, and a provisioner its volume. */
+  origin?: Origin;
   /** Somebody has deleted the claim, and a pod still uses it. */
   deleted?: boolean;
   /** ID of the member whose data it holds. */
@@ -29,9 +31,17 @@ interface Volume {
   /** What its claim asks for, and what it has. */
   size?: { asked: string; has: string } | undefined;
   className: string;
+  labels?: Record<string, string>;
   /** Keep the claim when it is deleted. */
   finalizers: string[];
 }
+
+/**
+ * Where a claim or its volume comes from. `chart`: it has the labels for name and instance. `copied labels`: it has all of ours.
+ * `static volume`: the controller has made the claim, and Kubernetes has bound it to a volume that was there.
+ */
+export const ORIGINS = ["chart", "by hand", "copied labels", "snapshot", "static volume"] as const;
+export type Origin = (typeof ORIGINS)[number];
 
 /** The default StorageClass. */
 const DEFAULT_CLASS = "standard";
@@ -46,12 +56,41 @@ export class Volumes {
   /** The sizes beyond which these volumes never grow. */
   readonly limits = new Map<number, string>();
 
+  /** The members for which a static volume waits. */
+  private readonly waiting = new Set<number>();
+
   constructor(private readonly world: World) {}
 
   /** The controller makes the claim with the first pod. It makes no pod while the former claim is being deleted. */
   claim(ordinal: number): boolean {
-    if (!this.volumes.has(ordinal)) this.volumes.set(ordinal, this.fresh());
+    if (!this.volumes.has(ordinal))
+      this.volumes.set(ordinal, {
+        ...this.fresh(),
+        origin: this.waiting.delete(ordinal) ? "static volume" : undefined,
+      });
     return !this.volumes.get(ordinal)?.deleted;
+  }
+
+  /** Somebody else has data there, outside of etcd's folder. */
+  leave(ordinal: number, origin: Origin, className?: string): void {
+    if (origin === "static volume") this.waiting.add(ordinal);
+    else
+      this.volumes.set(ordinal, {
+        ...this.withClaim({ size: "8Gi", className }),
+        origin,
+        createdAt: this.world.now() - 60_000,
+      });
+  }
+
+  /** Undefined also while the claim of a static volume is not bound. */
+  originOf(name: string): Origin | undefined {
+    const { origin, className } = this.volumes.get(this.ordinalOf(name)) ?? {};
+    return origin === "static volume" && className === ABSENT_CLASS ? undefined : origin;
+  }
+
+  /** A person hands a claim over to the cluster, with the printed command. */
+  label(name: string): void {
+    delete this.volumes.get(this.ordinalOf(name))!.origin;
   }
 
   private fresh(): Volume {
@@ -83,7 +122,7 @@ export class Volumes {
       storageClassName: string;
     };
     const volume = this.withClaim({ size: resources.requests.storage, className: storageClassName });
-    this.volumes.set(ordinal, volume);
+    this.volumes.set(ordinal, { ...volume, labels: object.metadata.labels });
     return this.object(object.metadata.name)!;
   }
 
@@ -259,18 +298,26 @@ export class Volumes {
       : {};
     const deleted = volume.deleted && { deletionTimestamp: "2030-01-01T00:00:00Z" };
     const finalizers = [...volume.finalizers, ...(this.isUsed(ordinal) ? ["kubernetes.io/pvc-protection"] : [])];
-    const labels = { "app.kubernetes.io/instance": this.world.spec.name };
-    const born = founding.matters && { labels, creationTimestamp: new Date(volume.createdAt).toISOString() };
+    const { origin } = volume;
+    const own = memberSelector(this.world.spec);
+    const labels = { chart: { ...own, [COMPONENT]: "etcd" }, "by hand": undefined, snapshot: undefined };
+    const born = founding.matters && { creationTimestamp: new Date(volume.createdAt).toISOString() };
     const metadata = {
       name,
       uid: volume.uid,
+      labels: origin in labels ? labels[origin] : (volume.labels ?? own),
       annotations: isMember ? marked : volume.marks,
       finalizers,
       ...deleted,
       ...born,
     };
     const { asked, has } = volume.size ?? {};
-    const spec = { storageClassName: volume.className, resources: { requests: { storage: asked } } };
+    const spec = {
+      storageClassName: volume.className,
+      resources: { requests: { storage: asked } },
+      ...(origin === "snapshot" && { dataSource: { kind: "VolumeSnapshot" } }),
+      ...(this.originOf(name) === "static volume" && { volumeName: "disk" }),
+    };
     const status = volume.className === ABSENT_CLASS ? { phase: "Pending" } : { capacity: { storage: has } };
     return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, ...(asked !== undefined && { spec, status }) };
   }

@@ -94,6 +94,7 @@ export class Machine {
     prune: (path: string, keep: string[]) =>
       this.remove(Object.keys(this.folder(path)).flatMap((name) => (keep.includes(name) ? [] : `${path}/${name}`))),
     remove: (paths: string[]) => this.remove(paths),
+    uninstall: () => this.reimage(),
     retire: () => this.retire(),
     wipe: () => {
       this.retire();

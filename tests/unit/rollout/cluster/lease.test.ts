@@ -280,7 +280,7 @@ test("hosts are not removed while another update changes them", async () => {
   const { kube: _, ...others } = server.ports();
   const lock = { ...platformPorts(server.ports()).lock, remove: async () => {} };
   const ports = { ...others, lock, hosts } as unknown as HostsPorts;
-  const spec = target as unknown as EtcdSpec;
+  const spec = { ...target, hosts: { service: "etcd" } } as unknown as EtcdSpec;
   await destroyHosts(ports, spec, { owner: "me" }, "me");
   expect(removals).toBe(1);
   server.heldBy("another", true);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { parseHosts } from "../../../../config";
 import { bootstrapText, closedBootstrap, openBootstrap } from "../../../../manifests";
 import { strangersOn } from "../../../../rollout/adapters/hosts/strangers";
+import { Cluster } from "../../../../rollout/cluster";
 import { installMembers, installPlan } from "../../../../rollout/hosts/install";
 import { readStanding } from "../../../../rollout/hosts/standing";
 import { Failure } from "../../../../rollout/ports";
@@ -83,13 +84,14 @@ test("a cluster that is to be restored does not start over empty", async () => {
 
 test("the members stop, and their data is set aside, before any starts again", async () => {
   const calls = [];
+  const record = (name) => async (_names, keeps) => void calls.push(name === "wipe" ? [name, keeps] : name);
   const port = new Proxy(
-    {},
-    { get: (_, name) => async (_names, keeps) => calls.push(name === "wipe" ? [name, keeps] : name) },
+    { pods: async () => [], survey: async () => [] },
+    { get: (reads, name) => reads[name] ?? record(name) },
   );
-  const cluster = { spec: specOf(), ports: {}, platform: { members: port } };
+  const cluster = new Cluster({ hosts: port, members: port, clock: { monotonic: () => 0 } }, specOf());
   await installMembers(cluster, port, await standing(installed({ name: "bd" })), { owner, writeTls: async () => {} });
-  expect([calls[0], calls.at(-1)]).toEqual([["wipe", true], "start"]);
+  expect([...calls.slice(0, 2), calls.at(-1)]).toEqual(["retire", ["wipe", true], "start"]);
 });
 
 test("a corrected data folder must not have the files of others", () => {

@@ -1,5 +1,6 @@
 import { BRIDGE, PLAIN, type Stage, TLS } from "../../../../manifests";
 import { recordedText } from "../../../../rollout/plan";
+import { allSteps } from "../../../../rollout/restarts/all-steps";
 import type { MemberState } from "../../../../rollout/restarts/member-states";
 import { type PlanInput, planRollout } from "../../../../rollout/restarts/plan";
 import { nextToRestart, transferee } from "../../../../rollout/restarts/turns";
@@ -287,4 +288,15 @@ describe("members whose pods were recreated before their turn", () => {
       "1 register-both db-2",
     ]);
   });
+});
+
+test("a plan whose steps lead nowhere fails instead of hanging", () => {
+  const stepsUpTo = (end) =>
+    allSteps(
+      0,
+      (count) => count < end && "restart",
+      (count) => count + 1,
+    ).steps;
+  expect(stepsUpTo(200)).toHaveLength(200);
+  expect(() => stepsUpTo(201)).toThrow('the plan has no end: it repeats "restart"');
 });

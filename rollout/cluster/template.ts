@@ -1,5 +1,6 @@
-import { type Cluster, FatalError } from "../cluster";
 import type { LiveWorkload } from "../ports";
+import type { Cluster } from "./cluster";
+import { FatalError } from "./wait";
 
 /** Waits until the workload's controller has seen an applied template. Returns the workload with its new revision. */
 export function awaitTemplate(cluster: Cluster): Promise<LiveWorkload> {

@@ -1,0 +1,51 @@
+import type { DeletingHostsPorts, DeletingKubePorts } from "../../ports/deleting";
+import { isOfOtherCluster, proveClaims, proveGivenUp } from "./proofs";
+import type { Deletion, OfClaims, OnHosts } from "./reasons";
+
+const CLAIM = "PersistentVolumeClaim";
+
+/**
+ * The only function that deletes data. It makes one attempt, and deletes nothing unless all of it is proven to be this cluster's,
+ * and to be needed no more. Returns what is not proven now. Kubernetes keeps a deleted claim as long as a pod uses it.
+ */
+export async function deleteData(deletion: Deletion): Promise<string | undefined> {
+  if ("hosts" in deletion) return deleteFolders(deletion);
+  const { kube } = deletion.cluster.ports as DeletingKubePorts;
+  const { namespace } = deletion.cluster.spec;
+  const found = await Promise.all(
+    deletion.claims.map(({ metadata }) => kube.get("v1", CLAIM, namespace, metadata.name)),
+  );
+  const claims = found.flatMap((claim, index) =>
+    claim && claim.metadata.uid === deletion.claims[index]!.metadata.uid && !claim.metadata.deletionTimestamp
+      ? [claim]
+      : [],
+  );
+  const doubt = claims.length > 0 && (await proveClaims({ ...deletion, claims }));
+  if (doubt) return doubt;
+  for (const { metadata } of claims) await kube.delete("v1", CLAIM, namespace, metadata.name, metadata.uid!);
+  return undefined;
+}
+
+/** Repeats the attempt until the deadline of a step. */
+export function awaitDeletion(deletion: OfClaims | OnHosts): Promise<void> {
+  return deletion.cluster.wait(
+    "ETCD_DELETION_BLOCKED",
+    "the data to be deleted",
+    async () => (await deleteData(deletion)) ?? { done: undefined },
+  );
+}
+
+async function deleteFolders({ reason, cluster, hosts: names }: OnHosts): Promise<string | undefined> {
+  const { hosts } = cluster.ports as DeletingHostsPorts;
+  const facts = await hosts.survey();
+  const own = facts.filter(({ name }) => names.includes(name));
+  // The script would remove a unit, which only `stopMember` may do.
+  const installed = own.find(({ isInstalled, isForeign }) => isInstalled || isForeign);
+  if (installed) return `${installed.name} still has its unit`;
+  const doubt = reason !== "set-aside" && (await proveGivenUp(cluster, reason, names));
+  if (doubt) return doubt;
+  // In a restore, the first member has a new cluster ID by now.
+  const isStrange = reason === "replacement" && own.some((host) => isOfOtherCluster(host, facts));
+  await hosts.wipe(names, reason === "set-aside" || isStrange);
+  return undefined;
+}

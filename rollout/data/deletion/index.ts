@@ -1,0 +1,1 @@
+export { awaitDeletion, deleteData } from "./delete-data";

@@ -1,0 +1,43 @@
+import type { RuleAndFix } from "../../config";
+import { type KubeObject, memberSelector } from "../../manifests";
+import { contains } from "../cluster";
+import type { LiveWorkload, Named } from "../ports";
+import { type Claim, isUnbound } from "./claim";
+import { isVerified } from "./volumes";
+
+/* Whose a claim is. Its name proves nothing, because charts and people use the same names. */
+
+/** The workload's controller and the update give a claim these labels. Charts share only those for name and instance. */
+export function hasOwnLabels(claim: KubeObject, cluster: Pick<Named, "name">): boolean {
+  return contains(claim.metadata.labels, memberSelector(cluster));
+}
+
+/** Whether the claim was made for this very workload. An older one may be somebody else's, with copied labels. */
+export function isMadeBy(claim: KubeObject, workload: LiveWorkload | undefined): boolean {
+  if (!workload) return false;
+  return hasOwnLabels(claim, workload.object.metadata) && createdAt(claim) >= createdAt(workload.object);
+}
+
+/** Whether the claim may hold data, although this cluster has neither made it nor been seen running on it. */
+export function isForeign(claim: KubeObject & Claim, cluster: Named): boolean {
+  return (isFilled(claim) || !isUnbound(claim)) && !hasOwnLabels(claim, cluster) && !isVerified(claim);
+}
+
+/** A claim that is filled from a snapshot or another volume is somebody's way to bring data. */
+export function isFilled({ spec }: Claim): boolean {
+  return Boolean(spec?.dataSource ?? spec?.dataSourceRef);
+}
+
+/** In milliseconds since 1970. */
+export function createdAt({ metadata }: KubeObject): number {
+  return Date.parse(metadata.creationTimestamp!);
+}
+
+/** Why an operation may not delete these claims, and how a person allows it. */
+export function foreignClaims(cluster: Named, names: string[]): RuleAndFix {
+  const labels = Object.entries(memberSelector(cluster)).map(([key, value]) => `${key}=${value}`);
+  return {
+    rule: `this would delete PersistentVolumeClaim ${names.join(", ")}, and nothing proves that the data there is this cluster's`,
+    fix: `If you need nothing else that is stored there, run \`kubectl -n ${cluster.namespace} label pvc ${names.join(" ")} --overwrite ${labels.join(" ")}\`, and then the update again`,
+  };
+}

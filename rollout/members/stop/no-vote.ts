@@ -1,0 +1,50 @@
+import { memberName } from "../../../config";
+import { type Cluster, FatalError, isRegisteredAt, ordinalOf } from "../../cluster";
+import { type Member, tolerate } from "../../ports";
+import { readLedger } from "../../requests";
+import type { Objection, Target } from "./reasons";
+
+/* The proofs for stops that need no quorum afterwards. */
+
+/** The member list needs a quorum, so it is never the outdated one of a member that is cut off. */
+export async function proveNoVote(cluster: Cluster, target: Target): Promise<Objection> {
+  const members = await cluster.members(await cluster.allPods());
+  const voter = members.find((member) => !member.isLearner && isStoppedBy(cluster, member, target));
+  return voter && `${nameOf(cluster, voter)} has a vote`;
+}
+
+function isStoppedBy(cluster: Cluster, member: Member, target: Target): boolean {
+  const name = nameOf(cluster, member);
+  if ("pod" in target) return name === target.pod.name;
+  if ("units" in target) return target.units.includes(name);
+  if ("dropped" in target) return name === target.dropped.name && isRegisteredAt(member, target.dropped);
+  const [workload, from] = "scaled" in target ? [target.scaled, target.replicas] : [target.deleted.object, 0];
+  const dash = name.lastIndexOf("-");
+  return name.slice(0, dash) === workload.metadata.name && Number(name.slice(dash + 1)) >= from;
+}
+
+/** A member that has not started yet is listed without a name. */
+function nameOf({ spec }: Cluster, member: Member): string {
+  const ordinal = ordinalOf(spec, member);
+  return ordinal === undefined ? member.name : memberName(spec, ordinal);
+}
+
+/** Waiting would not help: the update was planned for a cluster that does not run. */
+export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
+  const pods = await cluster.allPods();
+  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
+  const serving = pods.find(({ ready, failure }, index) => ready || failure?.isSidecar || vitals[index]?.leads);
+  if (serving)
+    throw new FatalError(
+      "ETCD_CHANGED_EXTERNALLY",
+      `${serving.name} has begun to serve, so the members keep running. Run the update again`,
+    );
+}
+
+/** Only the ledger lets the next update start the members again. A workload that keeps all its pods needs no entry. */
+export async function proveRestoring(cluster: Cluster, target: Target): Promise<Objection> {
+  const workload = await cluster.workload();
+  if ("scaled" in target && workload && target.replicas >= workload.replicas) return undefined;
+  const { restoring } = await readLedger(cluster, workload);
+  return restoring?.phase ? undefined : "the ledger has no restore that stops the members";
+}

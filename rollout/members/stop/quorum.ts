@@ -1,0 +1,122 @@
+import { type Cluster, FatalError, type Journal, refuseForeignTemplate } from "../../cluster";
+import { keepsVolume } from "../../data";
+import { needsEveryVoter } from "../../plan";
+import { type LivePod, tolerate, type Vitals } from "../../ports";
+import { whyNotStop } from "../../scheduling";
+import { heirAmong } from "../ages";
+import type { Verdict } from "../health";
+import { mayVote, votingHealth } from "../health-check";
+import { moveLeader } from "../leadership";
+import { type Drain, LEADS, type Objection, overridesBudget, type Restart } from "./reasons";
+
+/* The proofs that the cluster can do without a member that has a vote. */
+
+/** The slow checks come first. The last look takes one round trip, and nothing comes between it and the stop. */
+export async function proveRestart(cluster: Cluster, restart: Restart): Promise<Objection> {
+  const { reason, pod, workload } = restart;
+  const [hindrance, lastLook] = await Promise.all([
+    whyNotStop(cluster, pod, workload, !overridesBudget(reason, pod)),
+    prepareLook(cluster, restart),
+  ]);
+  const [objection, keepsData, live] = await Promise.all([lastLook(), keepsVolume(cluster, pod), cluster.workload()]);
+  if (!keepsData)
+    throw new FatalError(
+      "ETCD_RESTART_BLOCKED",
+      `the PersistentVolumeClaim of ${pod.name} is being deleted, so a restart would delete its data. Name the member in etcd:rollout.replace. If it is the only one, take a snapshot and restore that`,
+    );
+  return refuseForeignTemplate(live, workload.updateRevision) ?? hindrance ?? objection;
+}
+
+async function prepareLook(
+  cluster: Cluster,
+  { reason, pod, health = votingHealth(cluster) }: Restart,
+): Promise<() => Promise<Objection>> {
+  if (reason === "trust-repair-with-pause") return async () => undefined;
+  // The status of a pod lags behind its process.
+  if (!mayVote(pod) && !(await vitalsOf(cluster, pod))) return () => proveDown(cluster, pod);
+  if (reason === "trust-repair") return () => proveByMetrics(cluster, pod);
+  const verdict = await health.askWithout(pod.name, pod.ready ? undefined : pod.name);
+  return async () => (typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, true));
+}
+
+export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<Objection> {
+  const verdict = await health.askWithout(pod.name);
+  return typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, false);
+}
+
+async function proveDown(cluster: Cluster, { name }: LivePod): Promise<Objection> {
+  const pods = await cluster.allPods();
+  return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} runs again` : undefined;
+}
+
+/** Whether the voters that have answered a health check are a majority without this one. */
+export function keepsQuorumWithout({ members, voters = [] }: Verdict, name: string): boolean {
+  return 2 * voters.filter(({ pod }) => pod.name !== name).length > votersIn(members);
+}
+
+function votersIn(members: Verdict["members"]): number {
+  return members.filter(({ isLearner }) => !isLearner).length;
+}
+
+/** Asks the other voters of a healthy verdict once more. Each must still run, and follow a leader among them. */
+async function proveQuorum(
+  cluster: Cluster,
+  { name }: LivePod,
+  verdict: Verdict,
+  mayPause: boolean,
+): Promise<Objection> {
+  if (!keepsQuorumWithout(verdict, name) && !(mayPause && needsEveryVoter(votersIn(verdict.members))))
+    return noQuorum(name);
+  const others = (verdict.voters ?? []).filter(({ pod }) => pod.name !== name);
+  const [pods, statuses] = await Promise.all([
+    // A deleted pod answers until its node has heard of that, whereas systemd tells etcd at once.
+    cluster.platform.recreatesMembers ? cluster.allPods() : undefined,
+    Promise.all(others.map(({ pod }) => cluster.status(pod).catch(tolerate("no-answer")))),
+  ]);
+  const leaders = statuses.map((status) => status?.leader);
+  const lost = others.find(
+    ({ pod }, index) =>
+      pods?.some((now) => now.name === pod.name && (now.terminating || now.uid !== pod.uid)) ||
+      !verdict.members.some(({ id }) => id === leaders[index]),
+  );
+  if (lost) return `${lost.pod.name} has just stopped, or lost its leader`;
+  return leaders.every((leader) => others.some(({ id }) => id === leader)) ? undefined : LEADS;
+}
+
+/** Members that refuse the update's client still answer on their metrics port, and their probes need a leader. */
+async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<Objection> {
+  const isLeader = (await vitalsOf(cluster, pod))?.leads;
+  if (isLeader && (await heirOf(cluster, pod))) return LEADS;
+  const [pods, old] = await Promise.all([cluster.pods(), cluster.oldPods()]);
+  const serving = pods.filter(({ name, ready, failure }) => name !== pod.name && (ready || failure?.isSidecar));
+  const answers = await Promise.all(serving.map((each) => vitalsOf(cluster, each)));
+  const up = answers.filter(Boolean).length + old.filter(({ ready }) => ready).length;
+  const voters = cluster.spec.replicas + old.length;
+  const hasNoQuorum = !isLeader && !pod.ready && up === 0;
+  return 2 * up > voters || needsEveryVoter(voters) || hasNoQuorum ? undefined : noQuorum(pod.name);
+}
+
+function noQuorum(name: string): string {
+  return `the other members would have no quorum without ${name}`;
+}
+
+function vitalsOf(cluster: Cluster, pod: LivePod): Promise<Vitals | undefined> {
+  return cluster.vitals(pod).catch(tolerate("no-answer"));
+}
+
+/** Undefined if there is no other voter, or if the members do not pass the health check. */
+async function heirOf(cluster: Cluster, leader: LivePod): Promise<LivePod | undefined> {
+  const verdict = await votingHealth(cluster).ask();
+  if (typeof verdict === "string") return undefined;
+  return heirAmong(verdict.voters!.map(({ pod }) => pod).filter(({ name }) => name !== leader.name));
+}
+
+/** The stop needs a new proof afterwards, so this always returns something to wait for. */
+export async function handOver(cluster: Cluster, pod: LivePod, journal: Journal): Promise<string> {
+  const heir = await heirOf(cluster, pod);
+  if (!heir) return `${pod.name} leads, and cannot hand over now`;
+  return (
+    (await moveLeader(votingHealth(cluster), { member: pod.name, heir: heir.name }, journal)) ??
+    `${pod.name} has just led`
+  );
+}

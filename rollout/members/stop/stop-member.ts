@@ -1,0 +1,73 @@
+import { type Cluster, isOnKubernetes } from "../../cluster";
+import type { LivePod } from "../../ports";
+import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping";
+import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
+import { handOver, proveDrain, proveRestart } from "./quorum";
+import { LEADS, type Objection, overridesBudget, type Stop } from "./reasons";
+
+/**
+ * The only function that stops members. It makes one attempt: it looks at the members, and acts right afterwards if they
+ * prove what the reason demands. Otherwise it returns what there is to wait for.
+ */
+export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
+  const objection = await prove(cluster, stop);
+  if (objection !== LEADS) return objection ?? (await act(cluster, stop)) ?? { done: "stopped" };
+  return "journal" in stop && stop.journal ? handOver(cluster, stop.pod, stop.journal) : { done: "leads" };
+}
+
+/** For a step that is repeated anyway. Returns what there is to wait for; undefined if the member was told to stop. */
+export async function tryStop(cluster: Cluster, stop: Stop): Promise<string | undefined> {
+  const outcome = await stopMember(cluster, stop);
+  if (typeof outcome === "string") return outcome;
+  return outcome.done === "leads" ? "it has just become the leader" : undefined;
+}
+
+/** Repeats the attempt until the deadline of a step. `what`: such as `the members to stop`. */
+export function awaitStop(cluster: Cluster, what: string, stop: Stop): Promise<void> {
+  return cluster.wait("ETCD_QUORUM_AT_RISK", what, async () => (await tryStop(cluster, stop)) ?? { done: undefined });
+}
+
+async function prove(cluster: Cluster, stop: Stop): Promise<Objection> {
+  switch (stop.reason) {
+    case "learner":
+    case "removed":
+      return proveNoVote(cluster, stop);
+    case "never-formed":
+      return proveNeverFormed(cluster);
+    case "restore":
+      return proveRestoring(cluster, stop);
+    case "discard":
+    case "destroy":
+      return undefined;
+    case "removal":
+      return proveDrain(cluster, stop);
+    default:
+      return proveRestart(cluster, stop);
+  }
+}
+
+async function act(cluster: Cluster, stop: Stop): Promise<string | undefined> {
+  const { kube, hosts } = cluster.ports as StoppingKubePorts & StoppingHostsPorts;
+  const { namespace, name } = cluster.spec;
+  if ("pod" in stop) return endProcess(cluster, stop.pod, stop.reason);
+  if ("scaled" in stop) {
+    const { scaled, replicas, fieldManager } = stop;
+    await kube.apply({ ...scaled, spec: { ...(scaled.spec as object), replicas } }, { fieldManager });
+  } else if ("deleted" in stop) {
+    const { object, kind, uid } = stop.deleted;
+    await kube.delete(object.apiVersion, kind, namespace, name, uid);
+  } else if ("dropped" in stop) await hosts.release(stop.dropped, stop.owner);
+  else if (stop.reason === "destroy") await hosts.uninstall(stop.units);
+  else await hosts.retire(stop.units);
+  return undefined;
+}
+
+async function endProcess(cluster: Cluster, pod: LivePod, reason: Stop["reason"]): Promise<string | undefined> {
+  const { kube, members } = cluster.ports as StoppingKubePorts & StoppingHostsPorts;
+  const { spec } = cluster;
+  const ending = isOnKubernetes(cluster) ? kube.evict(spec.namespace, pod.name, pod.uid) : members.restart(spec, pod);
+  if ((await ending) !== "blocked") return undefined;
+  if (!overridesBudget(reason, pod)) return "a PodDisruptionBudget allows no disruption now";
+  await kube.deletePod(spec.namespace, pod.name, pod.uid);
+  return undefined;
+}

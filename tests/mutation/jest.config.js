@@ -1,0 +1,9 @@
+const common = require("../jest-common");
+
+module.exports = {
+  ...common,
+  rootDir: "../..",
+  testEnvironment: "node",
+  setupFiles: ["<rootDir>/tests/mutation/compiled.js"],
+  testMatch: ["<rootDir>/tests/unit/rollout/{safety/*,restarts/plan,restarts/decide}.test.ts"],
+};

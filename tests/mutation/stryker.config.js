@@ -1,0 +1,21 @@
+/** The code that decides whether a member may stop or lose its data. `make mutate` changes it, and expects a test to fail. */
+module.exports = {
+  mutate: [
+    "rollout/members/stop/*.ts",
+    "rollout/data/deletion/*.ts",
+    "rollout/data/{content,ownership,written}.ts",
+    "rollout/members/{health,health-check}.ts",
+    "rollout/restarts/{all-steps,decide,next-step,plan,stages,turns}.ts",
+  ],
+  testRunner: "jest",
+  jest: { configFile: "tests/mutation/jest.config.js" },
+  reporters: ["clear-text", "progress-append-only"],
+  clearTextReporter: { reportTests: false, logTests: false },
+  ignorePatterns: ["/docs", "/tools", "/tests/e2e", "/tests/unit/components"],
+  // Jest checks no types, and Stryker would need TypeScript beside it to read this file.
+  disableTypeChecks: false,
+  tsconfigFile: "none",
+  concurrency: require("node:os").availableParallelism(),
+  timeoutMS: 20_000,
+  thresholds: { break: 100 },
+};

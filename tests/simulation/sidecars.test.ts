@@ -1,0 +1,81 @@
+import "./world/quick";
+import fc from "fast-check";
+import { plainSpec, Scenario, tlsSpec } from "./world";
+import { searchParameters } from "./world/search";
+
+const AGENT = { pod: { sidecars: [{ name: "agent", image: "example.org/agent:1" }] } };
+const hasAgent = ({ template }) => template.spec.containers.length > 1;
+
+/** The new sidecar crashes once `count` members run with it: in one pod after the other, `apartMs` apart. */
+async function crashLate({
+  replicas,
+  count,
+  specOf = tlsSpec,
+  apartMs = 0,
+  dnsCacheMs = 0,
+  durations = [],
+  budget = true,
+}) {
+  const scenario = new Scenario(specOf(replicas), { durations, budget });
+  await scenario.until(specOf(replicas));
+  const { world } = scenario;
+  world.network.dnsCacheMs = dnsCacheMs;
+  let [since, mostDown] = [undefined, 0];
+  scenario.faults.onCall = () => {
+    const pods = world.pods.filter((pod) => hasAgent(pod) && pod.phase === "running");
+    if (pods.length >= count) since ??= world.now();
+    for (const [index, pod] of pods.toSorted((a, b) => b.createdAt - a.createdAt).entries())
+      pod.hasBrokenSidecar ||= world.now() >= since + index * apartMs;
+    mostDown = Math.max(mostDown, world.raft.voters.filter(({ process }) => !process).length);
+  };
+  await expect(scenario.once(specOf(replicas, AGENT))).rejects.toThrow("all members serve");
+  world.timeline.advance(replicas * apartMs);
+  await scenario.once(specOf(replicas));
+  scenario.checkReached(specOf(replicas));
+  scenario.verify();
+  expect(mostDown).toBe(1);
+}
+
+test.each([
+  [3, 2],
+  [3, 3],
+  [5, 4],
+])("of %i members, the %i whose sidecars crash late go back one at a time", (replicas, count) =>
+  crashLate({ replicas, count }),
+);
+
+test("whenever sidecars begin to crash, one member is down at most, and no leader is evicted", async () => {
+  const story = fc.record({
+    replicas: fc.constantFrom(3, 5, 3, 2, 1),
+    count: fc.integer({ min: 1, max: 5 }),
+    specOf: fc.constantFrom(plainSpec, tlsSpec),
+    apartMs: fc.constantFrom(0, 10_000, 25_000, 50_000),
+    dnsCacheMs: fc.constantFrom(0, 30_000),
+    durations: fc.array(fc.nat(100), { maxLength: 5 }),
+    budget: fc.boolean(),
+  });
+  const property = fc.asyncProperty(story, (drawn) =>
+    crashLate({ ...drawn, count: Math.min(drawn.count, drawn.replicas) }),
+  );
+  await fc.assert(property, searchParameters(60));
+}, 3_600_000);
+
+test("a leader whose old sidecar fails during a rolling restart hands over, and restarts", async () => {
+  const scenario = await Scenario.settled(plainSpec(3, AGENT));
+  const { world, invariants } = scenario;
+  const pod = world.pods[world.raft.leader.ordinal];
+  scenario.faults.onCall = () => {
+    pod.hasBrokenSidecar = pod.revision !== world.workload.observed.revision;
+  };
+  await scenario.once(plainSpec());
+  expect([invariants.evictions[0], invariants.broken]).toEqual([pod.name, []]);
+});
+
+test("a healthy member whose claim somebody has deleted is not restarted, and a replacement leads on", async () => {
+  const scenario = await Scenario.settled(plainSpec());
+  scenario.world.volumes.deleteClaim("data-db-2");
+  await expect(scenario.once(plainSpec(3, AGENT))).rejects.toThrow("db-2 is being deleted");
+  expect(scenario.invariants.evictions).toEqual([]);
+  await scenario.once(plainSpec(3, { ...AGENT, rollout: { replace: "db-2" } }));
+  expect(scenario.world.pods.filter((pod) => hasAgent(pod) && pod.ready)).toHaveLength(3);
+});

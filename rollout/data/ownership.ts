@@ -38,6 +38,6 @@ export function foreignClaims(cluster: Named, names: string[]): RuleAndFix {
   const labels = Object.entries(memberSelector(cluster)).map(([key, value]) => `${key}=${value}`);
   return {
     rule: `this would delete PersistentVolumeClaim ${names.join(", ")}, and nothing proves that the data there is this cluster's`,
-    fix: `If you need nothing else that is stored there, run \`kubectl -n ${cluster.namespace} label pvc ${names.join(" ")} --overwrite ${labels.join(" ")}\`, and then the update again`,
+    fix: `If you need nothing else that is stored there, first run \`kubectl -n ${cluster.namespace} label pvc ${names.join(" ")} --overwrite ${labels.join(" ")}\``,
   };
 }

@@ -1,5 +1,6 @@
 import "./world/quick";
 import fc from "fast-check";
+import { recoveryClaimNames } from "../../config";
 import { plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
 import { searchParameters } from "./world/search";
@@ -48,9 +49,9 @@ test("claims that were made in advance keep their StorageClass until the config 
 });
 
 test.each([
-  ["a replacement", { replace: "db-1" }, [1]],
-  ["a recovery", { recover: "db-0" }, [1, 2]],
-])("%s keeps a claim on which no member has run, until a person labels it", async (_, rollout, lost) => {
+  ["a replacement", { replace: "db-1" }, [1], { replace: "db-1/2" }],
+  ["a recovery", { recover: "db-0" }, [1, 2], { recover: "db-0" }],
+])("%s keeps a claim on which no member has run, until a person labels it", async (_, rollout, lost, again) => {
   const scenario = beside([]);
   const { world } = scenario;
   await scenario.once(config());
@@ -58,14 +59,23 @@ test.each([
   for (const ordinal of lost) world.loseNode(world.pods[ordinal]);
   world.volumes.leave(1, "by hand");
   world.timeline.advance(60_000);
-  await expect(scenario.once(config({ rollout }))).rejects.toMatchObject({
-    name: "Refusal",
-    message: expect.stringContaining("label pvc data-db-1 --overwrite"),
-  });
+  await expect(scenario.once(config({ rollout }))).rejects.toThrow("label pvc data-db-1 --overwrite");
   expect(origins(scenario)[1]).toBe("by hand");
   world.volumes.label("data-db-1");
-  await scenario.once(config({ rollout }));
+  await scenario.once(config({ rollout: again }));
   expect(world.raft.voters.filter((voter) => world.available(voter))).toHaveLength(3);
+});
+
+test("a restore is declined if somebody else's claim has the name that its test needs", async () => {
+  const backup = { schedule: "@daily" };
+  const scenario = await Scenario.settled(config({ backup }));
+  const { volumes } = scenario.world;
+  const [name] = recoveryClaimNames(config());
+  volumes.leave(volumes.ordinalOf(name), "by hand");
+  const restore = { snapshot: "db-20260101T030000Z.db" };
+  const outcome = await scenario.once(config({ backup: { ...backup, restore } })).then(warned, String);
+  expect(outcome).toContain(`is not carried out: this would delete PersistentVolumeClaim ${name}`);
+  expect(volumes.originOf(name)).toBe("by hand");
 });
 
 test("no first install deletes what others have left, and the printed commands lead to a cluster", async () => {

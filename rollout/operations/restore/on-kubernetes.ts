@@ -5,7 +5,6 @@ import { checkRestoreSource } from "../../checks";
 import { claimFromTemplate, FatalError, type KubeCluster, templateStorage } from "../../cluster";
 import { claimName, classProblems, deleteData, foreignClaims, hasOwnLabels, isForeign, releaseClaim } from "../../data";
 import type { KubePorts } from "../../ports";
-import { dataRequest, requestProblem } from "../../requests";
 import { awaitJob, failureOf, isRunning, lastExit, ownPods, readJob, removeJob, runJob } from "../snapshot";
 import { deleteWorkload, demandWorkload, scale, startFirst, stopMembers } from "./restore-workload";
 import type { Site, Trial, TrialTask } from "./site";
@@ -30,7 +29,7 @@ export const ON_KUBERNETES: Site<KubePorts> = {
   isStopped: ({ workload }) => !workload?.replicas,
   firstFor: async () => 0,
 
-  async foreignData(cluster, goal, names) {
+  async foreignData(cluster, names) {
     const { spec } = cluster;
     const claims = await Promise.all(names.map((name) => cluster.get("v1", CLAIM, name)));
     const foreign = names.filter((name, index) => {
@@ -38,8 +37,7 @@ export const ON_KUBERNETES: Site<KubePorts> = {
       if (!claim || claim.metadata.deletionTimestamp) return false;
       return recoveryClaimNames(spec).includes(name) ? !hasOwnLabels(claim, spec) : isForeign(claim, spec);
     });
-    if (foreign.length === 0) return [];
-    return [{ code: "ETCD_OLD_VOLUMES_FOUND", ...requestProblem(dataRequest(goal), foreignClaims(spec, foreign)) }];
+    return foreign.length > 0 ? foreignClaims(spec, foreign) : undefined;
   },
 
   async problems(cluster, _goal, isAsked) {

@@ -1,9 +1,17 @@
-import { type CodedProblem, codedProblem, type EtcdSpec, isSnapshot, type RuleAndFix } from "../../../config";
+import {
+  type CodedProblem,
+  codedProblem,
+  type EtcdSpec,
+  isSnapshot,
+  type RuleAndFix,
+  recoveryClaimNames,
+} from "../../../config";
 import { hasKubernetes, type KubeObservation, type Observation, ordinalOf } from "../../cluster";
-import { usedVolumes } from "../../data";
+import { claimNames, usedVolumes } from "../../data";
 import { type Case, dataRequest, isPastReturn, type Ledger, type Request, requestProblem } from "../../requests";
 import { quorumProblem, sourceProblem } from "./recovery-problems";
 import { isOnlyStaged, isUnderWay, membersWithVolumes, type RestoreState } from "./restore-state";
+import { siteOf } from "./site-of";
 
 /** What speaks for and against a request to restore or to recover. */
 export function restoreCase(observation: Observation, spec: EtcdSpec, ledger: Ledger, request: Request): Case {
@@ -40,6 +48,11 @@ async function snapshotObstacle(
       fix: `Fix the members first (${recovery}). If you do not need their data any more, set etcd:backup.restore.discard to true`,
     };
   }
+  const foreign = await siteOf(cluster).foreignData?.(cluster, [
+    ...claimNames(cluster.spec),
+    ...recoveryClaimNames(spec),
+  ]);
+  if (foreign) return foreign;
   const stranger = members?.find((member) => !member.isLearner && ordinalOf(spec, member) === undefined);
   if (!stranger) return hasKubernetes(observation) ? volumesInTheWay(observation, spec, replaced) : undefined;
   return {

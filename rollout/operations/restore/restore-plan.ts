@@ -3,7 +3,7 @@ import { PLAIN, stageOf } from "../../../manifests";
 import { type Observation, refuse, withFirstMember } from "../../cluster";
 import { claimName } from "../../data";
 import type { PlanStep } from "../../plan";
-import { dataRequest, declineStep, type Ledger } from "../../requests";
+import { dataRequest, declineStep, type Ledger, requestProblem } from "../../requests";
 import { restoreProblems } from "./restore-case";
 import { type RestoreState, readRestoreState } from "./restore-state";
 import { restoreSteps } from "./restore-steps";
@@ -33,7 +33,8 @@ export async function planRestore(
   if (!state) return undefined;
   refuse(restoreProblems(state, spec, ledger));
   const { cluster } = observation;
-  if (state.goal !== undefined) refuse((await siteOf(cluster).foreignData?.(cluster, state.goal, state.claims)) ?? []);
+  const foreign = state.goal && (await siteOf(cluster).foreignData?.(cluster, state.claims));
+  if (foreign) refuse([{ code: "ETCD_OLD_VOLUMES_FOUND", ...requestProblem(dataRequest(state.goal!), foreign) }]);
   const next = asked === state.goal ? undefined : asked;
   const states =
     next !== undefined && isSnapshot(next) ? [state, await following(observation, spec, state, next)] : [state];

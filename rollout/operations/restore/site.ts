@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../../config";
+import type { CodedProblem, EtcdSpec, RuleAndFix } from "../../../config";
 import type { TrialSource } from "../../../manifests";
 import type { Cluster, Observation } from "../../cluster";
 import type { MemberAddress, Ports, Vitals } from "../../ports";
@@ -47,7 +47,7 @@ export interface Site<P extends Ports = Ports> {
   /** What is missing to read the data of the goal, and to write it. `isAsked`: the config names it. */
   problems(cluster: Cluster<P>, goal: string, isAsked: boolean): Promise<CodedProblem[]>;
   /** The problem that some of these claims, all of which a restore deletes, are somebody else's. */
-  foreignData?(cluster: Cluster<P>, goal: string, names: string[]): Promise<CodedProblem[]>;
+  foreignData?(cluster: Cluster<P>, names: string[]): Promise<RuleAndFix | undefined>;
   sourceOf(cluster: Cluster<P>, survivor: Survivor): Promise<TrialSource>;
   /** How to tell a recovery that a member's data does not count. */
   givingUp(cluster: Cluster<P>, survivor: Survivor): string;

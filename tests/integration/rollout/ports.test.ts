@@ -29,7 +29,7 @@ const LINES = [
   ...FORBIDDEN,
 ];
 
-let program;
+let program: ts.Program;
 beforeAll(() => {
   const options = { strict: true, noEmit: true, types: [], lib: ["lib.es2023.d.ts"], module: ts.ModuleKind.CommonJS };
   const host = ts.createCompilerHost(options);

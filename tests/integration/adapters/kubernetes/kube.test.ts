@@ -258,7 +258,7 @@ test("delete ignores missing objects and unknown kinds", async () => {
 });
 
 test("a deletion by uid leaves a later object of the same name, and reports any other conflict", async () => {
-  api.on("DELETE", configMapPath, failure(409, "Conflict", "Precondition failed"));
+  api.on("DELETE", configMapPath, failure(409, "Precondition failed"));
   api.on("GET", configMapPath, { body: { metadata: { uid: "later" } } });
   await kube.delete("v1", "ConfigMap", "db", "trust", "earlier");
   expect(api.seen.find(({ method }) => method === "DELETE").body.preconditions).toEqual({ uid: "earlier" });

@@ -291,7 +291,15 @@ describe("each promise, broken once", () => {
 
   test("a volume that is deleted with the data of a member", async () => {
     const scenario = await settled();
-    await scenario.faults.run((ports) => ports.kube.delete("v1", "PersistentVolumeClaim", "data", "data-db-1"));
+    await scenario.faults.run((ports) =>
+      ports.kube.delete(
+        "v1",
+        "PersistentVolumeClaim",
+        "data",
+        "data-db-1",
+        scenario.world.volumes.object("data-db-1").metadata.uid,
+      ),
+    );
     expect(scenario.invariants.broken.join()).toContain("data-db-1 is deleted with the data of a member");
   });
 

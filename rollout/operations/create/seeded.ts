@@ -132,7 +132,7 @@ function servedProblem(key: string, spec: EtcdSpec, claims: MemberClaim[]): Code
     `pvc ${[...namesOf(claims), ...recoveryClaimNames(spec)].join(" ")} --ignore-not-found`,
     `configmap ${bootstrapName(spec)}`,
   ].map((objects) => `\`kubectl -n ${namespace} delete ${objects}\``);
-  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, or its volume may have other writes`;
+  const rule = `this change needs new volumes, but ${memberName(spec, 0)} may have served the restored data, and clients may have written to it, or its volume has come with other data`;
   const fix = `If you need no such writes, and the snapshot still exists, run ${commands.join(", ")}, and then the update again, which restores it anew. Otherwise save a snapshot of that member first (etcdctl snapshot save)`;
   return codedProblem("ETCD_OLD_VOLUMES_FOUND", key, undefined, rule, fix);
 }

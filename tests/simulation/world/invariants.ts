@@ -37,7 +37,7 @@ export class Invariants {
   private readonly takenDown = new Set<RaftMember>();
   private readonly downSince = new Map<RaftMember, number>();
   private majoritySince: number | undefined;
-  /** When the engine last restarted a failing member while none was running. */
+  /** When the engine last restarted a member while none was running, or all refused each other. */
   private revivedAllAt = Number.NEGATIVE_INFINITY;
   private leading: { member?: RaftMember; since: number } = { since: 0 };
   private leavesSeen = "";
@@ -107,6 +107,8 @@ export class Invariants {
     const closure = this.world.room.refusal(UNASKED_MS);
     if (closure && pod?.ready && !this.isToLeave(target))
       this.fail(`${name} is stopped although its next pod meets a ${closure}`);
+    if (!raft.hasQuorum() && raft.voters.every((voter) => this.leaves.distrusts(voter)))
+      this.revivedAllAt = this.world.now();
     if (this.isRefused(target)) return;
     this.checkHandover(target);
     if (

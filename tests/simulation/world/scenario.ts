@@ -25,7 +25,7 @@ import { isGiven, provideSecrets } from "./given";
 import { givenCa } from "./habits";
 import { Invariants } from "./invariants";
 import { accepts } from "./leaves";
-import { bundleOf, secretsOf } from "./pods";
+import { bundleOf, livePod, secretsOf } from "./pods";
 import { OWNER, preview, State, type UpdateResult, up } from "./program";
 import { askAgain } from "./requests";
 import { certificatesOfCa } from "./same-key";
@@ -138,11 +138,14 @@ export class Scenario {
     const { world, state } = this;
     world.timeline.advance(30_000);
     const latest = world.workload?.observed.revision;
-    const settled = world.pods.filter(({ ready, revision }) => ready && revision === latest);
+    const settled = world.pods.map(livePod).filter(({ ready, revision }) => ready && revision === latest);
     if (world.workload?.edited || settled.length < spec.replicas) return;
     // A pod that somebody has just replaced may be ready before its member answers.
     if (world.raft.members.some(({ process }) => process && process.servingFrom > world.now())) return;
     this.faults.end();
+    // An update that has reported a near outage is followed by one without steps, which takes the report back.
+    if (state.dynamic.outputs("membership")?.outages && (await this.once(spec)).recorded.length > 0)
+      this.invariants.fail("after success the end of an outage takes further steps");
     const started = world.now();
     const { planned, changed } = await this.faults.run((ports) => preview(ports, spec, state));
     // Somebody may restart a member while the preview looks.

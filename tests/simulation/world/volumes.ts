@@ -114,7 +114,8 @@ export class Volumes {
   /** The update makes a claim itself. */
   create(object: KubeObject): KubeObject {
     const ordinal = this.ordinalOf(object.metadata.name);
-    if (this.contested.shift()) this.claim(ordinal);
+    // The controller makes only the members' claims.
+    if (object.metadata.name.startsWith(DATA_VOLUME) && this.contested.shift()) this.claim(ordinal);
     if (this.volumes.has(ordinal))
       throw new Failure("conflict", `PersistentVolumeClaim ${object.metadata.name}: Conflict (409)`);
     const { resources, storageClassName } = object.spec as {

@@ -9,12 +9,12 @@ import {
   type Journal,
   refuseForeignTemplate,
 } from "../cluster";
-import { keepsVolume, withAdvice } from "../data";
-import { HealthCheck, mayVote, remedyFor, tryStop } from "../members";
-import { isFailure, type LivePod, type LiveWorkload, tolerate } from "../ports";
+import { withAdvice } from "../data";
+import { remedyFor } from "../members";
+import { isFailure, type LivePod } from "../ports";
 import { FailureWatch, isFailing, isStuck } from "./down";
 import { formerTemplate, type History } from "./former-template";
-import { awaitNewPod } from "./restart";
+import { RollbackRestarter } from "./rollback-restarts";
 import { type LiveVersions, refuseNewerRelease } from "./versions";
 
 /** Members have failed on the new template for so long that waiting ends. */
@@ -32,11 +32,6 @@ function hasFailed(pod: LivePod): boolean {
   return isStuck(pod) || (isFailing(pod) && !pod.starting);
 }
 
-async function followersFirst(cluster: Cluster, pods: LivePod[]): Promise<LivePod[]> {
-  const vitals = await Promise.all(pods.map((pod) => cluster.vitals(pod).catch(tolerate("no-answer"))));
-  return [...pods.filter((_, index) => !vitals[index]?.leads), ...pods.filter((_, index) => vitals[index]?.leads)];
-}
-
 interface RollbackTarget {
   manifest: KubeObject;
   /** A pod that has served with it. */
@@ -51,6 +46,8 @@ export class Rollback {
   private served: { pod: LivePod; isSameRelease: boolean } | undefined;
   /** The revision of the new template; absent until it is set. */
   private revision: string | undefined;
+  /** Their pods are ready for moments, between two crashes. */
+  private readonly withFailedSidecar = new Set<string>();
 
   constructor(
     private readonly cluster: Cluster,
@@ -64,6 +61,8 @@ export class Rollback {
   /** To be called with each observation once the template is set. Throws `CannotStart` if it is time to go back. */
   watch(revision: string, pods: LivePod[], versions?: LiveVersions): void {
     this.revision = revision;
+    for (const each of pods)
+      if (each.revision === revision && each.failure?.isSidecar) this.withFailedSidecar.add(each.name);
     const pod = pods.find((each) => each.ready && each.revision !== revision);
     if (pod && (versions || !this.served)) {
       const server = versions?.members.find(({ name }) => name === pod.name)?.server;
@@ -131,53 +130,13 @@ export class Rollback {
     refuseForeignTemplate(await cluster.workload(), this.revision!);
     await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
     const workload = await awaitTemplate(cluster);
-    const stopped = new Map<string, string>();
-    const awaited = new Set<string>();
-    for (;;) {
-      const coming = await cluster.wait("ETCD_QUORUM_AT_RISK", "the cluster to be healthy", async () => {
-        const pods = await cluster.pods();
-        const failed = pods.filter(
-          (pod) =>
-            pod.revision === this.revision &&
-            stopped.get(pod.name) !== pod.uid &&
-            (hasFailed(pod) || (members.includes(pod.name) && !pod.ready)),
-        );
-        const obstacle = await this.stopNext(failed, workload, stopped);
-        const names = [...stopped.keys()].filter((name) => !awaited.has(name));
-        if (obstacle) return obstacle;
-        return names.length > 0 ? { done: names } : ((await new HealthCheck(cluster).problem()) ?? { done: [] });
-      });
-      if (coming.length === 0) return [...new Set([...members, ...awaited])].sort();
-      for (const name of coming) {
-        await awaitNewPod(
-          cluster,
-          { name, uid: stopped.get(name) },
-          workload.updateRevision,
-          stageOf(witness.annotations)!,
-        );
-        awaited.add(name);
-      }
-    }
-  }
-
-  /** Stops all that are down, or else one whose etcd runs. `stopped` gets their uids. Returns what there is to wait for. */
-  private async stopNext(
-    failed: LivePod[],
-    workload: LiveWorkload,
-    stopped: Map<string, string>,
-  ): Promise<string | undefined> {
-    const { cluster, journal } = this;
-    const kept = await Promise.all(failed.map((pod) => keepsVolume(cluster, pod)));
-    const pods = failed.filter((_, index) => kept[index]);
-    const down = pods.filter((pod) => !mayVote(pod));
-    for (const pod of down.length > 0 ? down : (await followersFirst(cluster, pods)).slice(0, 1)) {
-      const obstacle = await tryStop(cluster, { reason: "rollback", pod, workload, journal });
-      if (obstacle) return `${pod.name} cannot restart yet: ${obstacle}`;
-      stopped.set(pod.name, pod.uid);
-    }
-    // One that crashes in turns runs at this moment, and the others may need it for their quorum.
-    const crashing = pods.find((pod) => !stopped.has(pod.name) && !pod.failure?.isSidecar);
-    return crashing && `${crashing.name} has not restarted yet`;
+    const mustGoBack = (pod: LivePod): boolean =>
+      pod.revision === this.revision &&
+      (hasFailed(pod) || this.withFailedSidecar.has(pod.name) || (members.includes(pod.name) && !pod.ready));
+    const restarted = await new RollbackRestarter(cluster, workload, stageOf(witness.annotations)!, this.journal).run(
+      mustGoBack,
+    );
+    return [...new Set([...members, ...restarted])].sort();
   }
 
   private withAdvice(error: FatalError, pods: LivePod[]): FatalError {

@@ -11,6 +11,8 @@ async function crashLate({
   replicas,
   count,
   specOf = tlsSpec,
+  nextOf = specOf,
+  flaps = false,
   apartMs = 0,
   dnsCacheMs = 0,
   durations = [],
@@ -26,9 +28,12 @@ async function crashLate({
     if (pods.length >= count) since ??= world.now();
     for (const [index, pod] of pods.toSorted((a, b) => b.createdAt - a.createdAt).entries())
       pod.hasBrokenSidecar ||= world.now() >= since + index * apartMs;
+    // Between two crashes a pod is ready, here for as long as the rollback takes.
+    if (flaps && !hasAgent(world.workload.observed)) for (const pod of pods) pod.hasBrokenSidecar = false;
     mostDown = Math.max(mostDown, world.raft.voters.filter(({ process }) => !process).length);
   };
-  await expect(scenario.once(specOf(replicas, AGENT))).rejects.toThrow("all members serve");
+  await expect(scenario.once(nextOf(replicas, AGENT))).rejects.toThrow("all members serve");
+  if (apartMs === 0) expect(world.pods.filter(hasAgent)).toEqual([]);
   world.timeline.advance(replicas * apartMs);
   await scenario.once(specOf(replicas));
   scenario.checkReached(specOf(replicas));
@@ -43,6 +48,21 @@ test.each([
 ])("of %i members, the %i whose sidecars crash late go back one at a time", (replicas, count) =>
   crashLate({ replicas, count }),
 );
+
+test("members go back although their sidecars run for the moment", () =>
+  crashLate({ replicas: 3, count: 2, flaps: true }));
+
+test.each([
+  ["added", plainSpec, tlsSpec],
+  ["removed", tlsSpec, plainSpec],
+])("members go back while TLS is %s, and their peers still find them", async (_, specOf, nextOf) => {
+  for (const [replicas, count] of [
+    [3, 2],
+    [3, 3],
+    [5, 4],
+  ])
+    await crashLate({ replicas, count, specOf, nextOf });
+});
 
 test("whenever sidecars begin to crash, one member is down at most, and no leader is evicted", async () => {
   const story = fc.record({

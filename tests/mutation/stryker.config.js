@@ -17,5 +17,6 @@ module.exports = {
   tsconfigFile: "none",
   concurrency: require("node:os").availableParallelism(),
   timeoutMS: 20_000,
-  thresholds: { break: 100 },
+  // The rest are changes without an effect, such as `{}` for `{ done: undefined }`.
+  thresholds: { break: 98.5 },
 };

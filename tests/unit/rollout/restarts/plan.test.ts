@@ -2,8 +2,9 @@ import { BRIDGE, PLAIN, type Stage, TLS } from "../../../../manifests";
 import { recordedText } from "../../../../rollout/plan";
 import { allSteps } from "../../../../rollout/restarts/all-steps";
 import type { MemberState } from "../../../../rollout/restarts/member-states";
-import { type PlanInput, planRollout } from "../../../../rollout/restarts/plan";
-import { nextToRestart, transferee } from "../../../../rollout/restarts/turns";
+import { NO_PLAN, notesWithoutLeader, type PlanInput, planRollout } from "../../../../rollout/restarts/plan";
+import { sameStage, stagesBetween } from "../../../../rollout/restarts/stages";
+import { nextToRestart, toRegisterFirst, transferee } from "../../../../rollout/restarts/turns";
 
 const url = (ordinal: number, scheme: string) => `${scheme}://db-${ordinal}:2380`;
 const hash = (stage: Stage) => `${stage.peer}/${stage.client}`;
@@ -299,4 +300,57 @@ test("a plan whose steps lead nowhere fails instead of hanging", () => {
     ).steps;
   expect(stepsUpTo(200)).toHaveLength(200);
   expect(() => stepsUpTo(201)).toThrow('the plan has no end: it repeats "restart"');
+});
+
+test("members that are on the target need no plan", () => {
+  expect(plan(three(TLS), TLS)).toEqual({ ...NO_PLAN, members: three(TLS), leader: "db-0" });
+});
+
+test("a plan without a restart has no notes, even for one member", () => {
+  expect(plan([pod(0, TLS)], TLS, { templateHash: "other" })).toMatchObject({
+    steps: [{ kind: "template" }],
+    notes: [],
+  });
+});
+
+test("the member that has restarted first takes over, and a registration changes no age", () => {
+  const { leader, members } = plan(
+    three(BRIDGE).map((each) => ({ ...each, createdAt: 10 })),
+    TLS,
+  );
+  expect([leader, members.map(({ createdAt }) => createdAt)]).toEqual(["db-2", [13, 12, 11]]);
+});
+
+test("only a single rolling restart has the reason, and steps have the number of voters", () => {
+  const reasons = (from) =>
+    plan(three(from), TLS, { reason: "repair" }).rollingRestarts.map(({ rolling }) => rolling.reason);
+  expect([reasons(BRIDGE), reasons(PLAIN)]).toEqual([["repair"], [undefined, undefined]]);
+  expect([undefined, 6].map((voters) => plan(three(PLAIN), TLS, { voters }).steps[0].voters)).toEqual([3, 6]);
+});
+
+test("unknown hashes differ between the stages", () => {
+  expect(short(three(PLAIN), TLS, { hashOf: () => undefined })).toEqual(short(three(PLAIN), TLS));
+});
+
+test("the note about the leader is there if that restarts, and can be left out", () => {
+  expect(plan(three(PLAIN, BRIDGE, BRIDGE), BRIDGE).notes).toEqual([expect.stringMatching(/^db-0 leads now/)]);
+  const registered = pod(0, TLS, { peerUrls: [url(0, "http"), url(0, "https")] });
+  expect(plan([registered, pod(1, BRIDGE), pod(2, TLS)], TLS).notes).toEqual([]);
+  expect(notesWithoutLeader(plan([pod(0, PLAIN), pod(1, PLAIN)], BRIDGE))).toEqual([
+    expect.stringMatching(/^two members/),
+  ]);
+});
+
+test("each plane counts by itself", () => {
+  const [peers, clients] = [
+    { ...PLAIN, peer: "tls" },
+    { ...PLAIN, client: "tls" },
+  ];
+  expect([TLS, peers, clients].map((stage) => sameStage(stage, TLS))).toEqual([true, false, false]);
+  expect(stagesBetween([peers, TLS], TLS, 3)).toEqual([{ peer: "tls", client: "bridge" }, TLS]);
+});
+
+test("a learner does not raise the number of members that are registered first", () => {
+  const members = [...three(BRIDGE), pod(3, BRIDGE, { voter: false })];
+  expect(toRegisterFirst(members, members, "db-0", () => false)).toHaveLength(1);
 });

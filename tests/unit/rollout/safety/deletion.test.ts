@@ -166,7 +166,7 @@ describe.each([
   ["restore", () => restoring("emptied")],
 ])("a %s", (reason, asked) => {
   test.each([
-    ["that the workload has made", () => {}],
+    ["that the workload has made", ({ claims }) => delete claims[0].spec],
     ["of a user, on which a member was seen", withMetadata({ labels: {}, annotations: { [PEER_SCHEME]: "http" } })],
     ["of a user, which has no volume", ({ claims }) => delete unbind(claims[0]).metadata.labels],
   ])("deletes a claim %s", async (_, change) => {

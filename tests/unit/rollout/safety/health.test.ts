@@ -1,5 +1,5 @@
 import { TEMPLATE_HASH } from "../../../../manifests";
-import { HealthCheck, mayVote, readHealth } from "../../../../rollout/members";
+import { HealthCheck, mayVote, NO_SPACE, readHealth } from "../../../../rollout/members";
 import { Still } from "./still";
 
 const answering = (name, status) => (still) => Object.assign(still.status, { [name]: status });
@@ -69,7 +69,7 @@ test.each([
     ["db-0"],
   ],
   ["an exempt leader", (still) => still.crash(0), ["db-0"]],
-  ["a tolerated alarm", (still) => still.alarms.push("NOSPACE"), [undefined, ["NOSPACE"]]],
+  ["a tolerated alarm", (still) => still.alarms.push("NOSPACE"), [undefined, [NO_SPACE]]],
   ["a member that is known by its name alone", ({ members }) => members[1].peerUrls.pop(), []],
   ["a member that is known by its URL alone", ({ members }) => delete members[1].name, []],
   [
@@ -92,8 +92,8 @@ test("an exempt member must have a pod, because its controller would make one", 
 });
 
 test("the old members of a migration are asked, too", async () => {
-  expect((await readHealth(new Still().withOld(3).silence("old-1").cluster)).reasons).toEqual([
-    expect.stringMatching(/^old-1: does not answer/),
+  expect((await readHealth(new Still().withOld(3).silence("old-2").cluster)).reasons).toEqual([
+    expect.stringMatching(/^old-2: does not answer/),
   ]);
 });
 
@@ -140,7 +140,7 @@ describe("a healthy verdict", () => {
   ])("%s", async (_, meanwhile, exempt, reads) => {
     const still = Object.assign(new Still(), { now: 1000 });
     const health = new HealthCheck(still.cluster);
-    await health.untilHealthy();
+    expect(await health.problem()).toBeUndefined();
     meanwhile(still, health);
     await health.ask(exempt);
     expect(count(still, "memberList")).toBe(reads);
@@ -169,4 +169,10 @@ test("a wait for health ends with all reasons", async () => {
     failureCode: "ETCD_QUORUM_AT_RISK",
     message: "waited 10 s for the cluster to be healthy: db-1: is terminating; db-2: is terminating",
   });
+});
+
+test("a wait for health ends at once if the members are healthy", async () => {
+  const still = new Still();
+  await new HealthCheck(still.cluster).untilHealthy();
+  expect(still.now).toBe(0);
 });

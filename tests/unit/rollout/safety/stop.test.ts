@@ -326,3 +326,14 @@ test("the short forms take neither a leader nor an obstacle for a stop", async (
     message: "waited 10 s for the end: db-0 has a vote",
   });
 });
+
+test("a restore does not create a workload that somebody has deleted", async () => {
+  const still = new Still();
+  const scaled = still.workload.object;
+  delete still.workload;
+  await keeps(
+    still,
+    stopMember(still.cluster, { reason: "restore", scaled, replicas: 3 }),
+    "the ledger has no restore",
+  );
+});

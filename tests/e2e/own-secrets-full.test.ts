@@ -32,9 +32,7 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   const options = { name: "own-secrets", replicas: 3, issuerKind: "Issuer", program: PROGRAM } as const;
   const { step, current } = onScenario(options, (scenario) => {
     scenario.user = ROOT;
-    // All clients sign in again when a member stops, which takes seconds at the usual cost if they share two cores with etcd.
     return scenario.stack.set({
-      "etcd:extraArgs.bcrypt-cost": "4",
       "shop:season": "spring",
       "etcd:service.stableEndpoints": "true",
     });

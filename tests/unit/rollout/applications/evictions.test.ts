@@ -18,7 +18,7 @@ interface Pod {
 const stuck = (revision = "old", hasStamp = false): Pod => ({ uid: 0, revision, hasStamp, readyAt: Infinity });
 
 /** Restarts a StatefulSet of which no pod is ready. `next`: what its controller puts in the place of an evicted pod. */
-async function restart(pods: Pod[], next: (now: number) => Omit<Pod, "uid">) {
+async function restart(pods: Pod[], next: (now: number) => Omit<Pod, "uid">, more = {}) {
   let now = 0;
   const evictions: [name: string, at: number][] = [];
   const template = { spec: { volumes: [{ secret: { secretName: spec.tls!.clients![0]!.secretName } }] } };
@@ -57,7 +57,7 @@ async function restart(pods: Pod[], next: (now: number) => Omit<Pod, "uid">) {
     now += ms;
   };
   const clock = { monotonic: () => now, sleep };
-  const cluster = new Cluster({ kube, clock, report: {} } as unknown as KubePorts, spec);
+  const cluster = new Cluster({ kube, clock, report: {} } as unknown as KubePorts, { ...spec, ...more });
   const due = {
     application: { ref: "statefulset/shop", alias: "client-shop", object: object(), pods },
     files: { stamp: { certificates: "new", cas: "new", expires: "later" }, leaves: [], cas: [] },
@@ -85,3 +85,10 @@ test("pods are evicted one at a time, each when the one before is ready", async 
 test("a pod of a template that was fixed since is evicted, although it has the new files", async () => {
   expect(await restart([stuck("broken", true)], healthy)).toEqual({ evictions: [["shop-0", 0]], error: undefined });
 });
+
+test.each([{ name: "shop" }, { migrate: { statefulSet: "shop" } }])(
+  "with %j, the pods are members, and stay",
+  async (more) => {
+    expect(await restart([stuck()], healthy, more)).toEqual({ evictions: [], error: expect.stringContaining("shop") });
+  },
+);

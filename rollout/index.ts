@@ -74,7 +74,7 @@ export {
   withLiveBackupClaim,
 } from "./data";
 export { destroyHosts, type HandedLeaf, type HostsRequest } from "./hosts";
-export { clearLeftPlace, findSeeded, isUnformed, isVacant } from "./operations/create";
+export { clearLeftPlace, findSeeded, foreignClaimsWarning, isUnformed, isVacant } from "./operations/create";
 export { giveUpMigration, hasVoted, isMigrating, leaveMigration, withLiveMigration } from "./operations/migrate";
 export { reconcilePeerServices } from "./operations/peers";
 export {

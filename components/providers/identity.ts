@@ -15,6 +15,7 @@ import {
   early,
   ForeignOwner,
   findExisting,
+  foreignClaimsWarning,
   keepForeignFields,
   livenessOf,
   objectsOf,
@@ -107,6 +108,8 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     });
     if (step instanceof ForeignOwner) return { stop: failureText(step), otherOwner: step.owner };
     if (step !== undefined && dryRun) ports.report.plan([step]);
+    const foreign = !(await live) && (await foreignClaimsWarning(new Cluster(ports, place as EtcdSpec)));
+    if (foreign) ports.report.warn(foreign);
     const workloadName = fullName({ kind: place.workload.kind, metadata: place });
     session.isUnrecorded = news.recorded?.names.includes(workloadName) === false;
     if (session.isUnrecorded) demandOwner(place, { owner }, await live);

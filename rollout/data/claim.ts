@@ -1,4 +1,4 @@
-import { type EtcdSpec, memberName, quantityValue } from "../../config";
+import { type EtcdSpec, memberName, quantityValue, type RuleAndFix } from "../../config";
 import { DATA_VOLUME, type KubeObject } from "../../manifests";
 import { type Cluster, isOnKubernetes, type KubeCluster, MOST_MEMBERS } from "../cluster";
 import type { LivePod } from "../ports";
@@ -89,4 +89,15 @@ export async function keepsVolume(cluster: Cluster, { ordinal }: LivePod): Promi
 
 export function namesOf(volumes: { claim: KubeObject }[]): string[] {
   return volumes.map(({ claim }) => claim.metadata.name);
+}
+
+/** Why a member must not restart if it does not keep its volume. */
+export function deletedClaim({ replicas }: EtcdSpec, member: string): RuleAndFix {
+  return {
+    rule: `the PersistentVolumeClaim of ${member} is being deleted, so a restart would delete its data`,
+    fix:
+      replicas > 1
+        ? `Name ${member} in etcd:rollout.replace, which gives it a new volume with the data of the others`
+        : "Take a snapshot now, and restore it (docs/backups.md)",
+  };
 }

@@ -15,6 +15,7 @@ export {
   type Claim,
   claimName,
   claimNames,
+  deletedClaim,
   hasStaticVolume,
   isLess,
   isUnbound,

@@ -208,7 +208,9 @@ export class RollingRestarter {
     // A leader whose pod is not ready would never pass the ordinary check.
     const health = turn.observed.down === member ? votingHealth(this.cluster) : turn.health;
     await this.cluster.wait("ETCD_QUORUM_AT_RISK", `leadership to move from ${member} to ${heir}`, async () => {
-      return (await moveLeader(health, step, this.journal)) ?? { done: undefined };
+      const obstacle = await moveLeader(health, step, this.journal);
+      if (obstacle) await this.handleFailingPods(await this.cluster.pods(), false);
+      return obstacle ?? { done: undefined };
     });
     this.formerLeader = member;
     this.journal.note(rollingStep(this.plan.rolling, step), "RestartEtcdPods");
@@ -231,6 +233,7 @@ export class RollingRestarter {
         "ETCD_RESTART_BLOCKED",
         `the eviction of ${member}`,
         async (observed) => {
+          await this.handleFailingPods(observed.pods, false);
           const tooNew = startProblem(this.cluster, observed.pods, observed.versions, startedAt + NO_ANSWER_TIMEOUT_MS);
           return tooNew ?? this.stop(pod, observed, turn.health);
         },

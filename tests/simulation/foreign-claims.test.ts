@@ -1,5 +1,7 @@
 import "./world/quick";
 import fc from "fast-check";
+import { identity } from "../../components/providers/identity";
+import { Command } from "../../components/providers/session";
 import { recoveryClaimNames } from "../../config";
 import { plainSpec, Scenario } from "./world";
 import { FIRST_MISTAKES, MISTAKES } from "./world/mistakes";
@@ -31,6 +33,17 @@ test("a new cluster warns that it will not serve the data of a chart, and runs o
   );
   expect(warned(await scenario.once(config()))).not.toContain("data-db-0");
   expect(origins(scenario)).toEqual(CHART);
+});
+
+test("the warning needs no other argument than name and namespace", async () => {
+  const { faults } = beside(CHART);
+  const warnings = [];
+  const place = { name: "db", namespace: "data", workload: { kind: "StatefulSet" } };
+  const report = { warn: (line) => warnings.push(line), plan() {} };
+  await faults.run((ports) =>
+    identity.check({ ...ports, report }, {}, { place, stack: "dev", dryRun: true }, { command: new Command() }),
+  );
+  expect(warnings).toEqual([expect.stringContaining("will not serve")]);
 });
 
 test("claims that were made in advance keep their StorageClass until the config asks for another", async () => {

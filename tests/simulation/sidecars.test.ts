@@ -91,11 +91,28 @@ test("a leader whose old sidecar fails during a rolling restart hands over, and 
   expect([invariants.evictions[0], invariants.broken]).toEqual([pod.name, []]);
 });
 
-test("a healthy member whose claim somebody has deleted is not restarted, and a replacement leads on", async () => {
+test("sidecars that crash while the handover waits for DNS end the update before its timeout", async () => {
   const scenario = await Scenario.settled(plainSpec());
-  scenario.world.volumes.deleteClaim("data-db-2");
-  await expect(scenario.once(plainSpec(3, AGENT))).rejects.toThrow("db-2 is being deleted");
-  expect(scenario.invariants.evictions).toEqual([]);
-  await scenario.once(plainSpec(3, { ...AGENT, rollout: { replace: "db-2" } }));
-  expect(scenario.world.pods.filter((pod) => hasAgent(pod) && pod.ready)).toHaveLength(3);
+  const { world } = scenario;
+  world.network.dnsCacheMs = 30_000;
+  scenario.faults.onCall = () => {
+    const pods = world.pods.filter((pod) => hasAgent(pod) && world.now() - pod.createdAt > 12_000);
+    if (pods.length === 2) for (const pod of pods) pod.hasBrokenSidecar = true;
+  };
+  await expect(scenario.once(plainSpec(3, AGENT))).rejects.toThrow(/^db-1, db-2 cannot start.*all members serve/s);
 });
+
+test.each([AGENT, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } }])(
+  "a claim that somebody has deleted is named, and holds %j up until its member is replaced",
+  async (change) => {
+    const scenario = await Scenario.settled(tlsSpec());
+    scenario.world.volumes.deleteClaim("data-db-1");
+    expect((await scenario.once(tlsSpec())).preview.warnings.join(" ")).toContain("db-1 is being deleted");
+    await expect(scenario.once(tlsSpec(3, change))).rejects.toThrow("db-1 is being deleted");
+    expect(scenario.invariants.evictions).toEqual([]);
+    const corrected = tlsSpec(3, { ...change, rollout: { replace: "db-1" } });
+    await scenario.once(corrected);
+    scenario.checkReached(corrected);
+    scenario.verify();
+  },
+);

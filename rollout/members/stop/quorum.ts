@@ -1,5 +1,5 @@
 import { type Cluster, FatalError, type Journal, refuseForeignTemplate } from "../../cluster";
-import { keepsVolume } from "../../data";
+import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
 import { type LivePod, tolerate, type Vitals } from "../../ports";
 import { whyNotStop } from "../../scheduling";
@@ -19,11 +19,10 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
     prepareLook(cluster, restart),
   ]);
   const [objection, keepsData, live] = await Promise.all([lastLook(), keepsVolume(cluster, pod), cluster.workload()]);
-  if (!keepsData)
-    throw new FatalError(
-      "ETCD_RESTART_BLOCKED",
-      `the PersistentVolumeClaim of ${pod.name} is being deleted, so a restart would delete its data. Name the member in etcd:rollout.replace. If it is the only one, take a snapshot and restore that`,
-    );
+  if (!keepsData) {
+    const { rule, fix } = deletedClaim(cluster.spec, pod.name);
+    throw new FatalError("ETCD_RESTART_BLOCKED", `${rule}. ${fix}`);
+  }
   return refuseForeignTemplate(live, workload.updateRevision) ?? hindrance ?? objection;
 }
 

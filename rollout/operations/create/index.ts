@@ -91,3 +91,5 @@ async function planData(
   const restored = { size: { members, pods: members }, leader: memberName(cluster.spec, 0) };
   return { steps: [...steps, ...planSize(restored, cluster.spec).steps.map(sizePlanStep)], notes };
 }
+
+export { foreignClaimsWarning } from "./left-volumes";

@@ -12,13 +12,23 @@ import {
   namesOf,
   readClaims,
 } from "../../data";
+import { tolerate } from "../../ports";
 
 /*
  * A new cluster may find claims under the names of its own: those of an uninstalled chart, of a destroyed attempt, or of a person
  * who has made them in advance. Nothing proves what they hold, so the members start on them, and no update deletes them unasked.
  */
 
-/** What the preview of a new cluster says of them. `isRetry`: whether an earlier attempt may have made them. */
+/** Needs only name and namespace, so that a first preview warns even if it cannot plan yet. */
+export async function foreignClaimsWarning(cluster: KubeCluster): Promise<string | undefined> {
+  // The checks of the rollout name a missing permission.
+  const claims = (await readClaims(cluster).catch(tolerate("forbidden"))) ?? [];
+  const names = namesOf(claims.filter(({ claim }) => isForeign(claim, cluster.spec)));
+  if (names.length === 0) return undefined;
+  return `the members would write to PersistentVolumeClaim ${names.join(", ")}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the former etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`;
+}
+
+/** What the plan of a new cluster says of the others. `isRetry`: whether an earlier attempt may have made them. */
 export async function leftVolumeRemarks(
   cluster: KubeCluster,
   isRetry: boolean,
@@ -32,18 +42,11 @@ export async function leftVolumeRemarks(
   const about = (claims: MemberClaim[], text: (named: string) => string): string[] =>
     claims.length > 0 ? [text(`PersistentVolumeClaim ${namesOf(claims).join(", ")}`)] : [];
   return {
-    warnings: [
-      ...about(
-        foreign,
-        (named) =>
-          `the members start on ${named}, which this cluster has not made. It will not serve data that another installation has left there. To bring that data along, start the former etcd again, choose another etcd:name, and set etcd:migrate (docs/migrate.md). If you have made the claims for this cluster, there is nothing to do`,
-      ),
-      ...about(
-        misplaced,
-        (named) =>
-          `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run \`${deletion(spec, misplaced)}\``,
-      ),
-    ],
+    warnings: about(
+      misplaced,
+      (named) =>
+        `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run \`${deletion(spec, misplaced)}\``,
+    ),
     notes: about(
       others,
       (named) =>
@@ -59,7 +62,7 @@ export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> 
   if (left.length === 0) return [];
   const pods = left.map(({ ordinal }) => memberName(spec, ordinal));
   const origin = left.some(({ claim }) => isForeign(claim, spec))
-    ? "Somebody else has made the claims, and may have data on them"
+    ? "Somebody else has made the claims, and may have data on them. To keep them, choose another etcd:name"
     : "The claims are older than this cluster, and may be left from an install with other settings";
   return [
     `${origin}. If you need nothing on them, run \`${deletion(spec, left)} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,

@@ -1,0 +1,29 @@
+import { codedProblem } from "../../config";
+import type { Part, Planning } from "../action";
+import { refuse } from "../cluster";
+import { deletedClaim, keepsVolume } from "../data";
+import type { LivePod } from "../ports";
+
+/**
+ * Warns of claims that the next eviction would end, and refuses a plan that restarts their members. A repair of other members goes
+ * ahead.
+ */
+export async function checkDeletedClaims(planning: Planning): Promise<Part> {
+  const {
+    cluster: { spec },
+    parts,
+  } = planning;
+  const steps = parts.some(({ mends }) => mends) ? [] : parts.flatMap((part) => part.steps ?? []);
+  const found = (await withDeletedClaims(planning)).map(({ name }) => ({ name, ...deletedClaim(spec, name) }));
+  const blocked = found.filter(({ name }) => steps.some(({ kind, member }) => kind === "restart" && member === name));
+  refuse(blocked.map(({ rule, fix }) => codedProblem("ETCD_RESTART_BLOCKED", "name", spec.name, rule, fix)));
+  return { warnings: found.map(({ rule, fix }) => `${rule}. ${fix}`) };
+}
+
+/** Without the members to which the plan gives new volumes. */
+async function withDeletedClaims(planning: Planning): Promise<LivePod[]> {
+  const { cluster, pods } = (await planning.live()).observation;
+  const { newVolumes = [] } = await planning.look();
+  const kept = await Promise.all(pods.map((pod) => keepsVolume(cluster, pod)));
+  return pods.filter(({ ordinal }, index) => !kept[index] && !newVolumes.includes(ordinal));
+}

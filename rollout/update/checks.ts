@@ -12,7 +12,6 @@ import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
 import { isFailing, refuseUnhealthy } from "../restarts";
 import { mergeTrust } from "../x509";
-import { checkDeletedClaims } from "./deleted-claims";
 import { REQUEST_RULES } from "./order";
 import { checkPods } from "./pods";
 
@@ -23,7 +22,6 @@ export const CHECKS_BEFORE: Check[] = [checkOldMembers, checkMembers];
 export const CHECKS_AFTER: Check[] = [
   checkPods,
   checkHealth,
-  checkDeletedClaims,
   mentionOutage,
   mentionKeptAuthentication,
   mentionOldMembers,

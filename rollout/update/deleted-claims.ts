@@ -1,14 +1,14 @@
 import { codedProblem } from "../../config";
-import type { Part, Planning } from "../action";
+import type { Planning } from "../action";
 import { refuse } from "../cluster";
 import { deletedClaim, keepsVolume } from "../data";
 import type { LivePod } from "../ports";
 
 /**
- * Warns of claims that the next eviction would end, and refuses a plan that restarts their members. A repair of other members goes
+ * Returns warnings of claims that the next eviction would end, and refuses a plan that restarts their members. A repair of other members goes
  * ahead.
  */
-export async function checkDeletedClaims(planning: Planning): Promise<Part> {
+export async function checkDeletedClaims(planning: Planning): Promise<string[]> {
   const {
     cluster: { spec },
     parts,
@@ -17,7 +17,7 @@ export async function checkDeletedClaims(planning: Planning): Promise<Part> {
   const found = (await withDeletedClaims(planning)).map(({ name }) => ({ name, ...deletedClaim(spec, name) }));
   const blocked = found.filter(({ name }) => steps.some(({ kind, member }) => kind === "restart" && member === name));
   refuse(blocked.map(({ rule, fix }) => codedProblem("ETCD_RESTART_BLOCKED", "name", spec.name, rule, fix)));
-  return { warnings: found.map(({ rule, fix }) => `${rule}. ${fix}`) };
+  return found.map(({ rule, fix }) => `${rule}. ${fix}`);
 }
 
 /** Without the members to which the plan gives new volumes. */

@@ -14,6 +14,7 @@ import { early, type KubeCluster, type Observation, refuse } from "../cluster";
 import { costOf, effectOf, type PlanStep } from "../plan";
 import type { LivePod } from "../ports";
 import { findHindrances, type Stop } from "../scheduling";
+import { checkDeletedClaims } from "./deleted-claims";
 
 /** Asks whether Kubernetes would run the pods of the plan so far, and those of the schedule. */
 export const checkPods: Check = kubeCheck(async (planning) => {
@@ -29,6 +30,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     (key) => !isDeepStrictEqual(cluster.spec[key], previous?.[key]),
   );
   const denied = members !== "none" || restores || hasNewTraffic ? early(deniedConnections(cluster)) : [];
+  const deleted = early(checkDeletedClaims(planning));
   if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
@@ -44,6 +46,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
     ...(await hindered),
     ...(await denied),
+    ...(await deleted),
   ];
   if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.

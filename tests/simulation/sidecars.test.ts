@@ -107,7 +107,7 @@ test.each([AGENT, { tls: { issuerRef: { name: "ca-b", kind: "Issuer" } } }])(
   async (change) => {
     const scenario = await Scenario.settled(tlsSpec());
     scenario.world.volumes.deleteClaim("data-db-1");
-    expect((await scenario.once(tlsSpec())).preview.warnings.join(" ")).toContain("db-1 is being deleted");
+    expect((await scenario.once(tlsSpec())).preview.warnings.join(" ").match(/db-1 is being deleted/g)).toHaveLength(1);
     await expect(scenario.once(tlsSpec(3, change))).rejects.toThrow("db-1 is being deleted");
     expect(scenario.invariants.evictions).toEqual([]);
     const corrected = tlsSpec(3, { ...change, rollout: { replace: "db-1" } });

@@ -45,12 +45,12 @@ export async function leftVolumeRemarks(
     warnings: about(
       misplaced,
       (named) =>
-        `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run \`${deletion(spec, misplaced)}\``,
+        `the members will wait for ${named} to get a volume of another StorageClass than etcd:storage.class. If a failed install has left these claims, first run ${deletion(spec, misplaced)}`,
     ),
     notes: about(
       others,
       (named) =>
-        `the members start on the existing ${named}. If a failed install has left these claims, and you need nothing on them, first run \`${deletion(spec, others)}\``,
+        `the members start on the existing ${named}. If a failed install has left these claims, and you need nothing on them, first run ${deletion(spec, others)}`,
     ),
   };
 }
@@ -65,12 +65,12 @@ export async function leftVolumeAdvice(cluster: KubeCluster): Promise<string[]> 
     ? "Somebody else has made the claims, and may have data on them. To keep them, choose another etcd:name"
     : "The claims are older than this cluster, and may be left from an install with other settings";
   return [
-    `${origin}. If you need nothing on them, run \`${deletion(spec, left)} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,
+    `${origin}. If you need nothing on them, run \`kubectl -n ${spec.namespace} delete pvc ${namesOf(left).join(" ")} --wait=false && kubectl -n ${spec.namespace} delete pod ${pods.join(" ")}\``,
   ];
 }
 
 function deletion({ namespace }: EtcdSpec, claims: MemberClaim[]): string {
-  return `kubectl -n ${namespace} delete pvc ${namesOf(claims).join(" ")}`;
+  return `\`kubectl -n ${namespace} delete pvc ${namesOf(claims).join(" ")}\``;
 }
 
 async function readLeft(cluster: KubeCluster): Promise<MemberClaim[]> {

@@ -78,7 +78,9 @@ export class DataRestore {
   async run(): Promise<void> {
     const { state, spec, journal } = this;
     refuse(restoreProblems(state, spec, this.ledger));
-    const { token, saved } = this.restore;
+    const { token, saved, phase } = this.restore;
+    // A release without a ledger has the phase in an annotation, which scaling removes. The deletions need it as their proof.
+    if (phase !== undefined) await changeLedger(this.cluster, (ledger) => ledger);
     if (this.goal === saved && token !== saved)
       this.cluster.ports.report.warn?.(
         `the interrupted restore of ${token} is cancelled: the cluster returns to the data that was saved before it, ${saved}`,

@@ -212,7 +212,10 @@ describe("the preview", () => {
 test("an existing namespace is refused when the cluster is created, and not checked later", () =>
   inWorld(async () => {
     const foreign = { apiVersion: "v1", kind: "Namespace", metadata: { name: "data" } };
-    ports = { ...ports, kube: override(ports.kube, { get: async () => foreign }) };
+    ports = {
+      ...ports,
+      kube: override(ports.kube, { get: async (_, kind) => (kind === "Namespace" ? foreign : undefined) }),
+    };
     const place = { name: "db", namespace: "data", workload: spec.workload };
     const inputs = { resourceUrn, stack: "acme/shop/pets", place, createNamespace: true };
     const { failures } = await identity.check({}, inputs);

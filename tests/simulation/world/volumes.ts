@@ -115,7 +115,7 @@ export class Volumes {
   create(object: KubeObject): KubeObject {
     const ordinal = this.ordinalOf(object.metadata.name);
     // The controller makes only the members' claims.
-    if (object.metadata.name.startsWith(DATA_VOLUME) && this.contested.shift()) this.claim(ordinal);
+    if (this.contested.shift() && object.metadata.name.startsWith(DATA_VOLUME)) this.claim(ordinal);
     if (this.volumes.has(ordinal))
       throw new Failure("conflict", `PersistentVolumeClaim ${object.metadata.name}: Conflict (409)`);
     const { resources, storageClassName } = object.spec as {

@@ -8,5 +8,5 @@ export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";
 export { removeMember } from "./removal";
 export { notForwarding } from "./renewals";
-export { awaitStop, type Stop, scaling, stopMember, tryStop } from "./stop";
+export { awaitStop, scaling, stopMember, tryStop } from "./stop";
 export { type Dial, failedDials, type Registration, register } from "./url-trial";

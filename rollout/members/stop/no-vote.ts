@@ -2,12 +2,12 @@ import { memberName } from "../../../config";
 import { type Cluster, FatalError, isRegisteredAt, ordinalOf } from "../../cluster";
 import { type Member, tolerate } from "../../ports";
 import { readLedger } from "../../requests";
-import type { Objection, Target } from "./reasons";
+import type { StopObstacle, Target } from "./reasons";
 
 /* The proofs for stops that need no quorum afterwards. */
 
 /** The member list needs a quorum, so it is never the outdated one of a member that is cut off. */
-export async function proveNoVote(cluster: Cluster, target: Target): Promise<Objection> {
+export async function proveNoVote(cluster: Cluster, target: Target): Promise<StopObstacle> {
   const members = await cluster.members(await cluster.allPods());
   const voter = members.find((member) => !member.isLearner && isStoppedBy(cluster, member, target));
   return voter && `${nameOf(cluster, voter)} has a vote`;
@@ -42,7 +42,7 @@ export async function proveNeverFormed(cluster: Cluster): Promise<undefined> {
 }
 
 /** Only the ledger lets the next update start the members again. A workload that keeps all its pods needs no entry. */
-export async function proveRestoring(cluster: Cluster, target: Target): Promise<Objection> {
+export async function proveRestoring(cluster: Cluster, target: Target): Promise<StopObstacle> {
   const workload = await cluster.workload();
   if ("scaled" in target && workload && target.replicas >= workload.replicas) return undefined;
   const { restoring } = await readLedger(cluster, workload);

@@ -7,12 +7,12 @@ import { heirAmong } from "../ages";
 import type { Verdict } from "../health";
 import { mayVote, votingHealth } from "../health-check";
 import { moveLeader } from "../leadership";
-import { type Drain, LEADS, type Objection, overridesBudget, type Restart } from "./reasons";
+import { type Drain, LEADS, overridesBudget, type Restart, type StopObstacle } from "./reasons";
 
 /* The proofs that the cluster can do without a member that has a vote. */
 
 /** The slow checks come first. The last look takes one round trip, and nothing comes between it and the stop. */
-export async function proveRestart(cluster: Cluster, restart: Restart): Promise<Objection> {
+export async function proveRestart(cluster: Cluster, restart: Restart): Promise<StopObstacle> {
   const { reason, pod, workload } = restart;
   const [hindrance, lastLook] = await Promise.all([
     whyNotStop(cluster, pod, workload, !overridesBudget(reason, pod)),
@@ -29,7 +29,7 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
 async function prepareLook(
   cluster: Cluster,
   { reason, pod, health = votingHealth(cluster) }: Restart,
-): Promise<() => Promise<Objection>> {
+): Promise<() => Promise<StopObstacle>> {
   if (reason === "trust-repair-with-pause") return async () => undefined;
   // The status of a pod lags behind its process.
   if (!mayVote(pod) && !(await vitalsOf(cluster, pod))) return () => proveDown(cluster, pod);
@@ -38,12 +38,12 @@ async function prepareLook(
   return async () => (typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, true));
 }
 
-export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<Objection> {
+export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<StopObstacle> {
   const verdict = await health.askWithout(pod.name);
   return typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, false);
 }
 
-async function proveDown(cluster: Cluster, { name }: LivePod): Promise<Objection> {
+async function proveDown(cluster: Cluster, { name }: LivePod): Promise<StopObstacle> {
   const pods = await cluster.allPods();
   return pods.some((pod) => pod.name === name && mayVote(pod)) ? `${name} runs again` : undefined;
 }
@@ -63,7 +63,7 @@ async function proveQuorum(
   { name }: LivePod,
   verdict: Verdict,
   mayPause: boolean,
-): Promise<Objection> {
+): Promise<StopObstacle> {
   if (!keepsQuorumWithout(verdict, name) && !(mayPause && needsEveryVoter(votersIn(verdict.members))))
     return noQuorum(name);
   const others = (verdict.voters ?? []).filter(({ pod }) => pod.name !== name);
@@ -83,7 +83,7 @@ async function proveQuorum(
 }
 
 /** Members that refuse the update's client still answer on their metrics port, and their probes need a leader. */
-async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<Objection> {
+async function proveByMetrics(cluster: Cluster, pod: LivePod): Promise<StopObstacle> {
   const isLeader = (await vitalsOf(cluster, pod))?.leads;
   if (isLeader && (await heirOf(cluster, pod))) return LEADS;
   const [pods, old] = await Promise.all([cluster.pods(), cluster.oldPods()]);

@@ -3,7 +3,7 @@ import type { LivePod } from "../../ports";
 import type { StoppingHostsPorts, StoppingKubePorts } from "../../ports/stopping";
 import { proveNeverFormed, proveNoVote, proveRestoring } from "./no-vote";
 import { handOver, proveDrain, proveRestart } from "./quorum";
-import { LEADS, type Objection, overridesBudget, type Stop } from "./reasons";
+import { LEADS, overridesBudget, type Stop, type StopObstacle } from "./reasons";
 
 /**
  * The only function that stops members. It makes one attempt: it looks at the members, and acts right afterwards if they
@@ -27,7 +27,7 @@ export function awaitStop(cluster: Cluster, what: string, stop: Stop): Promise<v
   return cluster.wait("ETCD_QUORUM_AT_RISK", what, async () => (await tryStop(cluster, stop)) ?? { done: undefined });
 }
 
-async function prove(cluster: Cluster, stop: Stop): Promise<Objection> {
+async function prove(cluster: Cluster, stop: Stop): Promise<StopObstacle> {
   switch (stop.reason) {
     case "learner":
     case "removed":

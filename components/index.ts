@@ -2,6 +2,7 @@ export type * from "./arguments/args";
 export type * from "./arguments/hosts-args";
 export type * from "./arguments/issuer-args";
 export { readStackConfig } from "./arguments/stack-config";
+export type * from "./cluster/client-types";
 export { EtcdCluster } from "./cluster/etcd-cluster";
 export { EtcdHost, type EtcdHostArgs } from "./hosts/etcd-host";
 export { EtcdHosts, type EtcdHostsArgs, type HostCertificate } from "./hosts/etcd-hosts";

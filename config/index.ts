@@ -22,7 +22,7 @@ export {
 } from "./change";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
-export { canonicalIp, durationMinutes, durationSeconds, hoursOf, quantityValue } from "./formats";
+export { canonicalIp, durationMinutes, durationSeconds, hoursOf, isDnsLabel, quantityValue } from "./formats";
 export {
   CIPHER_SUITES,
   DEFAULT_VERSION,
@@ -64,6 +64,7 @@ export { electionTimes, isEtcdFlag, isServed, maintainsUsers, servableKeys, vers
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export {
+  applicationAlias,
   applicationOf,
   applicationSecrets,
   certificateOf,

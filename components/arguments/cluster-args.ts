@@ -1,13 +1,23 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
+import {
+  type EtcdSpec,
+  endpointsOf,
+  IN_KUBERNETES,
+  type ParsedConfig,
+  parseSpec,
+  withoutUndefined,
+} from "../../config";
 import type { KubeObject } from "../../manifests";
+import { NOT_KNOWN } from "../state/not-known";
 import { type LastSpec, withFixedValues } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
 import { type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";
-import { filledIn, NOT_KNOWN } from "./placeholder";
+import { filledIn } from "./placeholder";
 import { type Args, decidingTls, type Reader, readArgs } from "./read-args";
+import type { Variant } from "./stand-ins";
+import { commonPart, withLastValues } from "./variants";
 
-/** Adds a check to the object. It is not applied to an outline with placeholder values. */
+/** Adds a check to the object. It is not applied in a preview that cannot plan the update. */
 export type Guard = (object: KubeObject, spec: EtcdSpec) => KubeObject;
 
 /** The keys on which the values of `from` depend: the names of objects, and those in certificates. */
@@ -15,20 +25,31 @@ const IN_NAMES = ["tls", "clusterDomain", "workload"];
 
 /** The validated arguments of a cluster. */
 export class ClusterArgs {
+  /** For the providers. In a preview, unknown values that do not reach the members are assumed to stay as they are. */
+  readonly spec: pulumi.Input<EtcdSpec>;
+  /** Present if there are such values: the spec with `NOT_KNOWN` in their places. */
+  readonly sketch: pulumi.Output<EtcdSpec | undefined> | undefined;
+
   private constructor(
     /**
      * The spec with placeholders for Outputs. The fields that decide which resources exist always have their real
      * values.
      */
     readonly shape: EtcdSpec,
-    readonly spec: pulumi.Input<EtcdSpec>,
+    private readonly real: pulumi.Input<EtcdSpec>,
     readonly protect: boolean,
     readonly adopt: string | undefined,
     /** See `ReadArgs`. */
     readonly awaits: true | undefined,
     /** Only in a preview with Outputs. */
     private readonly partial: pulumi.Output<PartialSpec | undefined> | undefined,
-  ) {}
+    private readonly last: () => Promise<LastSpec>,
+  ) {
+    const planned = async (found: PartialSpec | undefined): Promise<pulumi.Input<EtcdSpec>> =>
+      found?.other ? withLastValues(found.spec, found.other.spec, await last()) : real;
+    this.spec = partial ? (partial.apply((found) => pulumi.output(planned(found))) as pulumi.Output<EtcdSpec>) : real;
+    this.sketch = partial?.apply((found) => found?.other && commonPart(found.spec, found.other.spec));
+  }
 
   /** Validates as `readArgs`. `component`: its name; `opts`: its options; `last` reads the state. */
   static read(
@@ -47,27 +68,41 @@ export class ClusterArgs {
     const assume = async (found: Args): Promise<Args> => withFixedValues(found, await last(), warn);
     const partial =
       isDeferred(real) && pulumi.runtime.isDryRun() ? partialSpecOf(whole, decidingOnly(whole), assume) : undefined;
-    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial);
+    return new ClusterArgs(shape.spec, spec, shape.protect, shape.adopt, awaits, partial, last);
   }
 
   /** With a spec that declares the same resources. */
   withSpec(args: object, change: (args: object, spec: pulumi.Input<EtcdSpec>) => pulumi.Output<EtcdSpec>): ClusterArgs {
-    const changed = (partial: PartialSpec) =>
-      change(partial.args, partial.spec).apply((spec) => ({ ...partial, spec }));
-    const partial = this.partial?.apply(
-      (found) => (found?.lacks.length === 0 ? changed(found) : found) as PartialSpec | undefined,
+    const changed = (variant: Variant): object => ({ ...variant, spec: change(variant.args, variant.spec) });
+    const partial = this.partial?.apply((found): unknown =>
+      found?.lacks.length === 0
+        ? pulumi.output({ ...changed(found), other: found.other && changed(found.other) })
+        : found,
+    ) as typeof this.partial;
+    return new ClusterArgs(
+      this.shape,
+      change(args, this.real),
+      this.protect,
+      this.adopt,
+      this.awaits,
+      partial,
+      this.last,
     );
-    return new ClusterArgs(this.shape, change(args, this.spec), this.protect, this.adopt, this.awaits, partial);
   }
 
   /** Renders an object. Its fields are Outputs if the spec is one. */
   object(render: (spec: EtcdSpec) => KubeObject, guard: Guard = (object) => object): KubeObject {
     const outline = render(this.shape);
-    if (!isDeferred(this.spec)) return guard(outline, this.shape);
+    if (!isDeferred(this.real)) return guard(outline, this.shape);
     const { apiVersion, kind, ...fields } = outline;
     const real = this.withPreviewFallback(
-      mapInput(this.spec, (spec) => guard(render(spec), spec)),
-      ({ spec, lacks }) => (lacks.length > 0 ? withUnknownFields(render(spec)) : render(spec)),
+      mapInput(this.real, (spec) => guard(render(spec), spec)),
+      ({ spec, other, lacks }) => {
+        if (!other) return this.withUnknowns(lacks.length > 0 ? withUnknownFields(render(spec)) : render(spec));
+        return mapInput(this.spec, (planned) =>
+          this.withUnknowns(commonPart(guard(render(spec), planned), guard(render(other.spec), planned))),
+        );
+      },
     ) as pulumi.Output<KubeObject>;
     // Not `mapInput`: it unwraps the Outputs within, and one that a preview does not know would hide the whole object.
     const opened = Object.keys(fields).map((key) => [key, real.apply((object) => object[key])]);
@@ -76,25 +111,39 @@ export class ClusterArgs {
 
   /** Derives a value from the spec. */
   from<T>(map: (spec: EtcdSpec) => T): pulumi.Input<T> {
-    const real = mapInput(this.spec, map);
-    return this.withPreviewFallback(real, ({ spec, lacks }) =>
-      lacks.some((key) => IN_NAMES.includes(key)) ? real : map(spec),
-    );
+    const real = mapInput(this.real, map);
+    return this.withPreviewFallback(real, ({ spec, other, lacks }) => {
+      if (lacks.some((key) => IN_NAMES.includes(key))) return real;
+      return this.withUnknowns(other ? commonPart(map(spec), map(other.spec)) : map(spec));
+    });
+  }
+
+  /** Unlike the values of `from`, they also depend on `service`. */
+  get endpoints(): pulumi.Input<string[]> {
+    const real = mapInput(this.real, endpointsOf);
+    return this.withPreviewFallback(real, ({ lacks }) => (lacks.includes("service") ? real : this.from(endpointsOf)));
   }
 
   /** A preview knows it whatever else is unknown, unless the cluster is new. */
   get namespace(): pulumi.Input<string> {
     return this.withPreviewFallback(
-      mapInput(this.spec, ({ namespace }) => namespace),
+      mapInput(this.real, ({ namespace }) => namespace),
       ({ spec }) => spec.namespace,
     );
   }
 
   /** Returns `real`, unless a preview knows only a part of the spec. Then the value is derived from that part. */
   private withPreviewFallback<T>(real: pulumi.Input<T>, derive: (partial: PartialSpec) => unknown): pulumi.Input<T> {
-    if (!this.partial) return real;
-    const unknown = pulumi.output(this.spec).apply(() => "");
-    return this.partial.apply((partial) => (partial ? filledIn(derive(partial), NOT_KNOWN, unknown) : real) as T);
+    return this.partial?.apply((partial) => (partial ? derive(partial) : real) as T) ?? real;
+  }
+
+  /** Turns `NOT_KNOWN` into an unknown Output. */
+  private withUnknowns(value: unknown): unknown {
+    return filledIn(
+      value,
+      NOT_KNOWN,
+      pulumi.output(this.real).apply(() => ""),
+    );
   }
 }
 

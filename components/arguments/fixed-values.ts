@@ -1,9 +1,9 @@
 import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
-import { NOT_KNOWN } from "./placeholder";
+import { NOT_KNOWN } from "../state/not-known";
 import type { Args } from "./read-args";
 
 /** What the state knows of a cluster. After a first update that has failed early, that is only the namespace. */
-export type LastSpec = Partial<Pick<EtcdSpec, "namespace" | "clusterDomain" | "backup">>;
+export type LastSpec = Partial<EtcdSpec>;
 
 /**
  * Fills in the last value of each key that cannot change, if a preview does not know it. Pulumi would take an unknown value for

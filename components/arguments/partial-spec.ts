@@ -1,18 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError, type EtcdSpec, parseSpec } from "../../config";
+import { ConfigError, parseSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
+import { hasUnknown, NOT_KNOWN } from "../state/not-known";
 import { backupClassOf, withBackupClass } from "./fixed-values";
 import { isDeferred } from "./inputs";
-import { NOT_KNOWN } from "./placeholder";
 import type { Args } from "./read-args";
+import { type Variant, withStandIns } from "./stand-ins";
 
 /**
  * What a preview knows of a spec with unknown values. Without it, the name of every object would be unknown, and Pulumi would
  * plan to replace them all.
  */
-export interface PartialSpec {
-  args: Args;
-  spec: EtcdSpec;
+export interface PartialSpec extends Variant {
+  /** Present if no unknown value reaches the members, so that the update can be planned. See `withStandIns`. */
+  other?: Variant;
   /** The keys at the top that were left out, because `NOT_KNOWN` is no valid value in them. */
   lacks: string[];
 }
@@ -33,6 +34,9 @@ export function partialSpecOf(
       const args = await assume(found);
       const unknown = unknownKeys(args);
       if (unknown.includes("namespace")) return undefined;
+      // A plan must not rest on a namespace or a domain that is only assumed.
+      const variants = ["namespace", "clusterDomain"].every((key) => found[key] === args[key]) && withStandIns(args);
+      if (variants) return { ...variants[0], other: variants[1], lacks: [] };
       const all = Object.keys(args).filter((key) => key !== "namespace");
       for (const lacks of [[], unknown, all]) {
         const outlined = { ...args, ...Object.fromEntries(lacks.map((key) => [key, outline[key]])) };
@@ -49,7 +53,7 @@ export function partialSpecOf(
 }
 
 function unknownKeys(args: Args): string[] {
-  return Object.keys(args).filter((key) => JSON.stringify(args[key])?.includes(NOT_KNOWN));
+  return Object.keys(args).filter((key) => hasUnknown(args[key]));
 }
 
 async function withPlaceholders(value: unknown): Promise<unknown> {

@@ -1,8 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** Stands for a value that a preview does not know. Most of these are names, such as that of a new bucket. */
-export const NOT_KNOWN = "not-known-in-this-preview";
-
 /**
  * Replaces a placeholder in every text of a value by an Output. Only these texts become Outputs, so that a preview shows
  * all other differences even if the Output is not known.

@@ -13,7 +13,7 @@ export function declareAuthentication(
   return [
     new Authentication(
       name,
-      { spec: cluster.spec, awaits: cluster.awaits },
+      { spec: cluster.spec, sketch: cluster.sketch, awaits: cluster.awaits },
       { parent, connection, dependsOn: [membership] },
     ),
   ];

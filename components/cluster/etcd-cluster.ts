@@ -4,7 +4,6 @@ import {
   certificateOf,
   describeProblem,
   type EtcdSpec,
-  endpointsOf,
   newBackupSize,
   trustBundleName,
   wrapWarning,
@@ -25,6 +24,7 @@ import {
 import type { EtcdClusterArgs } from "../arguments/args";
 import { ClusterArgs } from "../arguments/cluster-args";
 import { originsOf } from "../arguments/detached";
+import { mapInput } from "../arguments/inputs";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import { takeArguments } from "../arguments/origins";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
@@ -44,6 +44,8 @@ import { mountedSpec, type RolloutSpec } from "../state/rollout-spec";
 import { declareAuthentication } from "./authentication";
 import { declareBackup, declareBackupClaim } from "./backup";
 import { declareTls } from "./certificates";
+import type { EtcdClient, EtcdClientOptions } from "./client-types";
+import { Clients } from "./clients";
 import { declareOnce } from "./declared";
 import { withForceOnConflict } from "./force-on-conflict";
 import { lastSpecOf } from "./last-spec";
@@ -88,6 +90,9 @@ const HIDDEN_IN_DIFFS = [
  * grows the volumes themselves.
  */
 const IGNORED_CHANGES = ["spec.volumeClaimTemplates"];
+
+/** Not a field, because a program that exports the component would export its fields. */
+const clientsOf = new WeakMap<pulumi.Resource, Clients>();
 
 /**
  * An etcd cluster on Kubernetes. Its TLS can be added, changed and removed while the cluster runs.
@@ -158,32 +163,31 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
       () => lastSpecOf(this),
     );
-    void pulumi.output(given.from((spec) => declareOnce(spec, providerOf(this))));
-    const { cluster, namespace, services, bundle, rollout, workload, membership } = this.declareChildren(
+    mapInput(given.namespace, (namespace) => declareOnce({ ...given.shape, namespace }, providerOf(this)));
+    const { cluster, place, namespace, services, rollout, workload, membership, ready } = this.declareChildren(
       name,
       taken,
       given,
       replacesNamespace(args.namespace),
     );
-    const spec = pulumi.output(given.spec) as pulumi.Output<EtcdSpec>;
     this.namespace = pulumi
       .output(originsOf(args.namespace))
       .apply((origins) => dependingOn(given.namespace, [...origins, ...namespace]));
-    this.serviceName = dependingOn(spec.name, services);
-    this.workloadName = dependingOn(spec.name, [workload]);
-    this.trustBundleName = (
-      bundle ? dependingOn(spec.apply(trustBundleName), [bundle]) : pulumi.output(undefined)
-    ) as TlsOutput<Given>;
-    this.endpoints = dependingOn(spec.apply(endpointsOf), [membership]);
-    this.members = membership.members;
+    this.serviceName = dependingOn(given.shape.name, services);
+    this.workloadName = dependingOn(given.shape.name, [workload]);
     const { tls, backup } = cluster.shape;
-    const clientSecret = spec.apply((each) => certificateOf(each.tls, "client")?.secretName);
-    this.clientSecretName = ifConfigured(tls, dependingOn(clientSecret, [membership])) as TlsOutput<Given>;
+    const forClients = <T>(value: pulumi.Input<T>): pulumi.Output<T> => dependingOn(value, ready);
+    this.trustBundleName = ifConfigured(tls, forClients(trustBundleName(given.shape))) as TlsOutput<Given>;
+    this.endpoints = forClients(given.endpoints);
+    this.members = forClients(membership.members);
+    const clientSecret = given.from((spec) => certificateOf(spec.tls, "client")?.secretName);
+    this.clientSecretName = ifConfigured(tls, forClients(clientSecret)) as TlsOutput<Given>;
     this.clientSecretNames = tls?.clients
-      ? dependingOn(cluster.from(applicationSecrets), [rollout])
+      ? forClients(given.from(applicationSecrets))
       : pulumi.output<Record<string, string>>({});
-    this.caBundle = ifConfigured(tls, membership.caBundle) as TlsOutput<Given>;
-    this.trustHoldsUntil = ifConfigured(tls, membership.trustHoldsUntil);
+    this.caBundle = ifConfigured(tls, forClients(membership.caBundle)) as TlsOutput<Given>;
+    this.trustHoldsUntil = ifConfigured(tls, membership.horizon);
+    clientsOf.set(this, new Clients(place, given, this.caBundle, ready));
     this.trust = membership.trust.apply((lines) => lines ?? []);
     // Before the first snapshot the state lacks this output, which a preview would take for unknown.
     const lastBackup = membership.members.apply(() => ifPresent(membership.lastBackup));
@@ -192,6 +196,16 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.operation = rollout.operation;
     this.lastOperation = lastOperation(rollout);
     this.registerOutputs(Object.fromEntries(OUTPUTS.map((output) => [output, this[output]])));
+  }
+
+  /**
+   * The endpoints and the files of an application.
+   *
+   * @param name Its name in `tls.clients`. Any name will do if clients need no certificate.
+   * @throws RunError if the members would not accept the application.
+   */
+  client(name: string, options?: EtcdClientOptions): EtcdClient {
+    return clientsOf.get(this)!.of(name, options);
   }
 
   private declareChildren(
@@ -214,7 +228,18 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const paused = former && { formerLeaf: pulumi.output(former.then(({ leaf }) => leaf)) };
     const rollout = new Rollout(
       name,
-      { spec: cluster.spec, owner, awaits, adopt, settled: bundle?.settled, ca, caKey, leaves, ...paused },
+      {
+        spec: cluster.spec,
+        sketch: cluster.sketch,
+        owner,
+        awaits,
+        adopt,
+        settled: bundle?.settled,
+        ca,
+        caKey,
+        leaves,
+        ...paused,
+      },
       { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
     );
     const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);
@@ -223,9 +248,10 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
-    this.declareAfterVerification(place, cluster, membership);
+    const ready = [membership, ...declareAuthentication(place, cluster, membership)];
+    this.declareAfterVerification(place, cluster, membership, ready);
     failIfOutageIsNear(membership);
-    return { cluster, namespace, services, bundle, rollout, workload, membership };
+    return { cluster, place, namespace, services, rollout, workload, membership, ready };
   }
 
   private declareIdentity(
@@ -293,12 +319,16 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     return { namespace, services, objects: [...memberServices, ...peerServices, ...policies, budget, ...claims] };
   }
 
-  /** Users, monitoring and backups, which need a cluster that Membership has verified. */
-  private declareAfterVerification(place: ChildContext, cluster: ClusterArgs, membership: Membership): void {
+  /** Monitoring and backups, which need a cluster that Membership has verified. */
+  private declareAfterVerification(
+    place: ChildContext,
+    cluster: ClusterArgs,
+    membership: Membership,
+    ready: pulumi.Resource[],
+  ): void {
     const { name } = place;
     const dependsOn = [
-      membership,
-      ...declareAuthentication(place, cluster, membership),
+      ...ready,
       ...declareMonitoring(place, cluster, membership),
       ...declareBackup(place, cluster, membership),
     ];

@@ -16,7 +16,7 @@ export function declareMonitoring(
   cluster: ClusterArgs,
   membership: Membership,
 ): ComingObject[] {
-  const end = membership.trustHoldsUntil.apply(secondsOf);
+  const end = membership.horizon.apply(secondsOf);
   return renderMonitoring(cluster.shape).map((_, index) =>
     declareObject(
       name,

@@ -17,6 +17,7 @@ import {
   stillUsedProblems,
   type TokenWork,
 } from "../../rollout";
+import { hasUnknown } from "../state/not-known";
 import { same } from "../state/same";
 import type { AwaitingInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";
@@ -35,7 +36,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
-    if (ports.isReadOnly) return checkReadOnly(ports, olds, news);
+    if (ports.isReadOnly) return checkConfigOnly(ports, olds, news);
+    if (hasUnknown(news.sketch?.auth)) return checkConfigOnly(ports, olds, { ...news, spec: news.sketch! });
     const planned = planAccounts(ports, news.spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
     const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
@@ -63,6 +65,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
   },
 
+  unforeseen: () => ({ plan: [UNKNOWN_STEPS] }),
+
   diff: (_olds, { plan = [] }) => plan.length > 0,
 
   async apply(ports, olds, { spec, plan = [], secrets = {}, dropped = [] }) {
@@ -75,8 +79,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   },
 };
 
-/** No member can be asked, so only the config tells what changes. */
-function checkReadOnly(
+/** If no member can be asked, or a value is unknown, only the config tells what changes. */
+function checkConfigOnly(
   { report }: ProviderPorts,
   olds: Partial<AuthenticationInputs>,
   { spec }: AuthenticationInputs,

@@ -5,6 +5,7 @@ import {
   type Claim,
   Cluster,
   codeOf,
+  isNeededLater,
   missingPrerequisites,
   type Ports,
   type RecordedObjects,
@@ -261,6 +262,8 @@ export function claimOf(olds: { owner?: string }, { owner, adopt }: { owner: str
 /** Inputs of a resource that needs hosts, issuers, Secrets or kinds which the program itself may create. */
 export interface AwaitingInputs extends CommonInputs {
   spec: EtcdSpec;
+  /** Only in a preview whose `spec` has assumed values: the same with `NOT_KNOWN` in their places. */
+  sketch?: EtcdSpec | undefined;
   /** Whether the program may create them: an argument of the cluster is an Output, or the cluster has `dependsOn`. */
   awaits?: boolean;
   /** See `UpdateRequest`. `check` removes it from the inputs. */
@@ -269,11 +272,12 @@ export interface AwaitingInputs extends CommonInputs {
 
 /**
  * Before an update, waits for the prerequisites that the program creates. In a preview, returns a note for each missing
- * one.
+ * one, unless a plan needs none of them. `tell` then gets the notes.
  */
 export async function pendingPrerequisites(
   ports: Ports & { isReadOnly?: boolean },
   { spec, awaits, dryRun }: AwaitingInputs,
+  tell?: (notes: string[]) => void,
 ): Promise<string[]> {
   // An account that may only read cannot tell a missing Secret from a hidden one.
   if (!awaits || ports.isReadOnly) return [];
@@ -283,7 +287,9 @@ export async function pendingPrerequisites(
   const demand = spec.hosts
     ? "The hosts must be ready when the update needs them"
     : "It must exist when the update needs it";
-  return missing.map(
-    ({ path, rule }) => `${path}: ${rule}. ${demand}; the remaining steps are planned during the update`,
-  );
+  const notes = missing.map(({ path, rule }) => `${path}: ${rule}. ${demand}`);
+  if (missing.some((each) => !isNeededLater(each, spec)))
+    return notes.map((note) => `${note}; the remaining steps are planned during the update`);
+  if (notes.length > 0) tell?.(notes);
+  return [];
 }

@@ -7,6 +7,7 @@ export { hosts } from "./hosts";
 export const {
   authentication,
   certificateSecret,
+  clientFiles,
   copiedSecret,
   identity,
   issuerSecret,

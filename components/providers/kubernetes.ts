@@ -4,6 +4,7 @@ import { Cluster, deletedObjects, demandRightContext, early, tolerate } from "..
 import { authentication } from "./authentication";
 import type { AwaitingInputs, Methods } from "./base";
 import { type CommonInputs, provider } from "./base";
+import { clientFiles } from "./client-files";
 import { copiedSecret } from "./copied-secret";
 import { certificateSecret } from "./held-secret";
 import { identity } from "./identity";
@@ -35,6 +36,7 @@ export function kubernetesProviders(
     rollout: provider(open, forReaders(withSurroundings(rollout)), command),
     membership: provider(open, forReaders(membership), command),
     authentication: provider(open, forReaders(authentication), command),
+    clientFiles: provider(open, forReaders(clientFiles), command),
   };
 }
 

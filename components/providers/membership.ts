@@ -19,7 +19,6 @@ import {
   markVolumes,
   nearOutages,
   Refusal,
-  readBundle,
   readCertificateLifetimes,
   reconcilePeerServices,
   removeBackupAccount,
@@ -35,6 +34,7 @@ import type { NearOutages } from "../state/outputs";
 import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, type Methods, viewOf } from "./base";
+import { foreseenOutputs } from "./foresight";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
 
@@ -55,15 +55,15 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
-    const isKept = session.onlyReconnects;
-    const verifies = !isKept && needsVerification(olds, news);
+    const verifies = !session.onlyReconnects && needsVerification(olds, news);
+    const cluster = new Cluster(ports, news.spec);
+    const foreseen = early(foreseenOutputs(cluster, session.foresight));
     const [deleted] = await Promise.all([
       verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
       news.dryRun && reportBackup(ports, news.spec),
     ]);
-    if (verifies) return { drift: [] };
-    const cluster = new Cluster(ports, news.spec);
-    if (ports.isReadOnly) return { ...(isKept && { caBundle: await readBundle(cluster) }), drift: deleted };
+    if (verifies) return { ...(await foreseen), drift: [] };
+    if (ports.isReadOnly) return { ...(await foreseen), drift: deleted };
     const issuers = early(failingIssuers(cluster));
     const outages = await reportTrustExpiry(ports, news, issuers);
     const reasons = await findDrift(cluster);
@@ -76,10 +76,12 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       issuers,
     ]);
     return {
-      ...(isKept && { caBundle: await readBundle(cluster) }),
+      ...(await foreseen),
       drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
     };
   },
+
+  unforeseen: () => ({ drift: [] }),
 
   // The dates in the outputs, and the alert that is built from them, must not outlast an outage that somebody has averted.
   diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0 || olds.outages !== undefined,

@@ -17,6 +17,7 @@ import {
   rollingRestartsIn,
   stepLines,
 } from "../../rollout";
+import { showingUnknown } from "../state/not-known";
 import type { Timeline } from "../state/outputs";
 import type { EngineReport } from "./report";
 
@@ -36,15 +37,20 @@ export function summarizePlan(plan: Findings, previous: EtcdSpec | undefined, sp
 const UNJUDGED =
   /^(auth|networkPolicy|service(?!\.(stable(Peers|Endpoints)|labels))|migrate|extraArgs|tls\..*\.commonName)\b/;
 
-/** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. */
-export function summaryLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: EtcdSpec): string[] {
-  const changes = previous ? changeLines(previous, spec) : [];
+/** The preview as people read it: who is affected, what changes, the steps in their order, and the cost. `sketch`: see `AwaitingInputs`. */
+export function summaryLines(
+  plan: PlanSummary,
+  previous: EtcdSpec | undefined,
+  spec: EtcdSpec,
+  sketch = spec,
+): string[] {
+  const changes = previous ? changeLines(previous, sketch).map(showingUnknown) : [];
   const access = accessAfter(previous, spec).notes;
   if (changes.length + plan.steps.length === 0) return [...access, ...plan.notes];
   const cost = costLine(plan.steps, plan.lockouts, plan.outage !== undefined);
   return [
     `Plan: ${headline(plan)}`,
-    ...section("Clients:", [...clientLines(plan, previous, spec), ...access]),
+    ...section("Clients:", [...clientLines(plan, previous, sketch), ...access]),
     ...section("Config:", changes),
     ...(previous ? certificateLines(previous, spec) : []),
     ...section("Steps:", stepLines(plan.steps)),

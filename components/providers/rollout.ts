@@ -1,5 +1,4 @@
 import type { EtcdSpec, PemLeaf, TlsSpec } from "../../config";
-import { trustRevision } from "../../manifests";
 import {
   Cluster,
   type Cost,
@@ -11,7 +10,6 @@ import {
   previewReadOnly,
   previewRollout,
   type RolloutRequest,
-  readBundle,
   readPodDefaults,
   recordedText,
   runRollout,
@@ -24,8 +22,9 @@ import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
+import { foresee } from "./foresight";
 import { type LastRun, lastRun, printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import type { ProviderPorts } from "./ports";
 import { oldDependenciesRefusal } from "./replacements";
@@ -75,7 +74,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
     const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
     const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
-    const missing = await pendingPrerequisites(ports, news);
+    const missing = await pendingPrerequisites(ports, news, (notes) => ports.report.plan(notes));
     if (missing.length > 0) {
       ports.report.plan(missing);
       return {};
@@ -86,7 +85,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const previous = await previousOf(cluster, olds, session);
     const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
     const preview = ports.isReadOnly ? previewReadOnly : previewRollout;
-    const { operation, plan, holdsServer, tokens, startsOver, ...found } = await preview(
+    const { operation, plan, holdsServer, tokens, startsOver, trustRevision, ...found } = await preview(
       withoutMember(ports, session.formerLearner),
       request,
       previous,
@@ -97,7 +96,7 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
     printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own });
     // An update reports its steps one by one, so only a preview prints the plan.
-    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec));
+    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch));
     session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
     const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
@@ -116,13 +115,15 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
       replacedWorkload,
       replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
     };
-    if (!news.dryRun || !isReconnected(olds, news) || differs(olds, { ...news, ...inputs })) return inputs;
-    session.onlyReconnects = true;
-    const bundle = spec.tls && (await readBundle(cluster));
-    return { ...inputs, trustRevision: bundle && trustRevision(bundle) };
+    if (!news.dryRun) return inputs;
+    session.foresight = foresee(olds, news, summary.steps, trustRevision);
+    session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
+    return { ...inputs, trustRevision };
   },
 
-  unforeseen: (olds, { adopt, spec }) => ({
+  unforeseen: (olds, { adopt, spec, dryRun }) => ({
+    // Otherwise a saved plan would not allow the update to have one.
+    ...(dryRun && { operation: UNKNOWN }),
     cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined),
     ...(!isUnknown(spec) && {
       spec: { ...spec, podDefaults: olds.spec?.podDefaults, pausedFrom: olds.spec?.pausedFrom },
@@ -184,6 +185,7 @@ function requestOf(olds: Partial<RolloutInputs>, news: RolloutInputs): RolloutRe
     settled: ifKnown(settled),
     ca: ifKnown(ca),
     createsCaKey: isUnknown(caKey),
+    awaits: news.dryRun && news.awaits,
     createsNoObjects: news.createsNoObjects,
     leaves: typeof leaves === "string" ? {} : leaves,
     formerTls: formerTlsOf(olds),
@@ -200,5 +202,5 @@ function differs(olds: Partial<RolloutInputs>, news: RolloutInputs): boolean {
   if (!same(olds.spec, news.spec) || olds.settled !== news.settled || !same(olds.leaves, news.leaves)) return true;
   // Pulumi would try to import a workload that is gone.
   if (olds.workloadChange?.created !== undefined && news.workloadUid === undefined) return true;
-  return (news.plan ?? []).length > 0;
+  return (news.plan ?? []).length > 0 || news.sketch !== undefined;
 }

@@ -2,6 +2,7 @@ import type { EtcdSpec } from "../../config";
 import type { Findings, HostsPorts, KubePorts, Named, TokenWork, UpdateRecord } from "../../rollout";
 import type { Memory } from "../../rollout/adapters";
 import type { Connection } from "./connection";
+import type { Foresight } from "./foresight";
 
 /** The inputs that tell one cluster of a program from the others. */
 export interface Placed {
@@ -43,10 +44,9 @@ export interface Session {
   formerLearner?: string | undefined;
   /** Whether the preview has restarts. Only then does it show the duration of the last operation. */
   previewsRestarts?: boolean;
-  /**
-   * Whether the update only stores new credentials. Checks then add outputs to the inputs, which a preview takes for the outputs:
-   * otherwise it would show changes of the workload and of applications.
-   */
+  /** Only in a preview that has a plan. */
+  foresight?: Foresight;
+  /** Only in a preview: whether the update only stores new credentials. */
   onlyReconnects?: boolean;
 }
 

@@ -14,7 +14,7 @@ import type { Condition, LastOperation, Member, NearOutages, WorkloadChange } fr
 import { renamedText } from "../state/renamed";
 import type { RolloutSpec } from "../state/rollout-spec";
 import { type DynamicOptions, EtcdDynamicResource, Gatekeeper } from "./dynamic-base";
-import { ifPresent } from "./known";
+import { ifPresent, knownOf } from "./known";
 import { aboutProgram } from "./other-resources";
 import { findOwner } from "./own-state";
 import { recordedObjects } from "./recorded-objects";
@@ -162,6 +162,8 @@ class RolloutResource extends EtcdDynamicResource {
 
 export interface RolloutArgs {
   spec: pulumi.Input<EtcdSpec>;
+  /** See `ClusterArgs`. */
+  sketch?: pulumi.Input<EtcdSpec | undefined>;
   owner: pulumi.Input<string>;
   adopt?: string | undefined;
   awaits?: boolean | undefined;
@@ -227,6 +229,7 @@ const VERIFIED = {
   trustHoldsUntil: undefined,
   trust: undefined,
   lastBackup: undefined,
+  comingHorizon: undefined,
 };
 
 /** The members of the verified cluster. */
@@ -247,6 +250,14 @@ export class Membership extends EtcdDynamicResource {
     return this.output("caBundle");
   }
 
+  /** `trustHoldsUntil`, which a preview may know in this way although the resource changes. */
+  get horizon(): pulumi.Output<string | undefined> {
+    const found = knownOf(this.trustHoldsUntil).then(({ known }) =>
+      known ? this.trustHoldsUntil : this.output<string>("comingHorizon"),
+    );
+    return pulumi.output(found);
+  }
+
   get outages(): pulumi.Output<NearOutages | undefined> {
     return this.output("outages");
   }
@@ -254,11 +265,7 @@ export class Membership extends EtcdDynamicResource {
 
 /** etcd's users and roles, and whether authentication is on. Pulumi changes nothing in etcd if it deletes this resource. */
 export class Authentication extends EtcdDynamicResource {
-  constructor(
-    name: string,
-    args: { spec: pulumi.Input<EtcdSpec>; awaits?: boolean | undefined },
-    opts: DynamicOptions,
-  ) {
+  constructor(name: string, args: Pick<RolloutArgs, "spec" | "sketch" | "awaits">, opts: DynamicOptions) {
     super("authentication", "Authentication", name, { ...args }, opts);
   }
 }

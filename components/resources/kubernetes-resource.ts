@@ -8,6 +8,7 @@ import type { ExistingObject, ExistingObjects } from "../providers";
 import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
+import { withPlainMetadata } from "./plain-metadata";
 import { withRemovals } from "./removed-fields";
 
 export type { ExistingObjects };
@@ -57,7 +58,7 @@ export function kubernetesResource(
     const opts = afterOrigins({ ...early, ...(await late) });
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
     const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), early.parent));
-    const wanted = await withRemovals(urn!, withFieldManager(object, found));
+    const wanted = await withRemovals(urn!, await withPlainMetadata(withFieldManager(object, found)));
     const ignoreChanges = [...ignored, ...(await changedByAdmission(urn!, wanted, ignored))];
     return new Kind(name, wanted as never, { ...opts, ignoreChanges, ...(found && { import: found.id }) });
   };
@@ -69,10 +70,15 @@ export function kubernetesResource(
 function withFieldManager(object: KubeObject, found: ExistingObject | undefined): KubeObject {
   const manager = found?.fieldManager;
   if (!manager) return object;
-  type Metadata = { annotations?: pulumi.Input<Record<string, string> | undefined> };
-  const add = (metadata: Metadata): Metadata => ({
+  type Annotations = Record<string, string> | undefined;
+  type Metadata = { annotations?: Annotations | pulumi.Output<Annotations> };
+  const extended = (own: Annotations): Annotations => ({ [PATCH_FIELD_MANAGER]: manager, ...own });
+  // Not `pulumi.output`, with which one unknown annotation would hide all.
+  const add = ({ annotations, ...metadata }: Metadata): Metadata => ({
     ...metadata,
-    annotations: pulumi.output(metadata.annotations).apply((own) => ({ [PATCH_FIELD_MANAGER]: manager, ...own })),
+    annotations: pulumi.Output.isInstance<Annotations>(annotations)
+      ? annotations.apply(extended)
+      : extended(annotations),
   });
   const given: Metadata | pulumi.Output<Metadata> = object.metadata;
   const metadata: unknown = pulumi.Output.isInstance<Metadata>(given) ? given.apply(add) : add(given);

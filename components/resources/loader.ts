@@ -10,6 +10,7 @@ export type ProviderName =
   | "issuerSecret"
   | "leafSecret"
   | "copiedSecret"
+  | "clientFiles"
   | "hosts";
 
 /**

@@ -7,7 +7,6 @@ const config = new pulumi.Config();
 // Go from each stage to the next with one `pulumi up`. While TLS is added or removed, the members serve both schemes.
 const stage = config.get("tls", { allowedValues: ["off", "adding", "on", "removing"] }) ?? "on";
 const alsoPlaintext = stage === "adding" || stage === "removing";
-const usesTls = stage === "adding" || stage === "on";
 
 // An image that reads its files only at its start needs a restart for new certificates.
 const renewal = (config.getBoolean("reloads") ?? true) ? { reloads: true } : { restart: ["deployment/orders"] };
@@ -23,18 +22,8 @@ const etcd = new EtcdCluster("orders", {
   tls: stage === "off" ? undefined : { issuer, clients: [{ name: "orders", ...renewal }], client: { alsoPlaintext } },
 });
 
-// Both schemes have the same port. Because the URLs are an output, the pods get them only after all members serve them.
-const urls = etcd.endpoints.apply((all) => all.map((url) => (usesTls ? url : url.replace("https:", "http:"))));
-
-// One volume for all files, so that they change together. Without TLS there are none.
-const sources = pulumi.all([etcd.trustBundleName, etcd.clientSecretNames]).apply(([configMap, { orders: secret }]) => {
-  const files = (...names: string[]) => names.map((name) => ({ key: name, path: name }));
-  return [
-    ...(configMap ? [{ configMap: { name: configMap, items: files("ca.crt") } }] : []),
-    ...(secret ? [{ secret: { name: secret, items: files("tls.crt", "tls.key") } }] : []),
-  ];
-});
-const credentials = "/etc/orders/etcd";
+// The pods get these only after all members serve them.
+const client = etcd.client("orders", { plaintext: stage === "removing" });
 const labels = { app: "orders" };
 
 new k8s.apps.v1.Deployment("orders", {
@@ -52,13 +41,13 @@ new k8s.apps.v1.Deployment("orders", {
             name: "orders",
             image: config.require("image"),
             env: [
-              { name: "ETCD_ENDPOINTS", value: urls.apply((all) => all.join(",")) },
-              { name: "ETCD_CREDENTIALS", value: credentials },
+              { name: "ETCD_ENDPOINTS", value: client.endpoints.apply((all) => all.join(",")) },
+              { name: "ETCD_CREDENTIALS", value: client.volumeMount.mountPath },
             ],
-            ...(usesTls && { volumeMounts: [{ name: "etcd", mountPath: credentials, readOnly: true }] }),
+            volumeMounts: [client.volumeMount],
           },
         ],
-        ...(usesTls && { volumes: [{ name: "etcd", projected: { sources } }] }),
+        volumes: [client.volume],
       },
     },
   },

@@ -29,6 +29,8 @@ export interface UpdateRequest extends Claim {
   leaves?: Record<string, string> | undefined;
   /** Only in a preview: whether the program certainly creates none of the objects that pods name. */
   createsNoObjects?: boolean | undefined;
+  /** Only in a preview: whether the program may create what the config names. */
+  awaits?: boolean | undefined;
   /** Only in a preview: whether the account may only read, so that a Secret may exist although it is not found. */
   isReadOnly?: true;
   /** While a change of the CA is paused: the settings before it. */

@@ -2,6 +2,7 @@ export { demandAuthentication, denialProblems } from "./authentication";
 export { backupNote, lastBackup } from "./backup";
 export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
+export { comingHorizon } from "./coming-horizon";
 export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
 export {
   type ExistingObject,
@@ -38,7 +39,7 @@ export { placementWarnings } from "./placement";
 export { checkFormerPolicy, checkPolicy, readPolicy } from "./placement-policy";
 export { checkPodObjects } from "./pod-objects";
 export { admittedMemberPod, tryPods } from "./pods";
-export { awaitPrerequisites, checkPrerequisites, missingPrerequisites } from "./prerequisites";
+export { awaitPrerequisites, checkPrerequisites, isNeededLater, missingPrerequisites } from "./prerequisites";
 export { checkReplacement } from "./replacement";
 export {
   demandRights,

@@ -38,6 +38,11 @@ export async function missingPrerequisites(cluster: Cluster): Promise<CodedProbl
     : [];
 }
 
+/** Whether the problem is a missing object without which the steps for the members can be planned all the same. */
+export function isNeededLater({ path, missing }: CodedProblem, { backup }: EtcdSpec): boolean {
+  return missing === true && /^etcd:(monitoring|backup)\./.test(path) && !backup?.restore;
+}
+
 /** The further objects that the config names, and that a plan must read. */
 async function missingObjects(cluster: KubeCluster): Promise<CodedProblem[]> {
   const { auth, tls, namespace } = cluster.spec;

@@ -16,6 +16,7 @@ import { NO_REQUESTS, type Review } from "../requests";
 import { discoverCas, keepsOldServerCert, mustHold } from "../tls";
 import type { Trust } from "../x509";
 import { assumedCas, unlessHidden } from "./assumed-cas";
+import { comingRevision } from "./coming-revision";
 import { overriding } from "./failed-creation";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
@@ -99,6 +100,7 @@ export async function previewReadOnly(
     // A summary must not say that nobody else loses access.
     lockouts: [...lockouts.map((each) => ({ ...each, summary: each.besideOthers ?? each.summary })), UNSEEN],
     isPartial: true,
+    ...(isPlannable && (await comingRevision(reading))),
     ...((await keepsOldServerCert(reading)) && { holdsServer: true as const }),
   });
 }

@@ -7,6 +7,7 @@ import { startOver } from "../operations/create";
 import type { KubePorts } from "../ports";
 import { keepsOldServerCert } from "../tls";
 import type { Trust } from "../x509";
+import { comingRevision } from "./coming-revision";
 import { type Execution, execute } from "./execution";
 import { rehearse, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
@@ -35,6 +36,8 @@ export interface Preview extends Findings {
   plan: string[];
   /** Whether members serve a copy of their old server certificate afterwards. */
   holdsServer?: true;
+  /** The revision of the trust bundle afterwards; absent if the preview cannot know it. */
+  trustRevision?: string;
   /** Absent if no workload is concerned. */
   tokens?: TokenWork;
   /** Present if the cluster is created again. `replaced`: the uid of the workload, if Pulumi must replace that. */
@@ -74,7 +77,8 @@ export async function previewRollout(ports: KubePorts, request: RolloutRequest, 
     skew,
   );
   const replaced = attempt?.isReplaced ? attempt.workload?.uid : undefined;
-  return { ...withLockouts(preview, await lockouts), ...(attempt && { startsOver: { replaced } }) };
+  const end = attempt ? { startsOver: { replaced } } : await comingRevision(rehearsal);
+  return { ...withLockouts(preview, await lockouts), ...end };
 }
 
 /** What a rehearsal has found when `play` has ended. */

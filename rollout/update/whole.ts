@@ -1,7 +1,14 @@
 import { classify, type EtcdSpec, type OperationKind } from "../../config";
 import { stageOf } from "../../manifests";
 import { type Action, hasTlsMembers, type KubeAction, lookAt, type Part, type UpdateRequest } from "../action";
-import { checkOwnership, checkPrerequisites, checkReplacement, issuerWarnings, refuseForeign } from "../checks";
+import {
+  checkOwnership,
+  checkPrerequisites,
+  checkReplacement,
+  isNeededLater,
+  issuerWarnings,
+  refuseForeign,
+} from "../checks";
 import { type Cluster, early, FatalError, isOnKubernetes, type Observation, pruneBundle, refuse } from "../cluster";
 import { planNewCluster } from "../operations/create";
 import { resumeMigration } from "../operations/migrate";
@@ -81,7 +88,8 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
     const { cluster, request, previous } = planning;
     const warnings = early(issuerWarnings(cluster));
     // Without the kinds and rights that are missing, nothing below can be asked.
-    refuse(await checkPrerequisites(cluster, previous));
+    const problems = await checkPrerequisites(cluster, previous);
+    refuse(problems.filter((problem) => !(request.awaits && isNeededLater(problem, request.spec))));
     const { observation } = await planning.live();
     const { workload } = observation;
     // With TLS, the preview of the first half has done so.

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeOnCluster, steps } from "./harness";
-import { expectNoPause, namespaceOf } from "./harness/applications/example";
+import { expectNoPause, namespaceOf, withoutApplicationImage } from "./harness/applications/example";
 import { makeIssuer } from "./harness/certificates/issuers";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
@@ -72,13 +72,11 @@ describeOnCluster("the programs in examples/", () => {
   );
 });
 
-/** The local cluster cannot pull images: `make test-e2e` builds this one. */
-function withoutImage(): string | undefined {
-  if (environment().applicationImage) return undefined;
-  return "PULUMI_ETCD_E2E_APPLICATION_IMAGE does not name an image of examples/application/go";
-}
-
-describeOnCluster("examples/application, while the TLS of its cluster changes", describeApplication, withoutImage);
+describeOnCluster(
+  "examples/application, while the TLS of its cluster changes",
+  describeApplication,
+  withoutApplicationImage,
+);
 
 function describeApplication() {
   const step = steps();

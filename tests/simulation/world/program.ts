@@ -33,6 +33,8 @@ export class State {
   skipsWorkload = false;
   /** Whether the program can tell that it lacks the workload. */
   isReadable = false;
+  /** The alias of the application whose `files()` the program asks for. */
+  copiedFiles: string | undefined;
   /** The Certificates, by name, as Pulumi applied them last. */
   readonly certificates = new Map<string, KubeObject>();
 
@@ -72,6 +74,8 @@ export interface PreviewResult {
   cost?: Cost;
   /** The dynamic resources that have changes. */
   changed: string[];
+  /** What the preview knows of their outputs. */
+  outputs: Deployment["changed"];
 }
 
 export interface UpdateResult {
@@ -105,7 +109,14 @@ export async function preview(ports: Ports, spec: EtcdSpec, state: State): Promi
   const run = new Deployment(ports, state.dynamic, true);
   await declareCluster(run, ports, spec, state);
   const { wholePlan = [], cost } = run.changed.get("rollout") ?? {};
-  return { planned: wholePlan, cost, warnings: run.warnings, notes: run.lines, changed: [...run.changed.keys()] };
+  return {
+    planned: wholePlan,
+    cost,
+    warnings: run.warnings,
+    notes: run.lines,
+    changed: [...run.changed.keys()],
+    outputs: run.changed,
+  };
 }
 
 /** One `pulumi refresh`. */
@@ -153,6 +164,7 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   }
   await run.declare("membership", { spec, rolloutCompletedAt: completedAt });
   if (maintainsUsers(spec)) await run.declare("authentication", { spec });
+  if (state.copiedFiles) await run.declare("clientFiles", { spec, alias: state.copiedFiles });
 }
 
 /** Returns the fingerprints of the leaves that cert-manager does not issue. */

@@ -140,7 +140,7 @@ test("names that are put out make others wait for what they name", async () => {
   expect(await awaited(cluster.namespace)).toEqual(["kubernetes:core/v1:Namespace::waiting"]);
   expect(await awaited(cluster.serviceName)).toContain("kubernetes:core/v1:Service::waiting");
   expect(await awaited(cluster.workloadName)).toEqual(["kubernetes:apps/v1:StatefulSet::waiting"]);
-  expect(await awaited(cluster.trustBundleName)).toEqual(["pulumi-nodejs:dynamic/etcd:TrustBundle::waiting"]);
+  expect(await awaited(cluster.trustBundleName)).toEqual(["pulumi-nodejs:dynamic/etcd:Membership::waiting"]);
 });
 
 describe("names", () => {

@@ -44,3 +44,9 @@ export async function expectNoPause(namespace: string, scheme: Scheme): Promise<
   const pauses = [...times.slice(1), Date.now()].map((time, index) => time - times[index]!);
   expect(Math.max(...pauses)).toBeLessThan(RETRIES.overallMs);
 }
+
+/** The local cluster cannot pull images: `make test-e2e` builds this one. */
+export function withoutApplicationImage(): string | undefined {
+  if (environment().applicationImage) return undefined;
+  return "PULUMI_ETCD_E2E_APPLICATION_IMAGE does not name an image of examples/application/go";
+}

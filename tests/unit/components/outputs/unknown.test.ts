@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster } from "../../../../components";
+import { declareOnce } from "../../../../components/cluster/declared";
 
-jest.mock("../../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
+jest.mock("../../../../components/cluster/declared", () => ({ declareOnce: jest.fn() }));
 jest.setTimeout(30_000);
 
 /** The inputs in a preview, in which those that are not known are absent. */
@@ -13,8 +14,10 @@ async function preview(argsWith, value) {
   };
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "etcd", "test", true, "acme");
   const { result } = new pulumi.CustomResource("cloud:index:Thing", "new", { result: undefined });
+  declareOnce.mockClear();
   new EtcdCluster("db", { tls: { issuerRef: { name: "ca" } }, ...argsWith(value ?? result) });
   await pulumi.runtime.waitForRPCs();
+  expect(declareOnce).toHaveBeenCalledTimes(1);
   return declared;
 }
 
@@ -37,5 +40,31 @@ test.each([
   const [known, unknown] = [await preview(argsWith, value), await preview(argsWith)];
   expect(unknown["StatefulSet db"].metadata.name).toBe("etcd");
   expect(identities(unknown)).toEqual(identities(known));
-  expect(JSON.stringify(unknown, (_, each) => (pulumi.Output.isInstance(each) ? "" : each))).not.toContain("not-known");
+  // The providers of this package plan with stand-ins.
+  const objects = Object.values(unknown).filter(({ __provider }) => !__provider);
+  expect(JSON.stringify(objects, (_, each) => (pulumi.Output.isInstance(each) ? "" : each))).not.toContain("not-known");
 });
+
+test.each([
+  ["an annotation", (group) => ({ service: { annotations: { group } } }), "a", "Service db"],
+  ["all annotations", (annotations) => ({ service: { annotations } }), { a: "b" }, "Service db"],
+  [
+    "a range",
+    (range) => ({ service: { type: "LoadBalancer", loadBalancerSourceRanges: [range] } }),
+    "10.0.0.0/8",
+    "Service db",
+  ],
+  ["a peer", (cidr) => ({ networkPolicy: { clients: [{ ipBlock: { cidr } }] } }), "10.0.0.0/8", "NetworkPolicy db"],
+  ["an endpoint", (endpoint) => backup({ bucket: "etcd", endpoint }), "https://s3.example.org", "CronJob db"],
+])(
+  "if a preview does not know %s, only one object differs, and Rollout has a spec",
+  async (_, argsWith, value, object) => {
+    const [known, unknown] = [await preview(argsWith, value), await preview(argsWith)];
+    const text = (inputs) => JSON.stringify(inputs, (_, each) => (pulumi.Output.isInstance(each) ? "" : each));
+    expect(
+      Object.keys(known).filter((key) => known[key].apiVersion && text(known[key]) !== text(unknown[key])),
+    ).toEqual([object]);
+    expect(text(unknown[object])).not.toMatch(/not-known|192\.0\.2/);
+    expect(unknown["Rollout db"].__spec.tls).toEqual(known["Rollout db"].__spec.tls);
+  },
+);

@@ -1,0 +1,61 @@
+import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel } from "../../config";
+import { isDeferred } from "../arguments/inputs";
+import type { EtcdClientOptions } from "./client-types";
+
+/** The options of `client`, with their defaults. Throws `ConfigError`, as do the other checks. */
+export function readClientOptions(
+  application: string,
+  options: EtcdClientOptions,
+): { name: string; mountPath: string; plaintext: boolean } {
+  if (typeof application !== "string" || application === "")
+    refuse("client(name)", application, "must be plain text", "Pass the name of an entry of etcd:tls.clients");
+  const { volumeName: name = "etcd", mountPath, plaintext = false, ...others } = options ?? {};
+  const path = (option: string): string => `${callOf(application)}.${option}`;
+  for (const key of Object.keys(others))
+    refuse(path(key), undefined, "is not an option", "Use volumeName, mountPath or plaintext");
+  if (typeof name !== "string" || !isDnsLabel(name))
+    refuse(path("volumeName"), name, "must be a DNS label in plain text", "Write a name such as `etcd`");
+  if (mountPath !== undefined && (typeof mountPath !== "string" || !mountPath.startsWith("/")))
+    refuse(
+      path("mountPath"),
+      mountPath,
+      "must be an absolute path in plain text",
+      "Write a folder such as `/var/run/etcd`",
+    );
+  if (typeof plaintext !== "boolean")
+    refuse(path("plaintext"), plaintext, "must be a plain boolean", "Write true or false");
+  return { name, mountPath: mountPath ?? `/var/run/${name}`, plaintext };
+}
+
+/** The members must accept the application in the way in which it connects. */
+export function demandAccess(spec: EtcdSpec, application: string, plaintext: boolean): void {
+  const { tls } = spec;
+  if (!tls) return;
+  if (plaintext && !tls.client.alsoPlaintext)
+    refuse(
+      `${callOf(application)}.plaintext`,
+      true,
+      "the members accept only TLS",
+      "Set etcd:tls.client.alsoPlaintext, or remove this option",
+    );
+  if (!plaintext && tls.client.auth === "required") demandCertificate(spec, application);
+}
+
+export function demandCertificate(spec: EtcdSpec, application: string): void {
+  const names = Object.keys(applicationSecrets(spec));
+  if (names.includes(application)) return;
+  const others = names.length > 0 ? `, or use one of its names: ${names.join(", ")}` : "";
+  const usual = `Add { name: ${JSON.stringify(application)} } to etcd:tls.clients${others}`;
+  const given =
+    "With etcd:tls.secrets, mount a certificate of your own and the ConfigMap that the output trustBundleName names";
+  const fix = !spec.tls ? "Call files() only while etcd:tls is set" : spec.tls.secrets ? given : usual;
+  refuse(callOf(application), undefined, "the cluster has no certificate for this application", fix);
+}
+
+function callOf(application: string): string {
+  return `client(${JSON.stringify(application)})`;
+}
+
+function refuse(path: string, value: unknown, rule: string, fix: string): never {
+  throw new ConfigError([{ path, value: isDeferred(value) ? "an Output" : value, rule, fix }]);
+}

@@ -1,0 +1,33 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import type * as pulumi from "@pulumi/pulumi";
+
+export interface EtcdClientOptions {
+  /** The name of `volume`. A pod that uses two clusters needs two names. Default: `etcd`. */
+  volumeName?: string | undefined;
+  /** Where `volumeMount` puts the files. Default: `/var/run/` and the name of the volume. */
+  mountPath?: string | undefined;
+  /** Connect without TLS, which needs `tls.client.alsoPlaintext` as long as the cluster has TLS. Default: false. */
+  plaintext?: boolean | undefined;
+}
+
+/** What an application needs to connect. A resource that takes any of it waits for the members and for etcd's users. */
+export interface EtcdClient {
+  /** The URLs to connect to. */
+  endpoints: pulumi.Output<string[]>;
+  /**
+   * A volume with `ca.crt`, `tls.crt` and `tls.key`, for a pod in the cluster's namespace. Kubernetes keeps the files up to date.
+   * Without TLS, it is empty.
+   */
+  volume: pulumi.Output<core.v1.Volume>;
+  volumeMount: { name: string; mountPath: string; readOnly: true };
+  /**
+   * The same files as Pulumi secrets, for another namespace, stack or chart. **This call puts the private key into the stack's
+   * state**, encrypted. A renewed certificate arrives with the next update.
+   *
+   * @throws RunError if the application has no entry in `tls.clients`.
+   */
+  files(): EtcdClientFiles;
+}
+
+/** PEM, under the names that the files have in a Secret. It is no interface, so that it fits a Secret's `stringData`. */
+export type EtcdClientFiles = Record<"ca.crt" | "tls.crt" | "tls.key", pulumi.Output<string>>;

@@ -1,0 +1,71 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import * as pulumi from "@pulumi/pulumi";
+import { applicationAlias, certificateOf, type EtcdSpec, trustBundleName } from "../../config";
+import { TRUST_BUNDLE_KEY } from "../../manifests";
+import type { ClusterArgs } from "../arguments/cluster-args";
+import { readingArgsOf } from "../arguments/run-error";
+import { ClientFiles } from "../resources/client-files";
+import { dependingOn } from "../resources/depending-on";
+import type { ChildContext } from "../resources/dynamic";
+import { demandAccess, demandCertificate, readClientOptions } from "./client-checks";
+import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "./client-types";
+
+/** The applications of one cluster. */
+export class Clients {
+  readonly #files = new Map<string, EtcdClientFiles>();
+
+  /** `ready`: the resources after which an application can connect and sign in. */
+  constructor(
+    private readonly place: ChildContext,
+    private readonly cluster: ClusterArgs,
+    private readonly caBundle: pulumi.Output<string | undefined>,
+    private readonly ready: pulumi.Resource[],
+  ) {}
+
+  of(application: string, options: EtcdClientOptions = {}): EtcdClient {
+    const { name, mountPath, plaintext } = readingArgsOf(this.place.name, () =>
+      readClientOptions(application, options),
+    );
+    const source = this.cluster.from((spec): core.v1.Volume => {
+      readingArgsOf(this.place.name, () => demandAccess(spec, application, plaintext));
+      // It keeps its type without TLS. Pulumi would drop an empty `projected`, so that has Kubernetes' default mode.
+      return {
+        name,
+        projected: { defaultMode: 0o644, sources: spec.tls && !plaintext ? sourcesOf(spec, application) : [] },
+      };
+    });
+    const volume = dependingOn(source, this.ready);
+    const endpoints = dependingOn(this.cluster.endpoints, this.ready).apply((urls) =>
+      plaintext ? urls.map((url) => url.replace("https:", "http:")) : urls,
+    );
+    return {
+      endpoints,
+      volume,
+      volumeMount: { name, mountPath, readOnly: true },
+      files: () => this.filesOf(application),
+    };
+  }
+
+  private filesOf(application: string): EtcdClientFiles {
+    const files = this.#files.get(application) ?? this.declareFiles(application);
+    this.#files.set(application, files);
+    return { ...files };
+  }
+
+  private declareFiles(application: string): EtcdClientFiles {
+    const { name, parent, connection } = this.place;
+    readingArgsOf(name, () => demandCertificate(this.cluster.shape, application));
+    const alias = applicationAlias(application);
+    const opts = { parent, connection, dependsOn: this.ready };
+    const { certificate, key } = new ClientFiles(`${name}-${alias}`, { spec: this.cluster.spec, alias }, opts);
+    return { "ca.crt": pulumi.secret(this.caBundle as pulumi.Output<string>), "tls.crt": certificate, "tls.key": key };
+  }
+}
+
+/** One volume for all files, so that they change together. The Secret's own `ca.crt` lacks a CA while that changes. */
+function sourcesOf(spec: EtcdSpec, application: string): core.v1.VolumeProjection[] {
+  const items = (...keys: string[]): core.v1.KeyToPath[] => keys.map((key) => ({ key, path: key }));
+  const leaf = certificateOf(spec.tls, applicationAlias(application));
+  const own = leaf ? [{ secret: { name: leaf.secretName, items: items("tls.crt", "tls.key") } }] : [];
+  return [{ configMap: { name: trustBundleName(spec), items: items(TRUST_BUNDLE_KEY) } }, ...own];
+}

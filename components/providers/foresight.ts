@@ -1,0 +1,55 @@
+import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates } from "../../config";
+import { trustRevision } from "../../manifests";
+import { comingHorizon, type KubeCluster, type PlanStep, readBundle } from "../../rollout";
+import { same } from "../state/same";
+
+/*
+ * A preview takes the inputs of a resource that changes for its outputs, and all other outputs for unknown. Whatever uses these
+ * would seem to change. So checks add the outputs that they can foresee to the inputs, as hidden fields, which no saved plan has.
+ */
+
+/** What the preview of Rollout tells later resources about the certificates after the update. */
+export interface Foresight {
+  /** Of the trust bundle; absent if it is not known. */
+  revision: string | undefined;
+  /** The certificates that will be new. */
+  issued: LeafAlias[];
+  /** The applications that will have restarted. */
+  restarted: string[];
+}
+
+interface Certificates {
+  spec: EtcdSpec;
+  /** See `RolloutInputs`. */
+  leaves?: Record<string, string> | string;
+}
+
+export function foresee(
+  olds: Partial<Certificates>,
+  { spec, leaves }: Certificates,
+  steps: PlanStep[],
+  revision: string | undefined,
+): Foresight {
+  const named = steps.flatMap((step) => ("certificate" in step ? step.certificate : []));
+  const printOf = (all: Certificates["leaves"], alias: LeafAlias): string | undefined =>
+    typeof all === "object" ? all[alias] : all;
+  const issued = ownCertificates(spec.tls).filter(
+    (leaf) =>
+      revision === undefined ||
+      !same(certificateOf(olds.spec?.tls, leaf.alias), leaf) ||
+      named.includes(certificateName(spec, leaf.alias)) ||
+      printOf(olds.leaves, leaf.alias) !== printOf(leaves, leaf.alias),
+  );
+  const restarted = steps.flatMap((step) => (step.kind === "restart-application" ? step.application : []));
+  return { revision, issued: issued.map(({ alias }) => alias), restarted };
+}
+
+/** The outputs of Membership that reach other resources, as far as they are known. */
+export async function foreseenOutputs(
+  cluster: KubeCluster,
+  foresight: Foresight | undefined,
+): Promise<{ caBundle?: string; comingHorizon?: string | undefined }> {
+  const caBundle = foresight?.revision && (await readBundle(cluster));
+  if (!caBundle || trustRevision(caBundle) !== foresight.revision) return {};
+  return { caBundle, comingHorizon: await comingHorizon(cluster, foresight) };
+}

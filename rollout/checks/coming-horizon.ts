@@ -1,0 +1,50 @@
+import { isDeepStrictEqual } from "node:util";
+import { certificateOf, durationSeconds, type EtcdSpec, type LeafAlias } from "../../config";
+import { declaredWorkloads } from "../applications";
+import type { KubeCluster } from "../cluster";
+import { tolerate } from "../ports";
+import { holdsUntil, type LeafTerm } from "./horizon";
+import { readCertificateLifetimes } from "./trust-horizon";
+
+interface Renewals {
+  issued: LeafAlias[];
+  restarted: string[];
+}
+
+/** `trustHoldsUntil` after an update that keeps the CAs; undefined if that depends on a certificate that is yet to be issued. */
+export async function comingHorizon(
+  cluster: KubeCluster,
+  { issued, restarted }: Renewals,
+): Promise<string | undefined> {
+  const { spec, ports } = cluster;
+  const terms = (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
+  const present = holdsUntil(terms)?.at;
+  const kept = terms.filter(
+    ({ alias, loaded, isHeld }) => !issued.includes(alias) && !isHeld && !(loaded && restarted.includes(loaded.by)),
+  );
+  const coming = issued.map((alias) => shortestTerms(spec, alias, terms, ports.clock.now()));
+  if (present === undefined || coming.includes(undefined)) return undefined;
+  const stays = holdsUntil([...kept, ...coming.flatMap((each) => each ?? [])])?.at === present;
+  return stays ? new Date(present).toISOString() : undefined;
+}
+
+/** What a new certificate will last at least, judging by another of its issuer, which may grant less than it is asked for. */
+function shortestTerms(spec: EtcdSpec, alias: LeafAlias, terms: LeafTerm[], now: number): LeafTerm[] | undefined {
+  const leaf = certificateOf(spec.tls, alias)!;
+  const model = terms.find((term) => {
+    const other = certificateOf(spec.tls, term.alias);
+    return (
+      !term.loaded && isDeepStrictEqual([other?.issuerRef, other?.renewBefore], [leaf.issuerRef, leaf.renewBefore])
+    );
+  });
+  if (model?.begins === undefined || model.intermediate || spec.tls?.secrets) return undefined;
+  const granted = model.ends - model.begins;
+  const lifetime = Math.min(granted, leaf.duration ? durationSeconds(leaf.duration)! * 1000 : granted);
+  const renewal = model.renewal && { ...model.renewal, at: now + model.renewal.everyMs - (granted - lifetime) };
+  const ends = now + lifetime;
+  const readers = declaredWorkloads(spec).filter((each) => each.alias === alias);
+  return [
+    { ...model, alias, ends, ...(renewal && { renewal }) },
+    ...readers.map(({ ref }) => ({ alias, ends, loaded: { by: ref, from: undefined } })),
+  ];
+}

@@ -1,0 +1,18 @@
+import { isDeepStrictEqual } from "node:util";
+import { hasTlsMembers, type Planning } from "../action";
+import { issuersOf } from "../sources";
+import { revisionOf } from "../x509";
+
+/**
+ * The revision of the trust bundle at the end of a plan, if that is known. An issuer that hides its CA is assumed to keep it: the
+ * plan has no restart for another one either, and says that there may be more.
+ */
+export async function comingRevision(planning: Planning): Promise<{ trustRevision?: string }> {
+  const { request, previous, parts } = planning;
+  const [{ observation }, { bundle }] = await Promise.all([planning.live(), planning.look()]);
+  if (!request.spec.tls || !hasTlsMembers(observation) || !bundle?.pem || bundle.coming) return {};
+  const isHidden = parts.some(({ steps = [] }) => steps.some(({ mayRestart }) => mayRestart));
+  const keepsIssuers = previous !== undefined && isDeepStrictEqual(issuersOf(previous), issuersOf(request.spec));
+  const keepsFurtherCas = isDeepStrictEqual(previous?.tls?.trustedCAs, request.spec.tls.trustedCAs);
+  return isHidden && !(keepsIssuers && keepsFurtherCas) ? {} : { trustRevision: revisionOf(bundle) };
+}

@@ -48,7 +48,7 @@ export function demandCertificate(spec: EtcdSpec, application: string): void {
   const usual = `Add { name: ${JSON.stringify(application)} } to etcd:tls.clients${others}`;
   const given =
     "With etcd:tls.secrets, mount a certificate of your own and the ConfigMap that the output trustBundleName names";
-  const fix = !spec.tls ? "Call files() only while etcd:tls is set" : spec.tls.secrets ? given : usual;
+  const fix = !spec.tls ? "Ask for its files only while etcd:tls is set" : spec.tls.secrets ? given : usual;
   refuse(callOf(application), undefined, "the cluster has no certificate for this application", fix);
 }
 

@@ -21,13 +21,18 @@ export interface EtcdClient {
   volume: pulumi.Output<core.v1.Volume>;
   volumeMount: { name: string; mountPath: string; readOnly: true };
   /**
-   * The same files as Pulumi secrets, for another namespace, stack or chart. **This call puts the private key into the stack's
+   * The same files as Pulumi secrets, in PEM, for another stack or a chart. **This call puts the private key into the stack's
    * state**, encrypted. A renewed certificate arrives with the next update.
    *
    * @throws RunError if the application has no entry in `tls.clients`.
    */
   files(): EtcdClientFiles;
+  /**
+   * `files()` in base64, for the `data` of a Secret. With `stringData`, Pulumi's Kubernetes provider fails a saved plan in which a
+   * file is not known yet.
+   */
+  secretData(): EtcdClientFiles;
 }
 
-/** PEM, under the names that the files have in a Secret. It is no interface, so that it fits a Secret's `stringData`. */
+/** By the names of the files. It is no interface, so that it fits a Secret's `data`. */
 export type EtcdClientFiles = Record<"ca.crt" | "tls.crt" | "tls.key", pulumi.Output<string>>;

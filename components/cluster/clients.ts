@@ -43,6 +43,7 @@ export class Clients {
       volume,
       volumeMount: { name, mountPath, readOnly: true },
       files: () => this.filesOf(application),
+      secretData: () => inBase64(this.filesOf(application)),
     };
   }
 
@@ -60,6 +61,12 @@ export class Clients {
     const { certificate, key } = new ClientFiles(`${name}-${alias}`, { spec: this.cluster.spec, alias }, opts);
     return { "ca.crt": pulumi.secret(this.caBundle as pulumi.Output<string>), "tls.crt": certificate, "tls.key": key };
   }
+}
+
+function inBase64(files: EtcdClientFiles): EtcdClientFiles {
+  // Under Pulumi's mocks, the CAs are undefined.
+  const encode = (pem = ""): string => Buffer.from(pem).toString("base64");
+  return Object.fromEntries(Object.entries(files).map(([name, file]) => [name, file.apply(encode)])) as EtcdClientFiles;
 }
 
 /** One volume for all files, so that they change together. The Secret's own `ca.crt` lacks a CA while that changes. */

@@ -22,7 +22,7 @@ const etcd = new EtcdCluster("orders", {
 const client = etcd.client("orders");
 
 // Pulumi gives this Secret a new name whenever a file changes, and that restarts the application.
-const copy = new k8s.core.v1.Secret("orders-etcd", { metadata: { namespace }, stringData: client.files() });
+const copy = new k8s.core.v1.Secret("orders-etcd", { metadata: { namespace }, data: client.secretData() });
 const labels = { app: "orders" };
 
 new k8s.apps.v1.Deployment("orders", {

@@ -25,6 +25,7 @@ async function change(from, to) {
   scenario.state.copiedFiles = "client-orders";
   await scenario.once(from);
   scenario.world.timeline.advance(3_600_000);
+  scenario.world.certManager.issuersTime += 3_600_000;
   const stored = (kind) => scenario.state.dynamic.outputs(kind);
   const before = outputsOf(stored);
   const { outputs, warnings } = await scenario.faults.run((ports) => preview(ports, to, scenario.state));

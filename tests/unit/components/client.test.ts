@@ -66,6 +66,8 @@ test("the key is read only on request, once, and as a secret", async () => {
   const files = etcd.client("orders").files();
   expect((await readers()).map(({ inputs }) => pulumi.runtime.isRpcSecret(inputs.__key))).toEqual([true]);
   expect(await Promise.all(Object.values(files).map(pulumi.isSecret))).toEqual([true, true, true]);
+  const encoded = etcd.client("orders").secretData()["ca.crt"];
+  expect([await known(encoded), await pulumi.isSecret(encoded)]).toEqual([btoa("CAs"), true]);
 });
 
 test("whatever an application connects with waits for the users, and what a password's Secret needs does not", async () => {

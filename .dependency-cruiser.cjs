@@ -110,7 +110,7 @@ const MAY_USE = {
 /** Folders that others enter by their index.ts alone. */
 const DOORS = [
   "config",
-  ...["change", "input", "pem", "rules", "spec"].map((folder) => `config/${folder}`),
+  ...["change", "input", "kubernetes", "pem", "rules", "spec"].map((folder) => `config/${folder}`),
   "manifests",
   "manifests/hosts",
   ...engine("action", "cluster", "certificates", "checks", "data", "hosts", "repair", "requests", "sources", "tls"),

@@ -111,8 +111,7 @@ architecture: node_modules/.installed ## Update the diagram of modules in docs/i
 	@node tools/architecture.ts
 
 .PHONY: kubernetes-schema
-kubernetes-schema: export PULUMI_ETCD_KUBERNETES = source
-kubernetes-schema: cluster ## Take the schema that synth validates with from the local Kubernetes.
+kubernetes-schema: ## Generate the schema of pods from the sources of Kubernetes. Needs Go, but compiles nothing.
 	node tools/kubernetes-schema.ts
 
 schema: build ## Generate the JSON schema of the stack config, the types of the components' arguments, and the tables of keys.

@@ -20,6 +20,8 @@ export {
   restartingKeys,
   surroundingProblems,
 } from "./change";
+export type { CheckName } from "./check-names";
+export * from "./common-metadata";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
 export { canonicalIp, durationMinutes, durationSeconds, hoursOf, quantityValue } from "./formats";
@@ -34,6 +36,7 @@ export {
   MAX_REPLICAS,
 } from "./input";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
+export { kubernetesFindings } from "./kubernetes";
 export * from "./names";
 export * from "./peer-services";
 export {

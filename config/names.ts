@@ -110,6 +110,11 @@ export function ledgerName({ name }: Pick<EtcdSpec, "name">): string {
   return `${name}-ledger`;
 }
 
+/** The ConfigMap that names the Pulumi resources which may abort a migration. */
+export function migrationMarksName({ name }: Pick<EtcdSpec, "name">): string {
+  return `${name}-migration`;
+}
+
 /** The PersistentVolumeClaim with the snapshots of the data. */
 export function backupClaimName({ name, backup }: Pick<EtcdSpec, "name" | "backup">): string {
   return backup?.volume && "claim" in backup.volume ? backup.volume.claim : `${name}-backups`;

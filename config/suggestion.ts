@@ -16,6 +16,11 @@ export function suggestion(
   return isTypingError ? `Did you mean \`${nearest}\`?` : otherwise;
 }
 
+/** Whether a name is so close to a known one that it can hardly be meant as another. */
+export function isMisspelt(name: string, known: readonly string[]): boolean {
+  return known.some((each) => difference(name, each) <= (name.length > 8 ? 2 : 1));
+}
+
 export function quoted(names: readonly string[]): string {
   return names.map((name) => `\`${name}\``).join(", ");
 }

@@ -93,6 +93,7 @@ export interface IssuerSpec extends IssuerSettings {
   /** Of the CA, and of an Issuer. */
   namespace: string;
   kind: "Issuer" | "ClusterIssuer";
+  commonMetadata?: AddedMetadata;
 }
 
 /** CA certificates, as PEM text or in an object of the cluster's namespace. */

@@ -1,6 +1,7 @@
+import type { CheckName } from "./check-names";
 import type { JwtSpec } from "./jwt";
 import type { HostsSpec } from "./types-hosts";
-import type { TlsSpec } from "./types-tls";
+import type { AddedMetadata, TlsSpec } from "./types-tls";
 
 export type { HostAccess, HostSpec, HostsAccess, HostsSpec, SshAccess } from "./types-hosts";
 export type * from "./types-tls";
@@ -29,6 +30,10 @@ export interface EtcdSpec {
   storage: StorageSpec;
   /** Absent: no additions to the members' PersistentVolumeClaims. */
   claims?: ClaimsSpec;
+  /** Added to every object. */
+  commonMetadata?: AddedMetadata;
+  /** What the claim template of a live workload has in the place of `commonMetadata`. Only the engine sets it, and never stores it. */
+  claimTemplate?: AddedMetadata;
   resources: ResourcesSpec;
   /** Absent: no additions to the members' pods. */
   pod?: PodSpec;
@@ -189,6 +194,8 @@ export interface PodSpec {
   initContainers?: KubernetesFields[];
   sidecars?: KubernetesFields[];
   volumes?: KubernetesFields[];
+  /** Further fields of the pod spec. */
+  spec?: KubernetesFields;
 }
 
 /**
@@ -332,8 +339,8 @@ export interface RolloutSpec {
   issueTimeoutSeconds?: number;
   /** Longest wait for another update of the same cluster to end, in seconds. Absent: `stepTimeoutSeconds`. */
   lockTimeoutSeconds?: number;
-  /** Checks of a member's next pod that are left out. */
-  skipChecks?: ("admission" | "nodes")[] | undefined;
+  /** Checks of a member's next pod that only warn. */
+  skipChecks?: CheckName[] | undefined;
   /** A token of the user's choice: each new value restarts the members one at a time. */
   restart?: string;
   /** The member to replace: its name, or its name, `/` and a token. Each new value replaces it once. */

@@ -1,5 +1,6 @@
 import type { batch, core } from "@pulumi/kubernetes/types/input";
 import { type BackupSpec, quantityValue } from "../config";
+import { sharedWithJobs } from "./job-fields";
 import { labels } from "./labels";
 import { SNAPSHOTS_PATH } from "./place";
 import { podName } from "./pod";
@@ -37,6 +38,7 @@ export function backupJobSpec(spec: MemberSpec, { annotations, ...parts }: PodPa
         annotations: jobs.annotations ? { ...jobs.annotations, ...annotations } : annotations,
       },
       spec: {
+        ...sharedWithJobs(pod.spec ?? {}),
         // The pods of failed attempts stay, with their logs.
         restartPolicy: "Never",
         serviceAccountName: rcloneOf(spec.backup)?.serviceAccountName,

@@ -4,6 +4,7 @@ import { OWNER } from "./annotations";
 import { BackupClaim, BackupCronJob, BackupJob, type SingleBackup } from "./backup";
 import { type Bootstrap, BootstrapMap } from "./bootstrap";
 import { MemberCertificate } from "./certificate";
+import { withCommonMetadata } from "./common-metadata";
 import { DisruptionBudget } from "./disruption-budget";
 import { addEgressPolicies } from "./egress-policies";
 import { renderHostSet } from "./hosts";
@@ -49,6 +50,7 @@ export {
   shutsOut,
 } from "./bootstrap";
 export { CERT_MANAGER } from "./certificate";
+export { recordedClaimMetadata, withCommonMetadata } from "./common-metadata";
 export { DNS_PORTS } from "./egress-policies";
 export * from "./hosts";
 export { COMPONENT, clusterLabels, labels, memberSelector } from "./labels";
@@ -69,12 +71,12 @@ export { DATA_VOLUME } from "./volumes";
 export { WORKLOAD_API_VERSION } from "./workload";
 
 export function renderNamespace(spec: EtcdSpec): KubeObject {
-  return synthesizeOne((scope) => new EtcdNamespace(scope, "namespace", spec));
+  return synthesizeOne(spec, (scope) => new EtcdNamespace(scope, "namespace", spec));
 }
 
 /** The client Service `<name>`, then the headless Service `<name>-pods`. */
 export function renderServices(spec: EtcdSpec): KubeObject[] {
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     new ClientService(scope, "client", spec);
     new HeadlessService(scope, "headless", spec);
   });
@@ -83,7 +85,7 @@ export function renderServices(spec: EtcdSpec): KubeObject[] {
 /** The members' own Services, in the order of the members; none unless the config asks for them. */
 export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
   const ordinals = Array.from({ length: spec.service?.perMember ? spec.replicas : 0 }, (_, ordinal) => ordinal);
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     for (const ordinal of ordinals) new MemberService(scope, `member-${ordinal}`, spec, ordinal);
   });
 }
@@ -91,19 +93,19 @@ export function renderMemberServices(spec: EtcdSpec): KubeObject[] {
 /** The same for the Services of `service.stablePeers`. */
 export function renderPeerServices(spec: EtcdSpec): KubeObject[] {
   if (!spec.service?.stablePeers) return [];
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     for (let ordinal = 0; ordinal < spec.replicas; ordinal++) new PeerService(scope, `peer-${ordinal}`, spec, ordinal);
   });
 }
 
 export function renderDisruptionBudget(spec: EtcdSpec): KubeObject {
-  return synthesizeOne((scope) => new DisruptionBudget(scope, "budget", spec));
+  return synthesizeOne(spec, (scope) => new DisruptionBudget(scope, "budget", spec));
 }
 
 /** The NetworkPolicies that the config asks for. */
 export function renderNetworkPolicy(spec: EtcdSpec): KubeObject[] {
   const { networkPolicy } = spec;
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     if (networkPolicy) new MemberNetworkPolicy(scope, "network-policy", spec, networkPolicy);
     if (networkPolicy?.egress) addEgressPolicies(scope, spec, networkPolicy.egress);
   });
@@ -112,7 +114,7 @@ export function renderNetworkPolicy(spec: EtcdSpec): KubeObject[] {
 /** The PodMonitor and the PrometheusRule, each only if the config asks for it. `trustHoldsUntil`: see `clusterAlerts`. */
 export function renderMonitoring(spec: EtcdSpec, trustHoldsUntil?: string): KubeObject[] {
   const { podMonitor, rules } = spec.monitoring ?? {};
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     if (podMonitor) new MemberMonitor(scope, "pod-monitor", spec, podMonitor);
     if (rules) new MemberRules(scope, "rules", spec, rules, trustHoldsUntil);
   });
@@ -121,7 +123,7 @@ export function renderMonitoring(spec: EtcdSpec, trustHoldsUntil?: string): Kube
 /** The PersistentVolumeClaim for snapshots; none if the config has no `backup`, or names an existing claim. */
 export function renderBackupClaim(spec: EtcdSpec): KubeObject[] {
   const { volume } = spec.backup ?? {};
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     if (volume && "size" in volume) new BackupClaim(scope, "backup-claim", spec, volume);
   });
 }
@@ -129,46 +131,46 @@ export function renderBackupClaim(spec: EtcdSpec): KubeObject[] {
 /** The CronJob that takes snapshots; none unless the config asks for it. */
 export function renderBackup(spec: EtcdSpec): KubeObject[] {
   const { backup } = spec;
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     if (backup) new BackupCronJob(scope, "backup", spec, backup);
   });
 }
 
 /** The Job that takes a snapshot before an update. */
 export function renderBackupJob(spec: MemberSpec, backup: BackupSpec, options: SingleBackup): KubeObject {
-  return synthesizeOne((scope) => new BackupJob(scope, "backup-job", spec, backup, options));
+  return synthesizeOne(spec, (scope) => new BackupJob(scope, "backup-job", spec, backup, options));
 }
 
 /** The pods and claims with which people restore a snapshot without Pulumi. */
 export function renderRestoreByHand(spec: EtcdSpec, task: RestoreByHand): KubeObject[] {
-  return synthesize((scope) => addRestoreByHand(scope, spec, task));
+  return synthesize(spec, (scope) => addRestoreByHand(scope, spec, task));
 }
 
 /** The Job that restores data beside the members, and runs an etcd on it. */
 export function renderTrialJob(spec: MemberSpec, task: TrialTask): KubeObject {
-  return synthesizeOne((scope) => new RestoreJob(scope, "trial-job", spec, task.id, trialPod(spec, task)));
+  return synthesizeOne(spec, (scope) => new RestoreJob(scope, "trial-job", spec, task.id, trialPod(spec, task)));
 }
 
 /** The Job that writes the data of the first member. */
 export function renderWriteJob(spec: MemberSpec, task: WriteTask): KubeObject {
-  return synthesizeOne((scope) => new RestoreJob(scope, "write-job", spec, task.id, writePod(spec, task)));
+  return synthesizeOne(spec, (scope) => new RestoreJob(scope, "write-job", spec, task.id, writePod(spec, task)));
 }
 
 /** The cert-manager Certificates in the order of the spec; none if cert-manager does not issue the certificates. */
 export function renderCertificates(spec: EtcdSpec): KubeObject[] {
   const certificates = ownCertificates(spec.tls).filter(({ issuerRef }) => issuerRef !== undefined);
-  return synthesize((scope) => {
+  return synthesize(spec, (scope) => {
     for (const certificate of certificates) new MemberCertificate(scope, certificate.alias, spec, certificate);
   });
 }
 
 export function renderCertificate(spec: EtcdSpec, certificate: LeafSpec): KubeObject {
-  return synthesizeOne((scope) => new MemberCertificate(scope, certificate.alias, spec, certificate));
+  return synthesizeOne(spec, (scope) => new MemberCertificate(scope, certificate.alias, spec, certificate));
 }
 
 /** The objects of an issuer that the program creates, each after the one that it needs; none without an issuer. */
 export function renderIssuer(issuer: IssuerSpec | undefined): KubeObject[] {
-  return issuer ? synthesize((scope) => new CaIssuer(scope, "issuer", issuer)) : [];
+  return issuer ? synthesize(issuer, (scope) => new CaIssuer(scope, "issuer", issuer)) : [];
 }
 
 /** The same with the annotation of their owner. A cluster's own issuer has none. */
@@ -181,16 +183,16 @@ export function renderOwnedIssuer(issuer: IssuerSpec, stack: string | undefined)
 
 /** The ConfigMap with the CA certificates in `pem`. Throws if there is none. */
 export function renderTrustBundle(
-  spec: Pick<EtcdSpec, "name" | "namespace" | "tls">,
+  spec: Pick<EtcdSpec, "name" | "namespace" | "tls" | "commonMetadata">,
   pem: string,
   earlier = {},
 ): KubeObject {
-  return synthesizeOne((scope) => new TrustBundle(scope, "trust", spec, pem, earlier));
+  return synthesizeOne(spec, (scope) => new TrustBundle(scope, "trust", spec, pem, earlier));
 }
 
 /** The ConfigMap from which members without data start; see `openBootstrap` and `closedBootstrap`. */
 export function renderBootstrap(spec: MemberSpec, data: Bootstrap): KubeObject {
-  return synthesizeOne((scope) => new BootstrapMap(scope, "bootstrap", spec, data));
+  return synthesizeOne(spec, (scope) => new BootstrapMap(scope, "bootstrap", spec, data));
 }
 
 /**
@@ -200,18 +202,18 @@ export function renderBootstrap(spec: MemberSpec, data: Bootstrap): KubeObject {
  */
 export function renderWorkload(spec: MemberSpec, template: MemberTemplate, options: WorkloadOptions = {}): KubeObject {
   if (spec.hosts) return renderHostSet(spec, template, options);
-  return synthesizeOne((scope) => new MemberSet(scope, "workload", spec, template, options));
+  return synthesizeOne(spec, (scope) => new MemberSet(scope, "workload", spec, template, options));
 }
 
 /** Renders constructs as plain JSON, without undefined values and with keys in a fixed order. */
-function synthesize(build: (scope: Chart) => void): KubeObject[] {
+function synthesize({ commonMetadata }: Pick<EtcdSpec, "commonMetadata">, build: (scope: Chart) => void): KubeObject[] {
   const chart = new Chart(new App(), "etcd", { disableResourceNameHashes: true });
   build(chart);
-  return chart.toJson() as KubeObject[];
+  return (chart.toJson() as KubeObject[]).map((object) => withCommonMetadata(object, commonMetadata));
 }
 
-function synthesizeOne(build: (scope: Chart) => void): KubeObject {
-  return synthesize(build)[0]!;
+function synthesizeOne(spec: Pick<EtcdSpec, "commonMetadata">, build: (scope: Chart) => void): KubeObject {
+  return synthesize(spec, build)[0]!;
 }
 
 export { fingerprint } from "./fingerprint";

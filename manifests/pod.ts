@@ -1,5 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { CLIENT_PORT, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT, type PodSpec } from "../config";
+import { CLIENT_PORT, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT, type PodSpec, podMetadata } from "../config";
 import { templateAnnotations } from "./annotations";
 import { bootstrapEnv } from "./bootstrap";
 import { flags, servesMetricsOverTls } from "./flags";
@@ -26,16 +26,18 @@ const TERMINATION_SECONDS = 60;
 export function podTemplate(unsorted: MemberSpec, template: MemberTemplate) {
   const { pod = {}, resources } = sorted({ pod: unsorted.pod, resources: unsorted.resources });
   const spec = { ...unsorted, pod, resources };
+  const added = sorted(podMetadata(spec));
   return {
     metadata: {
-      labels: { ...pod.labels, ...labels(spec, "member") },
+      labels: { ...added.labels, ...labels(spec, "member") },
       annotations: {
         ...defaultsAnnotations(template.defaults),
-        ...pod.annotations,
+        ...added.annotations,
         ...templateAnnotations(spec, template),
       },
     },
     spec: {
+      ...pod.spec,
       automountServiceAccountToken: pod.automountServiceAccountToken ?? false,
       // A Service named etcd would set the variable ETCD_PORT, which etcd would read as a flag.
       enableServiceLinks: false,

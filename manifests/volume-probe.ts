@@ -1,6 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type EtcdSpec, METRICS_PORT, quantityValue, volumeProbeName } from "../config";
 import { SNAPSHOT_FOR } from "./annotations";
+import { sharedWithJobs } from "./job-fields";
 import { COMPONENT, labels } from "./labels";
 import { DATA_PATH } from "./place";
 import { claimVolume, DATA_MOUNT } from "./restore";
@@ -94,7 +95,8 @@ function probePod(member: Template["spec"], claim: string, { mounts, isFullSize 
   const needed = initContainers.flatMap(mountsOf).map(({ name }) => name);
   const volumes = ((member.volumes ?? []) as core.v1.Volume[]).filter(({ name }) => needed.includes(name));
   return {
-    ...member,
+    ...sharedWithJobs(member),
+    ...(isFullSize && member.resources && { resources: member.resources }),
     restartPolicy: "Never",
     // The rules that keep members apart would keep it off every node: the former member still runs.
     affinity: { nodeAffinity: member.affinity?.nodeAffinity },

@@ -1,5 +1,14 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { type Alias, backupClaimName, certificateOf, JWT_KEY, trustBundleName } from "../config";
+import {
+  type Alias,
+  backupClaimName,
+  certificateOf,
+  claimTemplateMetadata,
+  JWT_KEY,
+  mergedMetadata,
+  trustBundleName,
+} from "../config";
+import { withRecord } from "./common-metadata";
 import { asksClients } from "./flags";
 import { CLIENT_PATH, PEER_PATH, SERVER_PATH, SNAPSHOTS_PATH, TRUST_PATH, VOLUME_PATH } from "./place";
 import { rcloneOf } from "./rclone";
@@ -95,7 +104,7 @@ export function volumeClaimTemplates(
 ): core.v1.PersistentVolumeClaim[] {
   return [
     {
-      metadata: { name: DATA_VOLUME, labels },
+      metadata: { name: DATA_VOLUME, ...mergedMetadata(withRecord(claimTemplateMetadata(spec)), { labels }) },
       spec: {
         accessModes: ["ReadWriteOnce"],
         resources: { requests: { storage: spec.storage.size } },

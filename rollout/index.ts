@@ -103,6 +103,8 @@ export {
   finalWorkload,
   inspectMembership,
   joinHalves,
+  type Labelling,
+  labellingPort,
   type Outcome,
   outlineUpdate,
   type Preview,

@@ -1,6 +1,7 @@
-// Writes construct/kubernetes-schema.ts from the local API server. The OpenAPI files in Kubernetes' sources lack the enums.
+// Writes config/kubernetes/schema.ts from the sources of the Kubernetes release that the tests build.
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { kubectl } from "./cluster/kubectl.ts";
+import { join } from "node:path";
 
 interface Schema {
   $ref?: string;
@@ -15,6 +16,8 @@ interface Schema {
 
 /** OpenAPI calls these required, but the API server accepts objects without them. */
 const OPTIONAL = [
+  // This one is required, but the config never has it.
+  "PodSpec.containers",
   "HTTPHeader.value",
   "ISCSIVolumeSource.lun",
   "PreferredSchedulingTerm.preference",
@@ -36,17 +39,29 @@ const ENUMS: Record<string, string[]> = {
   "VolumeMount.recursiveReadOnly": ["Disabled", "Enabled", "IfPossible"],
 };
 
-const get = async (path: string) => JSON.parse(await kubectl("get", "--raw", path));
+const download = ["-C", "tools/modules/programs", "mod", "download", "-json", "k8s.io/kubernetes"];
+const { Dir: sources, Version: version } = JSON.parse(execFileSync("go", download, { encoding: "utf8" }));
+const read = (path: string): string => readFileSync(join(sources, path), "utf8");
+
+// The OpenAPI files lack the enums. The code from which the API server builds its own schema has them.
+for (const definition of read("pkg/generated/openapi/zz_generated.openapi.go").split("\nfunc schema_")) {
+  const type = /^k8sio_api_(?:core|networking)_v1_(\w+)\(/.exec(definition)?.[1];
+  for (const [, field, body] of type ? definition.matchAll(/^\t{5}"(\w+)": \{$(.*?)^\t{5}\},$/gms) : []) {
+    const values = /^\t+Enum: +\[\]interface\{\}\{(.*?)\}/m.exec(body!)?.[1];
+    if (values) ENUMS[`${type}.${field}`] = JSON.parse(`[${values}]`);
+  }
+}
+
 const shortName = (name: string): string => name.split(".").at(-1)!;
 
 const served = new Map<string, Schema>();
 for (const group of ["apps", "networking.k8s.io"]) {
-  const { components } = await get(`/openapi/v3/apis/${group}/v1`);
+  const { components } = JSON.parse(read(`api/openapi-spec/v3/apis__${group}__v1_openapi.json`));
   for (const [name, schema] of Object.entries<Schema>(components.schemas)) served.set(shortName(name), schema);
 }
 
 const passedOn = readFileSync("config/schema.json", "utf8").match(/(?<="x-kubernetes-type": ")[^"]+/g)!;
-const needed = new Set(passedOn.map(shortName));
+const needed = new Set(["PodSpec", ...passedOn.map(shortName)]);
 
 /** Keeps what the validation reads, and adds the types that it refers to to `needed`. */
 function reduced(schema: Schema, name: string): Schema {
@@ -59,7 +74,7 @@ function reduced(schema: Schema, name: string): Schema {
   return {
     // Quantity and IntOrString have two JSON types.
     type: type ?? name,
-    enum: schema.enum ?? ENUMS[name],
+    enum: items ? undefined : ENUMS[name],
     required: required?.filter((key) => !OPTIONAL.includes(`${name}.${key}`)),
     properties: properties && Object.fromEntries(fields),
     items: items && reduced(items, name),
@@ -69,9 +84,9 @@ function reduced(schema: Schema, name: string): Schema {
 
 const lines: string[] = [];
 for (const name of needed) lines.push(`  ${name}: ${JSON.stringify(reduced(served.get(name)!, name))},`);
-const { major, minor } = await get("/version");
+const [major, minor] = version.slice(1).split(".");
 writeFileSync(
-  "construct/kubernetes-schema.ts",
+  "config/kubernetes/schema.ts",
   `// Written by \`make kubernetes-schema\` from the OpenAPI schema of Kubernetes (Apache-2.0).
 export const RELEASE = "${major}.${minor}";
 export const TYPES: Record<string, object> = {

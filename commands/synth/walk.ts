@@ -1,6 +1,7 @@
-import { ConfigError, classify, type EtcdSpec } from "../../config";
+import { isDeepStrictEqual } from "node:util";
+import { ConfigError, claimTemplateMetadata, classify, type EtcdSpec } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
-import { type KubeObject, objectKey, withResets } from "../../manifests";
+import { type KubeObject, objectKey, recordedClaimMetadata, withResets } from "../../manifests";
 import { outlineUpdate, type PlanStep } from "../../rollout";
 
 /** One folder of a walk: all objects of the cluster, and what people do before and after they are applied. */
@@ -50,7 +51,23 @@ export async function planRestarts(from: EtcdSpec, to: EtcdSpec, cas: Cas): Prom
     objects: objects.map((object) => withResets(object, formerOf(object))),
     ...stage,
   }));
-  return { from, to, cas, stages: numbered, notes: outline.notes };
+  return { from, to, cas, stages: numbered, notes: [...outline.notes, ...claimTemplateNotes(from, numbered)] };
+}
+
+/** YAML is rendered without the live workload, so it cannot keep the first claim template as an update does. */
+function claimTemplateNotes(from: EtcdSpec, stages: WalkStage[]): string[] {
+  const {
+    name,
+    namespace,
+    workload: { kind },
+  } = from;
+  const differs = (object: KubeObject): boolean =>
+    object.kind === kind && !isDeepStrictEqual(recordedClaimMetadata(object), claimTemplateMetadata(from));
+  const stage = stages.find(({ objects }) => objects.some(differs));
+  if (!stage) return [];
+  return [
+    `etcd:commonMetadata changes the claim template, which Kubernetes does not allow in an existing ${kind}. Right before you apply ${stage.folder}, run \`kubectl -n ${namespace} delete ${kind.toLowerCase()} ${name} --cascade=orphan\`, which leaves the members running. Change the labels and annotations of the existing PersistentVolumeClaims yourself`,
+  ];
 }
 
 /** Whether members restart depends on the CAs, as long as they use TLS before and after. */

@@ -26,6 +26,8 @@ export interface EtcdClusterArgs {
   storage?: StorageArgs | undefined;
   /** CPU and memory of each member, as in a container's `resources`. */
   resources?: ResourcesArgs | undefined;
+  /** Labels and annotations of every Kubernetes object that pulumi-etcd creates, including pods, claims, Jobs and temporary objects. Keys for one kind of object, such as `pod.labels`, take precedence. A change that reaches the pods restarts the members one at a time. It reissues no certificate. */
+  commonMetadata?: CommonMetadataArgs | undefined;
   /** Placement of the members' pods, and additions to them. Changes restart the members one at a time. */
   pod?: PodArgs | undefined;
   /** Resources, metadata and placement of the pods that take and restore snapshots. Changing it restarts no member. */
@@ -71,8 +73,8 @@ export interface RolloutArgs {
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Checks that an update leaves out before it stops a member. `admission` checks that quotas and policies admit the member's next pod, and that the objects which the pod names exist. Skip it if a policy refuses pods from the deployer but not from a controller. `nodes` checks that a node can take the pod. Skip it if an autoscaler adds a node that the check does not expect. Without these checks, an update may stop a member whose next pod cannot start. */
-  skipChecks?: pulumi.Input<pulumi.Input<"admission" | "nodes">[]> | undefined;
+  /** Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, and `features` that Kubernetes supports the pods' fields. Without these checks, an update may stop a member whose next pod cannot start. */
+  skipChecks?: pulumi.Input<pulumi.Input<"admission" | "quota" | "objects" | "nodes" | "placementPolicy" | "eviction" | "features">[]> | undefined;
   /** Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
   /** Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
@@ -668,11 +670,20 @@ export interface PodArgs {
   sidecars?: pulumi.Input<pulumi.Input<core.v1.Container>[]> | undefined;
   /** Volumes for `initContainers` and `sidecars`. */
   volumes?: pulumi.Input<pulumi.Input<core.v1.Volume>[]> | undefined;
+  /** Any further fields of the pod spec, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. The pods of Jobs get them too, apart from those that only suit a member. Fields that have a key of their own, or that would break the members, are refused. */
+  spec?: pulumi.Input<Omit<core.v1.PodSpec, "affinity" | "automountServiceAccountToken" | "imagePullSecrets" | "initContainers" | "nodeSelector" | "priorityClassName" | "securityContext" | "serviceAccountName" | "tolerations" | "topologySpreadConstraints" | "volumes" | "containers" | "serviceAccount" | "hostname" | "hostnameOverride" | "subdomain" | "priority" | "preemptionPolicy" | "overhead" | "nodeName" | "restartPolicy" | "activeDeadlineSeconds" | "ephemeralContainers" | "schedulingGates" | "enableServiceLinks" | "terminationGracePeriodSeconds">> | undefined;
 }
 
 export interface ImagePullSecretArgs {
   /** Name of a Secret in the cluster's namespace. */
   name: pulumi.Input<string>;
+}
+
+export interface CommonMetadataArgs {
+  /** Labels of every object. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
+  /** Annotations of every object. */
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }
 
 export interface ResourcesArgs {

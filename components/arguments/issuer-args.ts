@@ -9,6 +9,8 @@ export interface EtcdIssuerArgs {
   namespace?: pulumi.Input<string> | undefined;
   /** With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA. Default: `"Issuer"`. */
   kind?: "Issuer" | "ClusterIssuer" | undefined;
+  /** Labels and annotations of the issuers, the CA's Certificate and its Secret. Changing them keeps the CA. */
+  commonMetadata?: EtcdIssuerCommonMetadataArgs | undefined;
   /** Common name (CN) of the CA's subject, at most 64 bytes. Default: the issuer's name followed by `CA`. From generation 2 on, the generation is added. */
   commonName?: pulumi.Input<string> | undefined;
   /** Fields of the CA's subject other than the common name. */
@@ -56,4 +58,11 @@ export interface EtcdIssuerSubjectArgs {
   postalCodes?: pulumi.Input<pulumi.Input<string | number>[]> | undefined;
   /** serialNumber of the subject (not of the certificate). */
   serialNumber?: pulumi.Input<string | number> | undefined;
+}
+
+export interface EtcdIssuerCommonMetadataArgs {
+  /** Labels of every object. */
+  labels?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
+  /** Annotations of every object. */
+  annotations?: pulumi.Input<Record<string, pulumi.Input<string | number> | undefined>> | undefined;
 }

@@ -1,6 +1,14 @@
 import { CodedError, headlessServiceName } from "../../config";
 import { renderServices } from "../../manifests";
-import { Cluster, deletedObjects, demandRightContext, early, tolerate } from "../../rollout";
+import {
+  Cluster,
+  deletedObjects,
+  demandRightContext,
+  early,
+  type Labelling,
+  labellingPort,
+  tolerate,
+} from "../../rollout";
 import { authentication } from "./authentication";
 import type { AwaitingInputs, Methods } from "./base";
 import { type CommonInputs, provider } from "./base";
@@ -18,11 +26,13 @@ import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
 import { trustBundle } from "./trust-bundle";
 
-/** The providers of a cluster on Kubernetes. `open`: opens the ports for a resource. */
+/** The providers of a cluster on Kubernetes. `connect`: opens the ports for a resource. */
 export function kubernetesProviders(
-  open: (inputs: CommonInputs, session: Session) => ProviderPorts | Promise<ProviderPorts>,
+  connect: (inputs: CommonInputs, session: Session) => ProviderPorts | Promise<ProviderPorts>,
 ) {
   const command = new Command();
+  const open = async (inputs: CommonInputs, session: Session): Promise<ProviderPorts> =>
+    withLabelling(await connect(inputs, session), inputs);
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
@@ -36,6 +46,14 @@ export function kubernetesProviders(
     membership: provider(open, forReaders(membership), command),
     authentication: provider(open, forReaders(authentication), command),
   };
+}
+
+/** A LeafSecret has no spec, but the name of its cluster and the `commonMetadata` for its Secret. */
+function withLabelling(ports: ProviderPorts, inputs: CommonInputs): ProviderPorts {
+  const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
+  if (!labelling.commonMetadata) return ports;
+  const view = ports.view && { view: () => withLabelling(ports.view!(), inputs) };
+  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling) };
 }
 
 /** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */

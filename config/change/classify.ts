@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { podMetadata } from "../common-metadata";
 import { refuse } from "../problems";
 import { chosenFlags } from "../setting-flags";
 import { leafPath } from "../source";
@@ -60,11 +61,18 @@ function changesTemplate(old: EtcdSpec, next: EtcdSpec, changes: FieldChange[]):
   const keepsTls = old.tls !== undefined && next.tls !== undefined;
   return (
     changes.some(
-      (change) => isTemplateChange(change) || (keepsTls && (isProtocolChange(change) || isAdmissionChange(change))),
+      (change) =>
+        reachesPods(old, next, change) || (keepsTls && (isProtocolChange(change) || isAdmissionChange(change))),
     ) ||
     !isDeepStrictEqual(chosenFlags(old), chosenFlags(next)) ||
     old.restartToken !== next.restartToken
   );
+}
+
+/** `pod.labels` may hide a common label, and a label may move from one key to the other. */
+function reachesPods(old: EtcdSpec, next: EtcdSpec, change: FieldChange): boolean {
+  const isMetadata = /^(commonMetadata|pod\.(labels|annotations))\b/.test(change.path);
+  return isMetadata ? !isDeepStrictEqual(podMetadata(old), podMetadata(next)) : isTemplateChange(change);
 }
 
 /** The changed keys of the config that members need a restart for, two levels deep. */
@@ -78,7 +86,7 @@ export function restartingKeys(old: EtcdSpec, next: EtcdSpec): string[] {
     (restartsAlways && /^tls\.(rotate|certificates|restartPolicy)\b/.test(change.path));
   const changes = diffSpecs(old, next).filter(
     (change) =>
-      (isTemplateChange(change) && !followsHosts(hosts, change)) ||
+      (reachesPods(old, next, change) && !followsHosts(hosts, change)) ||
       /^(settings|extraArgs|rollout\.restart)\b/.test(change.path) ||
       (old.tls && next.tls && restartsForTls(change)),
   );

@@ -36,6 +36,7 @@ an entry of a list. \`EtcdHosts\` has [its own page](hosts-keys.md). \`make sche
         "image",
         "imagePullPolicy",
         "workload",
+        "commonMetadata",
         "protect",
       ],
     },

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { CHECK_NAMES } from "../check-names";
 import { type Check, check, flag, list, mapOf, scalar, section, text, wholeNumber } from "../fields";
 import { durationSeconds, isDnsSubdomain, isServiceName, semver } from "../formats";
 import { isSupported, OLDEST_VERSION } from "../versions";
@@ -10,7 +11,7 @@ import { defaultsKey } from "./defaults";
 import { IMAGE } from "./image";
 import { jobs } from "./jobs";
 import { maintenance } from "./maintenance";
-import { annotations, labels } from "./metadata";
+import { annotations, commonMetadata, labels } from "./metadata";
 import { monitoring } from "./monitoring";
 import { networkPolicy } from "./network-policy";
 import { pod, quantities } from "./pod";
@@ -208,6 +209,11 @@ export const clusterConfig = z.strictObject({
   })
     .prefault({})
     .describe("CPU and memory of each member, as in a container's `resources`."),
+  commonMetadata: commonMetadata
+    .optional()
+    .describe(
+      "Labels and annotations of every Kubernetes object that pulumi-etcd creates, including pods, claims, Jobs and temporary objects. Keys for one kind of object, such as `pod.labels`, take precedence. A change that reaches the pods restarts the members one at a time. It reissues no certificate.",
+    ),
   pod: pod
     .optional()
     .describe("Placement of the members' pods, and additions to them. Changes restart the members one at a time."),
@@ -302,10 +308,10 @@ export const clusterConfig = z.strictObject({
     ),
   rollout: section({
     ...rolloutFields,
-    skipChecks: list(z.enum(["admission", "nodes"]))
+    skipChecks: list(z.enum(CHECK_NAMES))
       .optional()
       .describe(
-        "Checks that an update leaves out before it stops a member. `admission` checks that quotas and policies admit the member's next pod, and that the objects which the pod names exist. Skip it if a policy refuses pods from the deployer but not from a controller. `nodes` checks that a node can take the pod. Skip it if an autoscaler adds a node that the check does not expect. Without these checks, an update may stop a member whose next pod cannot start.",
+        "Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, and `features` that Kubernetes supports the pods' fields. Without these checks, an update may stop a member whose next pod cannot start.",
       ),
     replace: text(REPLACED)
       .optional()

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { section, text } from "../fields";
 import { COMMON_NAME, caKey, dnsLabel, duration, generation, issuerRef, subject } from "./certificate";
+import { commonMetadata } from "./metadata";
 
 const settings = {
   commonName: text(COMMON_NAME)
@@ -44,6 +45,11 @@ export const issuerConfig = z.strictObject({
     .enum(["Issuer", "ClusterIssuer"])
     .prefault("Issuer")
     .describe("With a ClusterIssuer, everybody who may create a Certificate in any namespace gets one of this CA."),
+  commonMetadata: commonMetadata
+    .optional()
+    .describe(
+      "Labels and annotations of the issuers, the CA's Certificate and its Secret. Changing them keeps the CA.",
+    ),
   ...settings,
 });
 

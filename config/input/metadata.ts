@@ -1,5 +1,6 @@
 import * as z from "zod";
-import { type Check, check, mapOf, scalar } from "../fields";
+import { type Check, check, mapOf, scalar, section } from "../fields";
+import { isDnsSubdomain } from "../formats";
 
 /** A qualified name, as in Kubernetes: an optional DNS domain and `/`, then a name. */
 const LABEL_KEY: Check<string> = {
@@ -53,4 +54,35 @@ export const metadataKeys = (object: string) => ({
     .describe(
       `Additional annotations of ${object}, for example for a replicator or Reloader. Changing them reissues nothing and restarts no member.`,
     ),
+});
+
+const VALID_PREFIX: Check<string> = {
+  ...LABEL_KEY,
+  test: (v) => !v.includes("/") || isDnsSubdomain(v.split("/")[0]!),
+};
+
+/** On some of the objects, each of these would change what a controller or Pulumi does. */
+const NOT_STEERING: Check<string> = {
+  test: (v) =>
+    !/^(pulumi\.com|(apps|batch|statefulset|service|kubectl|pv|volume|volume\.beta)\.kubernetes\.io)\//.test(v) &&
+    !["job-name", "controller-uid", "kubernetes.io/metadata.name"].includes(v),
+  rule: "is reserved: Kubernetes or Pulumi would act on it, so it cannot be on every object",
+  fix: "Choose another name, or set it for one kind of object, as with etcd:service.annotations",
+};
+
+/** Kubernetes allows 256 KiB. A claim has the annotations twice, and other tools need room as well. */
+const FITS_EVERYWHERE: Check<Record<string, string>> = {
+  test: (all) => Buffer.byteLength(JSON.stringify(all)) <= 32 * 1024,
+  rule: "must have at most 32 KiB in total",
+  fix: "Shorten the values",
+};
+
+const commonName = (): z.ZodString =>
+  check(z.string(), LABEL_KEY, VALID_PREFIX, NOT_SELECTING, NOT_MANAGING, NOT_STEERING);
+
+export const commonMetadata = section({
+  labels: mapOf(commonName(), scalar(LABEL_VALUE)).optional().describe("Labels of every object."),
+  annotations: check(mapOf(commonName(), scalar()), FITS_EVERYWHERE)
+    .optional()
+    .describe("Annotations of every object."),
 });

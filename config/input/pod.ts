@@ -60,6 +60,11 @@ export const pod = section({
       "Containers that run next to etcd. A member is only ready if they are ready, too, and an update waits for that.",
     ),
   volumes: list(kubernetesObject("Volume")).optional().describe("Volumes for `initContainers` and `sidecars`."),
+  spec: kubernetesObject("PodSpec")
+    .optional()
+    .describe(
+      "Any further fields of the pod spec, such as `dnsConfig`, `hostAliases` or `runtimeClassName`. The pods of Jobs get them too, apart from those that only suit a member. Fields that have a key of their own, or that would break the members, are refused.",
+    ),
 });
 
 const RESOURCE: Check<string> = {

@@ -13,6 +13,7 @@ import { goVariableProblems, goVariableWarnings } from "./go-variables";
 import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
 import { podProblems } from "./pod";
+import { podSpecProblems, podSpecWarnings } from "./pod-spec";
 import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
 import { riskyFlagProblems, riskyFlagWarnings } from "./risky-flags";
@@ -46,6 +47,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   yield* requestProblems(spec);
   yield* migrationProblems(spec);
   if (spec.pod) yield* podProblems(spec.pod, spec);
+  yield* podSpecProblems(spec);
   if (spec.service) yield* serviceProblems(spec.service);
   yield* repeated("extraEnv", "name", spec.extraEnv, "Remove one of the two");
   yield* monitoringProblems(spec);
@@ -109,6 +111,7 @@ export function* warnings(spec: EtcdSpec): Iterable<ConfigProblem> {
     const rule = `differs from the version in the image's tag, ${tagged}`;
     yield problem("version", version, rule, "Leave etcd:version out if the tag is right");
   }
+  yield* podSpecWarnings(spec);
   yield* settingsWarnings(spec);
   yield* riskyFlagWarnings(spec);
   yield* sizeWarnings(spec);

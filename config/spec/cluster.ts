@@ -1,5 +1,7 @@
+import { mergedMetadata } from "../common-metadata";
 import { durationSeconds } from "../formats";
 import { type ClusterConfig, DEFAULT_SERVICE_TYPE, DEFAULT_VERSION, schemas } from "../input";
+import { conformed } from "../kubernetes";
 import { type ConfigProblem, refuse } from "../problems";
 import {
   clusterProblems,
@@ -60,6 +62,7 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
   const identity = { name, namespace, clusterDomain };
   const stablePeers = config.service?.stablePeers;
   const version = config.version ?? versionInTag(config.image) ?? DEFAULT_VERSION;
+  const pod = { ...config.pod, spec: config.pod?.spec && conformed("PodSpec", config.pod.spec) };
   const spec = finishSpec({
     defaults: config.defaults === 2 ? 2 : undefined,
     name,
@@ -75,12 +78,13 @@ export function clusterSpec(config: ClusterConfig): EtcdSpec {
     },
     storage: { size: storage.size, className: storage.class },
     claims: whatIsSet<ClaimsSpec>({ labels: storage.labels, annotations: storage.annotations }, {}),
+    commonMetadata: mergedMetadata(config.commonMetadata),
     resources: {
       // Without any request, the kernel kills a member first when its node runs out of memory.
       requests: resources.requests ?? (resources.limits ? {} : { cpu: "100m", memory: "256Mi" }),
       limits: resources.limits ?? {},
     },
-    pod: whatIsSet<PodSpec>(config.pod, { automountServiceAccountToken: false, liveness: "read" }),
+    pod: whatIsSet<PodSpec>(pod, { automountServiceAccountToken: false, liveness: "read" }),
     jobs: whatIsSet<JobsSpec>(config.jobs, {}),
     service: whatIsSet<ServiceSpec>(config.service, {
       type: DEFAULT_SERVICE_TYPE,

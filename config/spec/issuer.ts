@@ -1,3 +1,4 @@
+import { mergedMetadata } from "../common-metadata";
 import { isDnsLabel } from "../formats";
 import { CERT_MANAGER_GROUP, type IssuerInput, schemas } from "../input";
 import { issuerName } from "../names";
@@ -32,7 +33,11 @@ export function parseIssuer(component: string, raw: Record<string, unknown>): Pa
   if (namespace === undefined)
     problems.push(problem("namespace", undefined, "is required for an Issuer", "Write the namespace of its clusters"));
   refuse(problems);
-  return { spec: plainJson({ name, namespace: namespace!, kind, ...issuerSettings(input, name) }), warnings: [] };
+  const commonMetadata = mergedMetadata(config.commonMetadata);
+  return {
+    spec: plainJson({ name, namespace: namespace!, kind, commonMetadata, ...issuerSettings(input, name) }),
+    warnings: [],
+  };
 }
 
 export function issuerSettings(input: IssuerInput, name: string): IssuerSettings {
@@ -54,8 +59,11 @@ export function ownIssuerName({ name }: Pick<EtcdSpec, "name">): string {
 }
 
 /** The issuer of `tls.issuer`; undefined if the cluster has none. */
-export function ownIssuerOf(spec: Pick<EtcdSpec, "name" | "namespace" | "tls">): IssuerSpec | undefined {
-  const settings = spec.tls?.issuer;
+export function ownIssuerOf(
+  spec: Pick<EtcdSpec, "name" | "namespace" | "tls" | "commonMetadata">,
+): IssuerSpec | undefined {
+  const { tls, commonMetadata } = spec;
+  const settings = tls?.issuer && { ...tls.issuer, ...(commonMetadata && { commonMetadata }) };
   return settings && { name: ownIssuerName(spec), namespace: spec.namespace, kind: "Issuer", ...settings };
 }
 

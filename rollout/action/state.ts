@@ -1,7 +1,15 @@
-import type { EtcdSpec, OperationKind, TlsSpec } from "../../config";
+import { claimTemplateMetadata, type EtcdSpec, type OperationKind, type TlsSpec } from "../../config";
 import { holdsServer, PLAIN, stageOf, withHeldServer } from "../../manifests";
 import { type Claim, sharedManagers } from "../checks";
-import { type Cluster, contains, type Observation, observe, readBundle, readDeletedBundle } from "../cluster";
+import {
+  type Cluster,
+  contains,
+  type Observation,
+  observe,
+  readBundle,
+  readDeletedBundle,
+  withClaimTemplate,
+} from "../cluster";
 import type { LivePod, Ports, SecretMaterial } from "../ports";
 import {
   detectEdits,
@@ -129,7 +137,7 @@ function withSize(spec: EtcdSpec, { cluster }: Pick<Observation, "cluster">): Et
   const { replicas, storage } = cluster.spec;
   const { size, className } = spec.storage;
   const isSame = replicas === spec.replicas && storage.size === size && storage.className === className;
-  return isSame ? spec : { ...spec, replicas, storage };
+  return withClaimTemplate(isSame ? spec : { ...spec, replicas, storage }, claimTemplateMetadata(cluster.spec));
 }
 
 /** Whether any member has TLS material, or would have it if it was recreated. */

@@ -31,7 +31,7 @@ export async function memberMeshWarnings(
   const members = pods.filter((pod) => pod === coming || pod.metadata.name === memberName(spec, 0));
   return MESHES.flatMap(({ sidecar, ports: keys }) => {
     const pod = members.find((each) => has(each, sidecar, "containers", "initContainers"));
-    const annotations = { ...pod?.metadata.annotations, ...spec.pod?.annotations };
+    const annotations = { ...pod?.metadata.annotations, ...spec.commonMetadata?.annotations, ...spec.pod?.annotations };
     if (!pod || annotations[keys[0]!]?.split(",").some((port) => Number(port) === PEER_PORT)) return [];
     return [
       `the members' pods have the sidecar ${sidecar}. With TLS, etcd refuses peers that connect through it: set ${keys.join(" and ")} to "${PEER_PORT}" in etcd:pod.annotations, in an update before TLS is added`,

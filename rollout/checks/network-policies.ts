@@ -61,8 +61,8 @@ function fixOf({ networkPolicy, migrate }: EtcdSpec): string {
 }
 
 function connectionsOf(spec: EtcdSpec): Connection[] {
-  const member = { ...spec.pod?.labels, ...labels(spec, "member") };
-  const job = { ...spec.jobs?.labels, ...labels(spec, "backup") };
+  const member = { ...spec.commonMetadata?.labels, ...spec.pod?.labels, ...labels(spec, "member") };
+  const job = { ...spec.commonMetadata?.labels, ...spec.jobs?.labels, ...labels(spec, "backup") };
   const { backup } = spec;
   return [
     { what: "from members to DNS", from: member, ports: DNS_PORTS },

@@ -1,7 +1,8 @@
 import type { CodedProblem } from "../../config";
 import { WORKLOAD_API_VERSION } from "../../manifests";
-import { type KubeCluster, refuse } from "../cluster";
+import type { KubeCluster } from "../cluster";
 import { may } from "../data";
+import { refuseOrWarn, skips } from "../scheduling";
 import { type NodeAffinity, type NodeRule, type PolicyFault, type PolicyUse, ruleFaults } from "./placement-rules";
 
 const KIND = "PlacementPolicy";
@@ -26,6 +27,7 @@ export async function readPolicy(cluster: KubeCluster): Promise<NodeRule[] | "no
 
 /** A policy that the cluster is to get, and that the program may still create. */
 export async function missingPolicy(cluster: KubeCluster): Promise<CodedProblem[]> {
+  if (skips(cluster.spec, "placementPolicy")) return [];
   if ((await readPolicy(cluster)) !== "missing" || !(await isNewPolicy(cluster))) return [];
   const rule = `${KIND} ${cluster.spec.workload.podPlacementPolicy} does not exist`;
   return [{ code: "ETCD_PREREQUISITE_MISSING", path: PATH, rule, fix: MISSING.fix, missing: true }];
@@ -38,11 +40,14 @@ export async function checkPolicy(
 ): Promise<string[]> {
   const faults = await policyFaults(cluster, plan);
   const value = cluster.spec.workload.podPlacementPolicy;
-  refuse(
+  const skipped = refuseOrWarn(
+    cluster.spec,
+    "placementPolicy",
     faults
       .filter(({ refuses }) => refuses)
       .map(({ rule, fix }) => ({ code: "ETCD_POD_REJECTED", path: PATH, value, rule, fix })),
   );
+  if (skips(cluster.spec, "placementPolicy")) return skipped;
   return faults.map(({ rule, fix }) => `${PATH} = "${value}": ${rule}. ${fix}`);
 }
 
@@ -66,16 +71,16 @@ async function policyFaults(
 }
 
 /** A member is replaced before the workload changes, so its pod is made under the policy that the update gives up. */
-export async function checkFormerPolicy(cluster: KubeCluster): Promise<void> {
+export async function checkFormerPolicy(cluster: KubeCluster): Promise<string[]> {
   const { spec } = cluster;
   const value = spec.workload.podPlacementPolicy;
   const former = value && (await livePolicy(cluster));
-  if (former === value) return;
+  if (former === value) return [];
   const before = cluster.withSpec({ ...spec, workload: { ...spec.workload, podPlacementPolicy: former } });
   const fault = (await policyFaults(before, { makesPods: true, restores: false })).find(({ refuses }) => refuses);
-  if (!fault) return;
+  if (!fault) return [];
   const rule = `the member would still be replaced under "${former}": ${fault.rule}`;
-  refuse([
+  return refuseOrWarn(spec, "placementPolicy", [
     {
       code: "ETCD_POD_REJECTED",
       path: PATH,

@@ -12,6 +12,8 @@ interface Constraint {
 /** Says if the scheduler would leave a member's next pod Pending. Only warnings, because nodes may still be added. */
 export async function placementWarnings(cluster: KubeCluster, pods: LivePod[]): Promise<string[]> {
   const { pod = {} } = cluster.spec;
+  // Both bring rules of their own, which the config does not show.
+  if (pod.spec?.schedulerName || pod.spec?.runtimeClassName) return [];
   const all = (pod.topologySpreadConstraints ?? []) as Constraint[];
   const hard = all.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
   if ((hard.length === 0 && !pod.nodeSelector && !pod.affinity?.nodeAffinity) || !(await mayReadNodes(cluster)))

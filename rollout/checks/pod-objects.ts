@@ -1,6 +1,14 @@
 import { type CodedProblem, describeProblem } from "../../config";
-import { type KubeCluster, refuse } from "../cluster";
-import { jobReferences, memberReferences, missingObjects, type PodTemplate, type Reference } from "../scheduling";
+import type { KubeCluster } from "../cluster";
+import {
+  jobReferences,
+  memberReferences,
+  missingObjects,
+  type PodTemplate,
+  type Reference,
+  refuseOrWarn,
+  skips,
+} from "../scheduling";
 
 export interface ObjectUse {
   /** Whether the update writes the members' template, or starts a member. */
@@ -27,7 +35,9 @@ export async function checkPodObjects(
     missingObjects(cluster, added),
   ]);
   const [needed, deleted] = makesPods ? [members, oldJobs] : [[], [...members, ...oldJobs]];
-  if (createsNoObjects) refuse([...needed, ...newJobs].map(withWaysOut));
+  const { spec } = cluster;
+  if (skips(spec, "objects")) return { notes: [], warnings: refuseOrWarn(spec, "objects", [...needed, ...newJobs]) };
+  if (createsNoObjects) refuseOrWarn(spec, "objects", [...needed, ...newJobs].map(withWaysOut));
   return {
     notes: needed.map(({ path, value, rule }) => `${path} = "${value}": ${rule}. ${AWAITED}`),
     warnings: [...deleted, ...newJobs].map(describeProblem),

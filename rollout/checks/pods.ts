@@ -7,19 +7,23 @@ import {
   renderWriteJob,
   SLEEPS_SINCE,
 } from "../../manifests";
-import { type KubeCluster, refuse, withTemplateStorage } from "../cluster";
+import { type KubeCluster, withTemplateStorage } from "../cluster";
 import { claimName } from "../data";
 import { type LiveWorkload, type Objection, tolerate } from "../ports";
 import {
   type Answer,
+  checkOf,
   dryRunPod,
   isOverQuota,
   memberPod,
   type PodResources,
   type PodTemplate,
   refusedPodProblem,
+  refuseOrWarn,
+  skips,
   withOrdinal,
 } from "../scheduling";
+import { droppedFieldProblems } from "./dropped-fields";
 import { sharedManagers } from "./field-owners";
 import { jobMeshWarnings, memberMeshWarnings } from "./mesh";
 import { OPENSHIFT_ADVICE, openShiftProblems, openShiftWarnings } from "./openshift";
@@ -52,23 +56,27 @@ export async function tryPods(
   release = SLEEPS_SINCE,
   workload?: LiveWorkload,
 ): Promise<string[]> {
+  const { spec } = cluster;
   const ordinal = coming.members === "more" ? (workload?.replicas ?? 0) : 0;
   const template =
-    coming.members === "none"
-      ? undefined
-      : withOrdinal(cluster.spec, nextMemberPod(cluster, release, workload), ordinal);
-  refuse(delayProblems(cluster, release));
+    coming.members === "none" ? undefined : withOrdinal(spec, nextMemberPod(cluster, release, workload), ordinal);
+  const ofDelay = refuseOrWarn(spec, "features", delayProblems(cluster, release));
   const ofJob = jobTemplate(cluster, coming.restores);
   const [member, job] = await Promise.all([dryRun(cluster, template), dryRun(cluster, ofJob)]);
   // The dry run counts its pod beside the one that it replaces.
   const refusal = coming.members === "again" && isOverQuota(member.refusal) ? undefined : member.refusal;
   const pod = (member.pod ?? template)?.spec as PodResources | undefined;
-  if (pod || coming.backupVolume) refuse(await quotaSumProblems(cluster, pod));
-  refuse(refusal && CERTAIN.includes(refusal.rule) ? [refusedPodProblem(cluster.spec, refusal)] : []);
-  refuse(await openShiftProblems(cluster, refusal));
+  const isCertain = refusal && CERTAIN.includes(refusal.rule);
+  // For a restart, the skipped check has a warning of its own.
+  const isDoubtful = refusal && !isCertain && !(coming.members === "again" && skips(spec, "admission"));
   return [
+    ...ofDelay,
+    ...refuseOrWarn(spec, "quota", pod || coming.backupVolume ? await quotaSumProblems(cluster, pod) : []),
+    ...refuseOrWarn(spec, checkOf(refusal), isCertain ? [refusedPodProblem(spec, refusal)] : []),
+    ...refuseOrWarn(spec, "admission", await openShiftProblems(cluster, refusal)),
+    ...refuseOrWarn(spec, "features", droppedFieldProblems(spec, member.pod)),
     ...(template ? await openShiftWarnings(cluster, member.pod) : []),
-    ...(refusal ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal.text}`] : []),
+    ...(isDoubtful ? [`Kubernetes refuses a pod like those of the members, in a dry run: ${refusal.text}`] : []),
     ...(job.refusal
       ? [`Kubernetes refuses the pods that take and restore snapshots: ${job.refusal.text}. ${jobAdvice(job.refusal)}`]
       : []),

@@ -1,5 +1,6 @@
-import type { EtcdSpec } from "../../config";
-import { DATA_VOLUME, type KubeObject } from "../../manifests";
+import { isDeepStrictEqual } from "node:util";
+import { type AddedMetadata, claimTemplateMetadata, type EtcdSpec } from "../../config";
+import { DATA_VOLUME, type KubeObject, recordedClaimMetadata } from "../../manifests";
 import type { LiveWorkload } from "../ports";
 
 interface ClaimTemplate {
@@ -26,7 +27,17 @@ export function templateStorage(workload: LiveWorkload): EtcdSpec["storage"] | u
 /** The spec with the volumes that are in the workload. */
 export function withTemplateStorage(spec: EtcdSpec, workload: LiveWorkload | undefined): EtcdSpec {
   const storage = workload && templateStorage(workload);
-  return storage ? { ...spec, storage } : spec;
+  return storage ? withClaimTemplate({ ...spec, storage }, recordedClaimMetadata(workload.object)) : spec;
+}
+
+/** The spec, such that its claim template is rendered with these labels and annotations. */
+export function withClaimTemplate(spec: EtcdSpec, claimTemplate: AddedMetadata): EtcdSpec {
+  return isDeepStrictEqual(claimTemplateMetadata(spec), claimTemplate) ? spec : { ...spec, claimTemplate };
+}
+
+/** Whether the controller would make claims with another `commonMetadata` than the config has now. */
+export function hasOutdatedClaimMetadata({ object }: LiveWorkload, { commonMetadata, claims }: EtcdSpec): boolean {
+  return !isDeepStrictEqual(recordedClaimMetadata(object), claimTemplateMetadata({ commonMetadata, claims }));
 }
 
 /** A PersistentVolumeClaim as the workload's controller would make it, but with another StorageClass and size. */
@@ -37,7 +48,10 @@ export function claimFromTemplate(
 ): KubeObject {
   const { metadata, spec } = claimTemplate(workload)!;
   const { selector } = workload.object.spec as { selector: { matchLabels: Record<string, string> } };
-  const labels = { ...metadata.labels, ...selector.matchLabels };
+  // The port adds the present `commonMetadata`.
+  const { labels: first = {} } = recordedClaimMetadata(workload.object);
+  const others = Object.entries(metadata.labels ?? {}).filter(([key]) => !Object.hasOwn(first, key));
+  const labels = { ...Object.fromEntries(others), ...selector.matchLabels };
   const { namespace } = workload.object.metadata;
   return {
     apiVersion: "v1",

@@ -1,6 +1,12 @@
 export { writeAddedMetadata } from "./added-metadata";
 export { bytes, FULL } from "./capacity";
-export { claimFromTemplate, templateStorage, withTemplateStorage } from "./claim-template";
+export {
+  claimFromTemplate,
+  hasOutdatedClaimMetadata,
+  templateStorage,
+  withClaimTemplate,
+  withTemplateStorage,
+} from "./claim-template";
 export { CALL_DEADLINE_MS, Cluster, type HostsCluster, isOnHosts, isOnKubernetes, type KubeCluster } from "./cluster";
 export { contains } from "./contains";
 export { blamedIn, CORRUPT, type Corruption, corruptionText, readCorruption } from "./corruption";

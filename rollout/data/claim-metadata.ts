@@ -1,3 +1,4 @@
+import { mergedMetadata } from "../../config";
 import type { KubeCluster } from "../cluster";
 import { claimName, readClaim } from "./claim";
 
@@ -13,7 +14,7 @@ export async function writeClaimMetadata(
   ordinal: number,
   marks: Record<string, string>,
 ): Promise<void> {
-  const { labels, annotations } = spec.claims ?? {};
+  const { labels, annotations } = mergedMetadata(spec.commonMetadata, spec.claims) ?? {};
   const metadata = {
     name: claimName(spec, ordinal),
     namespace: spec.namespace,

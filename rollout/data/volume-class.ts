@@ -3,6 +3,7 @@ import type { KubeObject } from "../../manifests";
 import {
   claimFromTemplate,
   FatalError,
+  hasOutdatedClaimMetadata,
   type KubeCluster,
   type KubeObservation,
   MOST_MEMBERS,
@@ -22,13 +23,14 @@ import {
 import { deleteData } from "./deletion";
 
 /**
- * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class and size. If the spec
+ * Kubernetes does not change the volumes in a workload, whose controller makes them with the first class, size and labels. If the spec
  * has outgrown these, the update makes the PersistentVolumeClaims itself: the controller uses those that it finds.
  */
-export function ownStorage(workload: LiveWorkload, { storage }: EtcdSpec): EtcdSpec["storage"] | undefined {
+export function ownStorage(workload: LiveWorkload, spec: EtcdSpec): EtcdSpec["storage"] | undefined {
   const template = templateStorage(workload);
-  const { size, className = template?.className } = storage;
-  return className !== template?.className || isLess(template?.size, size) ? { size, className } : undefined;
+  const { size, className = template?.className } = spec.storage;
+  const isOutgrown = className !== template?.className || isLess(template?.size, size);
+  return isOutgrown || hasOutdatedClaimMetadata(workload, spec) ? { size, className } : undefined;
 }
 
 /** Class and size of the next volume of a member, whoever makes it. */

@@ -62,8 +62,11 @@ export interface ManagedFields {
   fieldsV1: FieldSet;
 }
 
-/** Which workload is meant. */
-export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload">;
+/** `null` removes a name. */
+export type MetadataPatch = Partial<Record<"labels" | "annotations", Record<string, string | null>>>;
+
+/** Which workload is meant, and what its Events are labelled with. */
+export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload" | "commonMetadata">;
 
 /** Pods and workloads are left to `stopMember`, and claims to `deleteData`. */
 type DeletableKind = "Secret" | "ConfigMap" | "Lease" | "Job" | "Certificate" | "CertificateRequest";
@@ -109,6 +112,8 @@ export interface KubePort {
   tryEviction(namespace: string, pod: string): Promise<void>;
   /** Does nothing if the pod is gone: the next pod starts with the present content of its mounts. */
   annotatePod(namespace: string, pod: string, annotations: Record<string, string>): Promise<void>;
+  /** Changes single labels and annotations, whichever field manager has set them. Does nothing if the object is gone. */
+  patchMetadata(object: KubeObject, patch: MetadataPatch): Promise<void>;
   configMapData(namespace: string, name: string): Promise<Record<string, string> | undefined>;
   secretMaterial(namespace: string, name: string): Promise<SecretMaterial | undefined>;
   issuer(kind: string, namespace: string, name: string, apiGroup: string): Promise<LiveIssuer | undefined>;

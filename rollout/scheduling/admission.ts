@@ -1,9 +1,10 @@
-import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
+import { type CheckName, type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { expected, type Objection } from "../ports";
 import { ifAllowed } from "./if-allowed";
-import { type Hindrances, type PodFields, type PodTemplate, skipAdvice, unseenWarning } from "./pod";
+import { judge } from "./named-checks";
+import { type Hindrances, type PodFields, type PodTemplate, unseenWarning } from "./pod";
 import { exceededQuotas, type Quota } from "./quotas";
 
 /** The API server's answer to a dry run: the pod as it would be, or why not. */
@@ -46,32 +47,41 @@ interface Asked {
   isPreview: boolean;
 }
 
+/** The named check that a refusal of a dry run belongs to. */
+export function checkOf(refusal: Objection | undefined): CheckName {
+  if (refusal?.rule === "missing-object") return "objects";
+  return isOverQuota(refusal) ? "quota" : "admission";
+}
+
+export function admissionHindrances(spec: EtcdSpec, asked: Asked): Required<Hindrances> {
+  const { answer, quotas = [], present, next } = asked;
+  const ofQuotas = judge(spec, "quota", { problems: exceededQuotas(quotas, present, next) });
+  if (ofQuotas.problems.length > 0) return ofQuotas;
+  const { problems, warnings } = judge(spec, checkOf(answer.refusal), dryRunHindrances(spec, asked));
+  return { problems, warnings: [...ofQuotas.warnings, ...warnings] };
+}
+
 /** Every refusal counts, whatever its words. Those that say nothing about the controller's pod are the exceptions. */
-export function admissionHindrances(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): Hindrances {
+function dryRunHindrances(spec: EtcdSpec, { answer, quotas, present, next, isPreview }: Asked): Hindrances {
   const { refusal, failure, isForbidden } = answer;
-  const exceeded = exceededQuotas(quotas ?? [], present, next);
-  if (exceeded.length > 0) return { problems: exceeded };
   if (failure) {
     const rule = `Kubernetes cannot admit a member's pod now: ${failure}`;
-    return {
-      problems: [
-        codedProblem(
-          "ETCD_POD_REJECTED",
-          "namespace",
-          spec.namespace,
-          rule,
-          `If only dry runs fail, ${skipAdvice("admission")}`,
-        ),
-      ],
-    };
+    const problem = codedProblem(
+      "ETCD_POD_REJECTED",
+      "namespace",
+      spec.namespace,
+      rule,
+      "Try again when that is fixed",
+    );
+    return { problems: [{ ...problem, skipIf: "only dry runs fail" }] };
   }
   // The dry run counts its pod beside the one that it replaces.
-  if (isOverQuota(refusal)) return quotas ? {} : { warnings: [unseenWarning("admission", "list resourcequotas")] };
+  if (isOverQuota(refusal)) return quotas ? {} : { warnings: [unseenWarning("quota", "list resourcequotas")] };
   if (!refusal) return isForbidden ? { warnings: [unseenWarning("admission", "create pods in a dry run")] } : {};
-  const isNew = (field: "serviceAccountName" | "priorityClassName"): boolean =>
-    next[field] !== undefined && next[field] !== present[field];
-  if (refusal.rule === "missing-object" && isPreview && (isNew("serviceAccountName") || isNew("priorityClassName")))
-    return {};
+  const namesNew = (["serviceAccountName", "priorityClassName", "runtimeClassName"] as const).some(
+    (field) => next[field] !== undefined && next[field] !== present[field],
+  );
+  if (refusal.rule === "missing-object" && isPreview && namesNew) return {};
   // The members' ServiceAccount may have constraints that the user lacks; the check of OpenShift knows.
   return refusal.rule === "openshift-scc" ? {} : { problems: [refusedPodProblem(spec, refusal)] };
 }
@@ -84,7 +94,7 @@ const FIXES: Partial<Record<NonNullable<Objection["rule"]>, string>> = {
 export function refusedPodProblem({ namespace }: EtcdSpec, { rule, text }: Objection): CodedProblem {
   const fix = rule
     ? (FIXES[rule] ?? "Set etcd:resources to fit, or have the rule of the namespace changed")
-    : `Make etcd:pod comply, or have the policy changed. If it admits the same pod from a controller, ${skipAdvice("admission")}`;
+    : "Make etcd:pod comply, or have the policy changed";
   return codedProblem(
     "ETCD_POD_REJECTED",
     "namespace",

@@ -1,10 +1,12 @@
-import { describeProblem } from "../../config";
+import { type CheckName, describeProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
-import type { LivePod, LiveWorkload } from "../ports";
+import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { type Answer, admissionHindrances, dryRunPod } from "./admission";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
 import { memberPod, withOrdinal } from "./member-pod";
 import { missingObjects } from "./missing-objects";
+import { judge, skips } from "./named-checks";
+import { UNREAD } from "./nodes";
 import { placementHindrances, type Replacement, readOwnNodes } from "./placement";
 import type { Hindrances, PodFields, PodObject, PodTemplate, Stop } from "./pod";
 import { readQuotas } from "./quotas";
@@ -23,30 +25,32 @@ export async function findHindrances(
 ): Promise<Required<Hindrances>> {
   const { spec } = cluster;
   const stops = all.filter(({ pod }) => isServing(pod));
-  const asks = (check: "admission" | "nodes"): boolean => !spec.rollout.skipChecks?.includes(check);
+  const ask = askerFor(cluster, isPreview);
   if (stops.length === 0) return { problems: [], warnings: [] };
   const evicted = stops.find(({ isEvicted }) => isEvicted)?.pod.name;
   const coming = stops.map(({ pod }) => withOrdinal(spec, next, pod.ordinal));
-  const [answers, quotas, ownNodes, budgets, refused, objects] = await Promise.all([
-    asks("admission") ? Promise.all(coming.map((pod) => dryRunPod(cluster, pod))) : [],
-    asks("admission") ? readQuotas(cluster) : undefined,
-    asks("nodes") ? readOwnNodes(cluster, stops) : undefined,
-    evicted ? readBudgets(cluster) : [],
+  const [answers = [], quotas, ownNodes, budgets = [], refused = [], objects] = await Promise.all([
+    ask("admission", () => Promise.all(coming.map((pod) => dryRunPod(cluster, pod)))),
+    ask("quota", () => readQuotas(cluster)),
+    ask("nodes", () => readOwnNodes(cluster, stops)),
+    evicted ? ask("eviction", () => readBudgets(cluster)) : [],
     // An update needs no dry run: the eviction itself answers.
-    evicted && isPreview ? refusedEviction(cluster, evicted) : [],
+    evicted && isPreview ? ask("eviction", () => refusedEviction(cluster, evicted)) : [],
     Promise.all(stops.map(({ pod }) => cluster.get("v1", "Pod", pod.name))),
   ]);
   const replacements = stops.flatMap((stop, index): (Replacement & { answer: Answer | undefined })[] => {
     const present = objects[index] as PodObject | undefined;
     if (!present) return [];
     const [answer, pod] = [answers[index], coming[index]!];
-    const fields = (answer?.pod?.spec as PodFields | undefined) ?? guessed(present.spec, pod.spec);
-    const metadata = { ...present.metadata, labels: answer?.pod?.metadata.labels ?? pod.metadata?.labels };
+    // Whoever skips `admission` does not trust what a dry run makes of the pod.
+    const admitted = skips(spec, "admission") ? undefined : answer?.pod;
+    const fields = (admitted?.spec as PodFields | undefined) ?? guessed(present.spec, pod.spec);
+    const metadata = { ...present.metadata, labels: admitted?.metadata.labels ?? pod.metadata?.labels };
     return [{ ...stop, answer, present, next: { ...present, metadata, spec: fields } }];
   });
   if (replacements.length === 0) return { problems: [], warnings: [] };
   // A policy may treat each ordinal differently. Mostly it does not, so one refusal is enough.
-  const admissions = replacements.map(({ answer, present, next }) =>
+  const admissions: Hindrances[] = replacements.map(({ answer, present, next }) =>
     answer ? admissionHindrances(spec, { answer, quotas, present: present.spec, next: next.spec, isPreview }) : {},
   );
   // A budget may select a single member. Mostly it selects all, so one refusal is enough.
@@ -54,13 +58,23 @@ export async function findHindrances(
     each.isEvicted ? budgetProblems(cluster, budgets, each.present) : [],
   );
   const found: Hindrances[] = [
-    admissions.find(({ problems }) => problems) ?? admissions.find(({ warnings }) => warnings) ?? {},
-    asks("nodes") ? await placementHindrances(cluster, replacements, ownNodes) : {},
-    { problems: [...blocked.slice(0, 1), ...refused] },
+    admissions.find(({ problems }) => problems?.length) ?? admissions.find(({ warnings }) => warnings?.length) ?? {},
+    judge(spec, "nodes", (await ask("nodes", () => placementHindrances(cluster, replacements, ownNodes))) ?? {}),
+    judge(spec, "eviction", { problems: [...blocked.slice(0, 1), ...refused] }),
   ];
   return {
     problems: found.flatMap(({ problems = [] }) => problems),
     warnings: found.flatMap(({ warnings = [] }) => warnings),
+  };
+}
+
+type Asker = <T>(check: CheckName, read: () => Promise<T>) => Promise<T | undefined>;
+
+/** A skipped check is asked only for the warning of a preview, which is not worth a failure. */
+function askerFor({ spec }: KubeCluster, isPreview: boolean): Asker {
+  return async (check, read) => {
+    if (!skips(spec, check)) return read();
+    return isPreview ? read().catch(tolerate(...UNREAD)) : undefined;
   };
 }
 
@@ -70,7 +84,9 @@ function isServing({ running, ready, terminating }: LivePod): boolean {
 
 /** The pod as admission would probably leave it. */
 function guessed(present: PodFields, template: PodFields): PodFields {
-  const { priority, overhead, tolerations = [] } = present;
+  const { priority, tolerations = [] } = present;
+  const overhead =
+    template.runtimeClassName && template.runtimeClassName !== present.runtimeClassName ? undefined : present.overhead;
   const inherited = present.priorityClassName === template.priorityClassName && { priority };
   const added = { ...inherited, overhead, tolerations: [...tolerations, ...(template.tolerations ?? [])] };
   return { ...withAdditionsOf(present, template), ...added } as PodFields;
@@ -88,9 +104,10 @@ export async function whyNotStop(
   const stop = { pod, keepsVolume: true, isEvicted };
   // The dry run of the whole pod tells whether the others exist.
   const mounted = memberReferences(cluster.spec).filter(({ keys }) => keys);
-  const [{ problems }, [missing]] = await Promise.all([
+  const [{ problems }, absent] = await Promise.all([
     findHindrances(cluster, [stop], memberPod(cluster.spec, template, workload), false),
-    missingObjects(cluster, isServing(pod) ? mounted : []),
+    missingObjects(cluster, isServing(pod) && !skips(cluster.spec, "objects") ? mounted : []),
   ]);
+  const [missing] = judge(cluster.spec, "objects", { problems: absent }).problems;
   return problems[0] ? `${problems[0].rule}. ${problems[0].fix}` : missing && describeProblem(missing);
 }

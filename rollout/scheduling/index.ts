@@ -1,7 +1,8 @@
-export { type Answer, dryRunPod, isOverQuota, refusedPodProblem } from "./admission";
+export { type Answer, checkOf, dryRunPod, isOverQuota, refusedPodProblem } from "./admission";
 export { findHindrances, whyNotStop } from "./hindrances";
 export { memberPod, withOrdinal } from "./member-pod";
 export { awaitAddedPodObjects, awaitPodObjects, missingObjects } from "./missing-objects";
+export { refuseOrWarn, skips } from "./named-checks";
 export { mayReadNodes, takesMembers, UNREAD } from "./nodes";
 export type { PodTemplate, Stop } from "./pod";
 export { readQuotas } from "./quotas";

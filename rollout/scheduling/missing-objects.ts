@@ -4,11 +4,13 @@ import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { may } from "../data";
 import { tolerate } from "../ports";
 import { dryRunPod } from "./admission";
+import { judge, skips } from "./named-checks";
 import { memberReferences, type Reference } from "./references";
 
 const RESOURCES = {
   ServiceAccount: { group: "", resource: "serviceaccounts" },
   PriorityClass: { group: "scheduling.k8s.io", resource: "priorityclasses" },
+  RuntimeClass: { group: "node.k8s.io", resource: "runtimeclasses" },
   Secret: { group: "", resource: "secrets" },
   ConfigMap: { group: "", resource: "configmaps" },
   PersistentVolumeClaim: { group: "", resource: "persistentvolumeclaims" },
@@ -18,11 +20,11 @@ const RESOURCES = {
 const ADMITTED: Partial<Record<Reference["kind"], string>> = {
   ServiceAccount: "serviceAccountName",
   PriorityClass: "priorityClassName",
+  RuntimeClass: "runtimeClassName",
 };
 
 /** The objects and keys that are certainly missing. What the deployer may not see counts as present. */
 export async function missingObjects(cluster: KubeCluster, references: Reference[]): Promise<CodedProblem[]> {
-  if (cluster.spec.rollout.skipChecks?.includes("admission")) return [];
   return (await Promise.all(references.map((reference) => problemsOf(cluster, reference)))).flat();
 }
 
@@ -31,9 +33,11 @@ export async function missingObjects(cluster: KubeCluster, references: Reference
  * Pulumi must not wait so, because no other resource begins during one.
  */
 export async function awaitPodObjects(cluster: Cluster, references = memberReferences(cluster.spec)): Promise<void> {
-  if (references.length === 0 || !isOnKubernetes(cluster)) return;
+  if (references.length === 0 || skips(cluster.spec, "objects") || !isOnKubernetes(cluster)) return;
   const look = async (): Promise<{ done: undefined } | string> =>
-    (await missingObjects(cluster, references)).map(describeProblem).join("; ") || { done: undefined };
+    judge(cluster.spec, "objects", { problems: await missingObjects(cluster, references) })
+      .problems.map(describeProblem)
+      .join("; ") || { done: undefined };
   await cluster.wait("ETCD_PREREQUISITE_MISSING", "the objects that the members' pods name", look, {
     intervalMs: 1000,
   });
@@ -49,7 +53,7 @@ export async function awaitAddedPodObjects(cluster: Cluster, evenIfNew: boolean)
   const workload = await cluster.despiteOutage(() => cluster.workload());
   if (!workload && !evenIfNew) return;
   const { template } = (workload?.object.spec ?? {}) as { template?: { spec: PodSpec & { containers: [] } } };
-  const pod = { ...template?.spec, sidecars: template?.spec.containers ?? [] };
+  const pod = { ...template?.spec, spec: { ...template?.spec }, sidecars: template?.spec.containers ?? [] };
   const idOf = ({ kind, name, keys = [] }: Reference): string => [kind, name, ...keys.map(({ key }) => key)].join();
   const present = memberReferences({ ...cluster.spec, pod }).map(idOf);
   await awaitPodObjects(
@@ -63,7 +67,7 @@ async function problemsOf(cluster: KubeCluster, reference: Reference): Promise<C
   const object = (await askAdmission(cluster, reference)) ?? (await read(cluster, reference));
   if (object === "present") return [];
   if (object === "missing") {
-    const place = kind === "PriorityClass" ? "the Kubernetes cluster" : `the namespace ${cluster.spec.namespace}`;
+    const place = RESOURCES[kind].group ? "the Kubernetes cluster" : `the namespace ${cluster.spec.namespace}`;
     const rule = `there is no such ${kind} in ${place}, and a pod that names it does not start`;
     return [codedProblem("ETCD_PREREQUISITE_MISSING", path, name, rule, "Correct the name, or create it")];
   }

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem } from "../../config";
+import { codedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { LIST_VOLUMES, may, readClaim } from "../data";
@@ -7,7 +7,7 @@ import { ifAllowed } from "./if-allowed";
 import { apartRule, mindsNeighbours, type NodeRule, whyFull } from "./neighbours";
 import { NodePods } from "./node-pods";
 import { closedBy, isSelected, READ_NODES } from "./nodes";
-import { type Hindrances, type PodObject, type Stop, skipAdvice, unseenWarning } from "./pod";
+import { type Hindrances, type PodObject, type Prediction, type Stop, skipAdvice, unseenWarning } from "./pod";
 import { ROUNDING, requestedResources, usage } from "./requests";
 import { allowsNode, type NodeSelector } from "./selectors";
 
@@ -61,7 +61,7 @@ export async function placementHindrances(
     };
   if (!ownNodes) return { warnings: [unseenWarning("nodes", "get and list nodes")] };
   const scheduler = new Scheduler(cluster);
-  const problems: CodedProblem[] = [];
+  const problems: Prediction[] = [];
   for (const replacement of replacements.filter((each) => !canStay(each, ownNodes)))
     problems.push(...(await scheduler.place(replacement)));
   return { problems, warnings: [...scheduler.doubts] };
@@ -79,7 +79,7 @@ class Scheduler {
     this.nodePods = new NodePods(cluster.ports.kube);
   }
 
-  async place(replacement: Replacement): Promise<CodedProblem[]> {
+  async place(replacement: Replacement): Promise<Prediction[]> {
     const { present, next } = replacement;
     const { ports, spec } = this.cluster;
     this.nodes ??= ports.kube.list("v1", "Node", undefined);
@@ -196,7 +196,7 @@ function noNodeProblem(
   member: string,
   verdicts: Verdict[],
   { isPinned, hasOther, canAdd }: Record<"isPinned" | "hasOther" | "canAdd", boolean>,
-): CodedProblem {
+): Prediction {
   const named = verdicts.slice(0, NAMED_NODES).map(({ node, why }) => `node ${node} ${why}`);
   const more = verdicts.length - named.length;
   const reasons =
@@ -207,15 +207,8 @@ function noNodeProblem(
     spec.replicas > 1
       ? `To move the member to another node, set etcd:rollout.replace to ${member} in an update of its own, which deletes its volume and copies the data of the others`
       : "The only member of a cluster cannot move to another node";
-  const added = canAdd
-    ? `If an autoscaler adds a node for it, ${skipAdvice("nodes")}`
-    : "A new node would not take it either";
-  const other = isPinned ? hasOther && move : added;
-  return codedProblem(
-    "ETCD_POD_UNSCHEDULABLE",
-    "name",
-    spec.name,
-    rule,
-    [verdicts[0]?.fix ?? "Add a node", other].filter(Boolean).join(". "),
-  );
+  const other = isPinned ? hasOther && move : !canAdd && "A new node would not take it either";
+  const fix = [verdicts[0]?.fix ?? "Add a node", other].filter(Boolean).join(". ");
+  const problem = codedProblem("ETCD_POD_UNSCHEDULABLE", "name", spec.name, rule, fix);
+  return canAdd ? { ...problem, skipIf: "an autoscaler adds a node for it" } : problem;
 }

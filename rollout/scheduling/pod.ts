@@ -1,4 +1,4 @@
-import type { CodedProblem } from "../../config";
+import type { CheckName, CodedProblem } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { LivePod } from "../ports";
 import type { PodResources } from "./requests";
@@ -35,6 +35,7 @@ export interface PodFields extends PodResources {
   };
   topologySpreadConstraints?: SpreadConstraint[];
   schedulerName?: string;
+  runtimeClassName?: string;
   serviceAccountName?: string;
   priorityClassName?: string;
   priority?: number;
@@ -58,19 +59,22 @@ export interface Stop {
   isEvicted: boolean;
 }
 
+/** A problem that a check foresees. `skipIf`: when to skip the check, if the problem knows better than the table. */
+export type Prediction = CodedProblem & { skipIf?: string };
+
 /** What one check has found. Problems are definite, and warnings are doubts. */
 export interface Hindrances {
-  problems?: CodedProblem[];
+  problems?: Prediction[];
   warnings?: string[];
 }
 
 /** The advice that ends a message of a check that the config can turn off. */
-export function skipAdvice(check: "admission" | "nodes"): string {
+export function skipAdvice(check: CheckName): string {
   return `add \`${check}\` to etcd:rollout.skipChecks`;
 }
 
 /** The warning of a check for which the deployer lacks a permission. */
-export function unseenWarning(check: "admission" | "nodes", right: string): string {
+export function unseenWarning(check: CheckName, right: string): string {
   const [question, how] = check === "nodes" ? ["a node takes", ""] : ["Kubernetes admits", " as stacks/rbac.yaml does"];
   return `the deployer may not ${right}, so the update cannot see whether ${question} a member's next pod before it stops the member. Grant that${how}, or ${skipAdvice(check)}`;
 }

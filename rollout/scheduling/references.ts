@@ -13,7 +13,7 @@ import { renderIssuer } from "../../manifests";
 export interface Reference {
   /** The config key with the object's name. */
   path: string;
-  kind: "ServiceAccount" | "PriorityClass" | "Secret" | "ConfigMap" | "PersistentVolumeClaim";
+  kind: "ServiceAccount" | "PriorityClass" | "RuntimeClass" | "Secret" | "ConfigMap" | "PersistentVolumeClaim";
   name: string;
   /** The keys that it must have, with the config keys that name them. */
   keys?: { path: string; key: string }[];
@@ -31,6 +31,7 @@ export function memberReferences(spec: EtcdSpec): Reference[] {
   return [
     ...named("pod.serviceAccountName", "ServiceAccount", pod.serviceAccountName),
     ...named("pod.priorityClassName", "PriorityClass", pod.priorityClassName),
+    ...named("pod.spec.runtimeClassName", "RuntimeClass", pod.spec?.runtimeClassName),
     ...containers.flatMap(([path, container]) => ofVariables(path, container)),
     ...entries("pod.volumes", pod.volumes).flatMap(([path, volume]) => [
       ...source(`${path}.persistentVolumeClaim`, "PersistentVolumeClaim", volume.persistentVolumeClaim, "claimName"),
@@ -101,7 +102,7 @@ function isProvided(spec: EtcdSpec, { kind, name }: Reference): boolean {
     return ["kube-root-ca.crt", bootstrapName(spec), tls && trustBundleName(spec)].includes(name);
   if (kind === "PersistentVolumeClaim")
     return !!backup?.volume && "size" in backup.volume && name === backupClaimName(spec);
-  if (kind === "PriorityClass") return false;
+  if (kind === "PriorityClass" || kind === "RuntimeClass") return false;
   const secrets = [...ownCertificates(tls), ...renderIssuer(ownIssuerOf(spec)).map((each) => fieldsOf(each.spec))];
   return secrets.some(({ secretName }) => secretName === name);
 }

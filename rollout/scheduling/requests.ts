@@ -13,6 +13,8 @@ export interface PodResources {
   containers?: Container[];
   initContainers?: Container[];
   overhead?: Amounts;
+  /** Of the whole pod. They take the place of the sum of its containers. */
+  resources?: Container["resources"];
 }
 
 /** Sums of fractions are not exact. */
@@ -22,17 +24,21 @@ export const ROUNDING = 1e-6;
  * What a pod takes of a resource such as `cpu`, `limits.memory` or `pods`. Init containers run one after the other, before the
  * rest. Those with a restart policy are sidecars.
  */
-export function usage({ containers = [], initContainers = [], overhead = {} }: PodResources, key: string): number {
+export function usage(
+  { containers = [], initContainers = [], overhead = {}, resources }: PodResources,
+  key: string,
+): number {
   if (/^(count\/)?pods$/.test(key)) return 1;
   const [, kind, name = key] = /^(requests|limits)\.(.+)$/.exec(key) ?? [];
   const of = ({ resources: { requests = {}, limits = {} } = {} }: Container): number =>
     amount(kind === "limits" ? limits[name] : (requests[name] ?? limits[name]));
   const lasting = [...containers, ...initContainers.filter(({ restartPolicy }) => restartPolicy === "Always")];
-  return Math.max(sum(lasting.map(of)), ...initContainers.map(of)) + amount(overhead[name]);
+  const ofPod = resources?.[kind === "limits" ? "limits" : "requests"]?.[name];
+  return Math.max(amount(ofPod), sum(lasting.map(of)), ...initContainers.map(of)) + amount(overhead[name]);
 }
 
-export function requestedResources({ containers = [], initContainers = [] }: PodResources): string[] {
-  const all = [...containers, ...initContainers].map(({ resources }) => ({
+export function requestedResources({ containers = [], initContainers = [], ...pod }: PodResources): string[] {
+  const all = [pod, ...containers, ...initContainers].map(({ resources }) => ({
     ...resources?.limits,
     ...resources?.requests,
   }));

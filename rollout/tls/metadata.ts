@@ -1,4 +1,4 @@
-import { type AddedMetadata, type EtcdSpec, secretMetadata, trustBundleName } from "../../config";
+import { type AddedMetadata, type EtcdSpec, mergedMetadata, secretMetadata, trustBundleName } from "../../config";
 import type { KubeAction, Update } from "../action";
 import { writeAddedMetadata } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -26,7 +26,9 @@ export const syncMetadata: KubeAction = {
     for (const target of await cluster.retry("labels and annotations to be read", () => readTargets(running))) {
       // Applying metadata alone would create an empty object.
       if (!target.exists) continue;
-      await writeAddedMetadata(cluster.ports.kube, { ...target, namespace: cluster.spec.namespace }, target.added);
+      // A name that leaves the specific key falls back to its common value.
+      const added = mergedMetadata(cluster.spec.commonMetadata, target.added);
+      await writeAddedMetadata(cluster.ports.kube, { ...target, namespace: cluster.spec.namespace }, added);
       if (target.hasDrifted) journal.note(restoreStep(target), "CertificateSynced");
     }
   },

@@ -15,6 +15,7 @@ import { type Findings, withLockouts, withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { beforeCertificates } from "./order";
 import { checkPods } from "./pods";
+import { relabelKeptObjects } from "./relabel";
 import { planTokens } from "./tokens";
 
 export interface TrustRequest extends UpdateRequest {
@@ -109,6 +110,7 @@ async function runFirstHalf(execution: Execution, request: TrustRequest): Promis
   const { cluster, journal } = execution;
   await awaitAddedPodObjects(cluster, false);
   await demandGivenSecrets(cluster as KubeCluster);
+  await relabelKeptObjects(execution);
   await noteStaleTokens(cluster as KubeCluster, request.staleTokens);
   const settled = (await beforeCertificates(execution))!.pem!;
   // Somebody may have deleted it since.

@@ -4,6 +4,7 @@ import { Cluster, type KubeCluster } from "../cluster";
 import { type Attempt, deleteReplaced, findAttempt, setStoppedWorkload, startOver } from "../operations/create";
 import type { KubePorts } from "../ports";
 import { Execution } from "./execution";
+import { overriding } from "./overriding";
 import { Rehearsal } from "./rehearsal";
 
 /**
@@ -30,15 +31,6 @@ export function withoutMember(ports: KubePorts, id: string | undefined): KubePor
     memberList: async (...call) => (await ports.etcd.memberList(...call)).filter((member) => member.id !== id),
   });
   return { ...ports, etcd };
-}
-
-export function overriding<Port extends object>(port: Port, methods: Partial<Port>): Port {
-  return new Proxy(port, {
-    get(original, name) {
-      const own: unknown = Reflect.get(methods, name) ?? Reflect.get(original, name);
-      return typeof own === "function" ? own.bind(original) : own;
-    },
-  });
 }
 
 /** Begins the preview of either half. */

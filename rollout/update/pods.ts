@@ -31,7 +31,7 @@ export const checkPods: Check = kubeCheck(async (planning) => {
   );
   const denied = members !== "none" || restores || hasNewTraffic ? early(deniedConnections(cluster)) : [];
   const deleted = early(checkDeletedClaims(planning));
-  if (planning.review.due.replace !== undefined) await checkFormerPolicy(cluster);
+  const ofFormerPolicy = planning.review.due.replace === undefined ? [] : await checkFormerPolicy(cluster);
   const makesPods =
     members !== "none" || restores || steps.some(({ kind }) => kind === "start" || kind === "scale-back");
   const { notes, ...objects } = await checkPodObjects(cluster, {
@@ -40,7 +40,8 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     createsNoObjects: planning.request.createsNoObjects,
   });
   const hindered = early(hindranceWarnings(observation, cluster, steps));
-  const warnings = [
+  const found = [
+    ...ofFormerPolicy,
     ...objects.warnings,
     ...(await checkPolicy(cluster, { makesPods, restores })),
     ...(await tryPods(cluster, { members, restores, backupVolume }, release, workload)),
@@ -48,6 +49,8 @@ export const checkPods: Check = kubeCheck(async (planning) => {
     ...(await denied),
     ...(await deleted),
   ];
+  // Both dry runs may meet the same refusal.
+  const warnings = [...new Set(found)];
   if (members === "none") return { notes, warnings };
   // Members on new volumes go wherever the scheduler puts them.
   const staying = restores

@@ -16,10 +16,10 @@ import { NO_REQUESTS, type Review } from "../requests";
 import { discoverCas, keepsOldServerCert, mustHold } from "../tls";
 import type { Trust } from "../x509";
 import { assumedCas, unlessHidden } from "./assumed-cas";
-import { overriding } from "./failed-creation";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
+import { overriding } from "./overriding";
 import { Rehearsal } from "./rehearsal";
 import type { Preview, RolloutRequest } from "./rollout";
 

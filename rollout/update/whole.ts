@@ -16,6 +16,7 @@ import { CHECKS_AFTER, CHECKS_BEFORE, warnWithoutQuorum } from "./checks";
 import { Execution } from "./execution";
 import { afterCertificates } from "./order";
 import { checkPods } from "./pods";
+import { relabelKeptObjects } from "./relabel";
 import { restartForTokens, type TokenWork } from "./tokens";
 
 /** What comes before the second half of an update. Returns what the trust bundle will hold in the end, if that is known. */
@@ -53,6 +54,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
     const { kind: changed } = classify(previous, spec);
     await awaitAddedPodObjects(cluster, true);
     const start = await running.do(admit, firstHalf);
+    await relabelKeptObjects(running);
     if (isOnKubernetes(cluster)) await noteStaleTokens(cluster, tokens?.hit);
     await running.do(syncMetadata);
     await afterCertificates(running, await firstHalf(), renewed);

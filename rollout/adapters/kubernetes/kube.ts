@@ -8,6 +8,7 @@ import type {
   LivePod,
   LiveWorkload,
   ManagedFields,
+  MetadataPatch,
   Right,
   SecretMaterial,
   WorkloadPlace,
@@ -245,6 +246,21 @@ export class KubeAdapter implements KubePort, KubeStopping, KubeDeleting {
       body: { metadata: { annotations } },
       verb: "annotate",
       object: label("Pod", namespace, pod),
+    });
+  }
+
+  async patchMetadata(
+    { apiVersion, kind, metadata: { namespace, name } }: KubeObject,
+    patch: MetadataPatch,
+  ): Promise<void> {
+    const request = await this.#request("patch", { apiVersion, kind, namespace, name });
+    if (!request) return;
+    await this.#api.find({
+      ...request,
+      method: "PATCH",
+      query: { fieldManager: `${FIELD_MANAGER}-common` },
+      contentType: "application/merge-patch+json",
+      body: { metadata: patch },
     });
   }
 

@@ -3,7 +3,7 @@ import type { Objection } from "../../ports";
 /** The API server gives all of these the reason Forbidden: only its words tell them apart. */
 const RULES: [RegExp, Objection["rule"]][] = [
   [/does not support dry run/, "no-dry-run"],
-  [/error looking up service account|no PriorityClass with name/, "missing-object"],
+  [/error looking up service account|no PriorityClass with name|RuntimeClass "[^"]*" not found/, "missing-object"],
   [/exceeded quota.*requested: \S*(cpu|memory)/, "compute-quota"],
   [/exceeded quota/, "other-quota"],
   [/minimum \S+ usage per/, "minimum"],

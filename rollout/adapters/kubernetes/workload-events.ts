@@ -45,7 +45,7 @@ export class WorkloadEvents implements EventPort {
     await this.kube.create({
       apiVersion: "v1",
       kind: "Event",
-      metadata: { name: eventName, namespace },
+      metadata: { name: eventName, namespace, ...place.commonMetadata },
       involvedObject: { apiVersion: WORKLOAD_API_VERSION[live.kind], kind: live.kind, namespace, name, uid: live.uid },
       type: event.type,
       reason: event.reason,

@@ -1,7 +1,7 @@
 import { type CodedProblem, codedProblem, type EtcdSpec, minorOf } from "../../../config";
 import { finalStage, openBootstrap } from "../../../manifests";
 import { volumeRightsProblems } from "../../checks";
-import { type KubeCluster, refuse, templateStorage } from "../../cluster";
+import { hasOutdatedClaimMetadata, type KubeCluster, refuse, templateStorage } from "../../cluster";
 import {
   asksOtherSize,
   isEmpty,
@@ -24,10 +24,12 @@ export interface Correction {
   ofData: string | undefined;
 }
 
-export function otherStorageKey(workload: LiveWorkload, { storage }: EtcdSpec): string | undefined {
+export function otherStorageKey(workload: LiveWorkload, spec: EtcdSpec): string | undefined {
+  const { storage } = spec;
   const { size, className } = templateStorage(workload) ?? storage;
   if (className !== storage.className) return "storage.class";
-  return isLess(size, storage.size) || isLess(storage.size, size) ? "storage.size" : undefined;
+  if (isLess(size, storage.size) || isLess(storage.size, size)) return "storage.size";
+  return hasOutdatedClaimMetadata(workload, spec) ? "commonMetadata" : undefined;
 }
 
 /** `founders`: the list with which the members were to begin. */

@@ -76,8 +76,8 @@ function tooWide(spec: EtcdSpec, objects: KubeObject[], oldPod: Labels): CodedPr
     value: spec.migrate!.statefulSet,
     rule: `${namesOf(objects)} of its pods would also select the new pods, under any name`,
     fix:
-      isByConfig && spec.pod?.labels
-        ? "Leave the selected labels out of etcd:pod.labels and etcd:jobs.labels until the old members have left"
+      isByConfig && (spec.pod?.labels || spec.commonMetadata?.labels)
+        ? `Leave the selected labels out of ${spec.commonMetadata?.labels ? "etcd:commonMetadata.labels, " : ""}etcd:pod.labels and etcd:jobs.labels until the old members have left`
         : narrow,
   };
 }
@@ -102,8 +102,16 @@ function claimLabelsOf({ spec }: KubeObject): (Labels | undefined)[] {
 }
 
 function ownPodLabels(spec: EtcdSpec): Labels[] {
-  const member = { ...spec.pod?.labels, ...labels(spec, "member"), [POD_NAME]: memberName(spec, 0) };
-  return [member, ...(spec.backup ? [{ ...spec.jobs?.labels, ...labels(spec, "backup") }] : [])];
+  const member = {
+    ...spec.commonMetadata?.labels,
+    ...spec.pod?.labels,
+    ...labels(spec, "member"),
+    [POD_NAME]: memberName(spec, 0),
+  };
+  return [
+    member,
+    ...(spec.backup ? [{ ...spec.commonMetadata?.labels, ...spec.jobs?.labels, ...labels(spec, "backup") }] : []),
+  ];
 }
 
 /** More names than `taken` objects and labels can occupy. */

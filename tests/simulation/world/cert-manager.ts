@@ -24,7 +24,7 @@ export interface LeafSecret extends Leaf {
 
 interface CertificateSpec extends LeafWish {
   secretName: string;
-  secretTemplate?: { labels?: Record<string, string> };
+  secretTemplate?: { labels?: Record<string, string>; annotations?: Record<string, string> };
   issuerRef: { kind: string; name: string };
 }
 
@@ -197,12 +197,13 @@ export class CertManager {
     const leaf = issue(from, spec, this.serial++, this.issuersTime, habits);
     this.request(certificate, { type: "Ready", status: "True", reason: "Issued" });
     const annotations = {
+      ...spec.secretTemplate?.annotations,
       "cert-manager.io/certificate-name": name,
       "cert-manager.io/issuer-name": spec.issuerRef.name,
       "cert-manager.io/issuer-kind": spec.issuerRef.kind,
     };
     const { namespace = "" } = certificate.metadata;
-    const metadata = { name: spec.secretName, namespace, annotations, ...spec.secretTemplate };
+    const metadata = { name: spec.secretName, namespace, ...spec.secretTemplate, annotations };
     if ((issuer.rekeyedAt ?? -1) >= askedAt) this.unattended.add(leaf.certificate);
     this.write({ apiVersion: "v1", kind: "Secret", metadata }, { ...leaf, ca: givenCa(from.certificate, habits) });
     this.later(() => this.ready(name));

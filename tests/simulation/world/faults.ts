@@ -47,6 +47,7 @@ const CHANGES = new Set([
   "delete",
   "evict",
   "annotatePod",
+  "patchMetadata",
   "replaceStatus",
   "updatePeerUrls",
   "moveLeader",

@@ -1,8 +1,16 @@
 import type { EtcdSpec } from "../../../config";
 import { type KubeObject, labels } from "../../../manifests";
 import { listed } from "../../../rollout/adapters/kubernetes/listed";
-import { type ApplyOptions, Failure, type KubePort, type ManagedFields, type Right } from "../../../rollout/ports";
+import {
+  type ApplyOptions,
+  Failure,
+  type KubePort,
+  type ManagedFields,
+  type MetadataPatch,
+  type Right,
+} from "../../../rollout/ports";
 import type { CertificateObject } from "./cert-manager";
+import { demandConventions, patchedMetadata } from "./conventions";
 import { frozen } from "./frozen";
 import { OLD } from "./old-set";
 import { configMapsOf, livePod, podObject, secretsOf } from "./pods";
@@ -50,6 +58,8 @@ export class SimulatedKube implements KubePort {
   }
 
   async apply(object: KubeObject, options: ApplyOptions = {}) {
+    if (!options.fieldManager && !(object.kind === "Pod" && "ownerReferences" in object.metadata))
+      demandConventions(this.world, object);
     if (options.dryRun) return object.kind === "Pod" ? this.world.room.admit(object) : frozen(object);
     const { kind } = object;
     if (kind === this.world.workload?.object.kind && object.metadata.name === this.world.spec.name)
@@ -193,11 +203,13 @@ export class SimulatedKube implements KubePort {
   }
 
   async create(object: KubeObject): Promise<KubeObject> {
+    demandConventions(this.world, object);
     if (object.kind === "PersistentVolumeClaim") return this.world.volumes.create(object);
     return this.writeLease(object);
   }
 
   async replace(object: KubeObject): Promise<KubeObject> {
+    demandConventions(this.world, object);
     return this.writeLease(object);
   }
 
@@ -274,6 +286,15 @@ export class SimulatedKube implements KubePort {
     if (pod) this.world.timeline.after(200, () => this.world.kubelet.refreshFiles(pod));
     const client = this.world.clients.pods.find((each) => each.pod.name === name);
     if (client) this.world.timeline.after(200, () => client.application.refreshFiles(client.pod));
+  }
+
+  /** The world's claims keep no labels of the config. */
+  async patchMetadata({ kind, metadata: { name } }: KubeObject, patch: MetadataPatch) {
+    const { configMaps, certManager } = this.world;
+    const [map, secret] = [configMaps.get(name), certManager.secrets.get(name)];
+    if (kind === "ConfigMap" && map) configMaps.set(name, patchedMetadata(map, patch));
+    if (kind === "Secret" && secret)
+      certManager.secrets.set(name, { ...secret, object: patchedMetadata(secret.object, patch) });
   }
 
   async configMapData(_namespace: string, name: string) {

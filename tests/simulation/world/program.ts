@@ -1,6 +1,13 @@
 import { UNKNOWN } from "../../../components/providers/base";
 import { declaredSpec, mountedSpec } from "../../../components/state/rollout-spec";
-import { certificateName, certificateSource, type EtcdSpec, maintainsUsers, ownCertificates } from "../../../config";
+import {
+  certificateName,
+  certificateSource,
+  claimTemplateMetadata,
+  type EtcdSpec,
+  maintainsUsers,
+  ownCertificates,
+} from "../../../config";
 import {
   finalStage,
   fingerprint,
@@ -29,6 +36,7 @@ export class State {
   readonly ownCa = new OwnCa();
   /** Pulumi keeps the claim template with which it has created the workload. */
   storage: EtcdSpec["storage"] | undefined;
+  claimTemplate: EtcdSpec["claimTemplate"];
   /** Whether Pulumi leaves the workload alone, as it does if its inputs are unchanged. */
   skipsWorkload = false;
   /** Whether the program can tell that it lacks the workload. */
@@ -141,14 +149,23 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
   const { trustRevision, completedAt } = rollout;
   if (!run.dryRun && !state.skipsWorkload) {
     const template = { stage: finalStage(spec), ...(tls && { trustRevision }), defaults: rollout.spec.podDefaults };
-    if (rollout.replacedWorkload && JSON.stringify(state.storage) !== JSON.stringify(spec.storage)) {
+    if (
+      rollout.replacedWorkload &&
+      JSON.stringify([state.storage, state.claimTemplate]) !==
+        JSON.stringify([spec.storage, claimTemplateMetadata(spec)])
+    ) {
       // Pulumi creates the replacement without waiting for the deletion.
       if (await ports.kube.workload(spec)) throw new Error(`object is being deleted: "${name}" already exists`);
       state.storage = undefined;
     }
+    if (!state.storage) state.claimTemplate = claimTemplateMetadata(spec);
     state.storage ??= spec.storage;
     await ports.kube.apply(
-      renderWorkload({ ...mountedSpec(spec, rollout.spec), storage: state.storage }, template, { owner }),
+      renderWorkload(
+        { ...mountedSpec(spec, rollout.spec), storage: state.storage, claimTemplate: state.claimTemplate },
+        template,
+        { owner },
+      ),
     );
   }
   await run.declare("membership", { spec, rolloutCompletedAt: completedAt });
@@ -173,7 +190,11 @@ async function declareCertificates(
       ({ fingerprint: fingerprints[alias] } = await run.declare("copiedSecret", { ...secret, spec, alias }, alias));
     else {
       const leaf = made?.get(alias) ?? { certificate: UNKNOWN, key: UNKNOWN, ca: UNKNOWN };
-      await run.declare("leafSecret", { ...secret, cluster: spec.name, ...leaf }, alias);
+      await run.declare(
+        "leafSecret",
+        { ...secret, cluster: spec.name, commonMetadata: spec.commonMetadata, ...leaf },
+        alias,
+      );
       fingerprints[alias] = made ? fingerprint(leaf.certificate) : UNKNOWN;
     }
   }

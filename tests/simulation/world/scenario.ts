@@ -256,10 +256,14 @@ export class Scenario {
     const defaults = walked?.podDefaults;
     const isPaused = spec.tls?.pauseCAChange;
     const template = { stage, defaults, ...(bundle && { trustRevision: trustRevision(bundle) }) };
-    const { storage = spec.storage } = this.state;
-    const wanted = renderWorkload({ ...(isPaused ? mountedSpec(spec, walked) : spec), storage }, template, {
-      owner: OWNER,
-    });
+    const { storage = spec.storage, claimTemplate } = this.state;
+    const wanted = renderWorkload(
+      { ...(isPaused ? mountedSpec(spec, walked) : spec), storage, claimTemplate },
+      template,
+      {
+        owner: OWNER,
+      },
+    );
     const fail = (what: string) => this.invariants.fail(`after success ${what}`);
     if (!same(workload?.applied, wanted)) fail("the workload was not applied as it was rendered");
     if (!workload?.edited && !same(workload?.own(), wanted)) fail("the workload is not what was rendered");

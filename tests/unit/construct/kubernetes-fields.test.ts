@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdk8s";
 import { jsonSchema } from "../../../config";
+import { RELEASE, TYPES } from "../../../config/kubernetes/schema";
 import { EtcdCluster } from "../../../construct";
-import { RELEASE, TYPES } from "../../../construct/kubernetes-schema";
 
 const declare = (props: object) => new EtcdCluster(Testing.chart(), "etcd", props);
 const SPREAD = { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule" };

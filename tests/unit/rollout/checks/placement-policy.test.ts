@@ -147,3 +147,12 @@ test("a program may create a new policy itself, but no update waits for one that
   expect(await missing(undefined)).toMatchObject([{ rule: "PlacementPolicy ours does not exist" }]);
   expect(await missing(under("ours"))).toEqual([]);
 });
+
+test.each([
+  ["a new cluster", undefined, "typo", {}],
+  ["a replacement under the former policy", under("gone"), "default", { replace: "db-1" }],
+])("the refusal of %s names the value that makes it a warning", async (_, from, policy, rollout) => {
+  await expect(warnings(from, "", under(policy, { rollout }))).rejects.toThrow("add `placementPolicy` to");
+  const skipping = under(policy, { rollout: { ...rollout, skipChecks: ["placementPolicy"] } });
+  expect(await warnings(from, "", skipping)).toEqual([expect.stringContaining("no such PlacementPolicy")]);
+});

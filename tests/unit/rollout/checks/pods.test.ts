@@ -220,3 +220,15 @@ describe("OpenShift", () => {
     expect(found.find((each) => each.includes("restore snapshots"))).toContain(advice);
   });
 });
+
+test.each([
+  ["admission", always("violates PodSecurity")],
+  ["features", (pod) => ({ ...pod, spec: { ...pod.spec, ofTheFuture: undefined } })],
+])("`%s` turns the refusal of a new cluster or a restart into one warning", async (name, admit) => {
+  const pod = { spec: { ofTheFuture: 1 } };
+  for (const from of [undefined, plainSpec()]) {
+    await expect(warnings(from, plainSpec(3, { pod }), admit)).rejects.toThrow(`add \`${name}\` to`);
+    const skipping = plainSpec(3, { pod, rollout: { skipChecks: [name] } });
+    expect(await warnings(from, skipping, admit)).toEqual([expect.stringContaining(`has \`${name}\``)]);
+  }
+});

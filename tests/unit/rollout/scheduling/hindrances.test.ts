@@ -78,7 +78,7 @@ describe("nodes", () => {
     [
       "a misspelt selector and a local volume, without advice to replace the member",
       { volume: at(HOST, "a"), next: needing("1Gi", { nodeSelector: { pool: "ectd" } }) },
-      /lacks the label pool=ectd.*Correct etcd:pod, or the node's labels\.?$/,
+      /lacks the label pool=ectd.*Correct etcd:pod, or the node's labels\. If [^.]*`nodes` to etcd:rollout.skipChecks$/,
     ],
     [
       "a request that no node has room for",
@@ -112,7 +112,6 @@ describe("nodes", () => {
     ["a toleration", { nodes: tainted, next: needing("1Gi", { tolerations: [{ key: "gpu", operator: "Exists" }] }) }],
     ["the room of the old pod", { others: neighbour, volume: at(HOST, "a"), next: needing("2Gi") }],
     ["a higher priority", { others: neighbour, volume: at(HOST, "a"), next: needing("3Gi", { priority: 10 }) }],
-    ["the key", { nodes: tainted, config: { rollout: { skipChecks: ["nodes"] } } }],
   ])("do not with %s", async (_, given) => {
     expect(await ask(given)).toMatchObject(fine);
   });
@@ -161,7 +160,7 @@ describe("admission", () => {
     [
       "a quota that no smaller member fits",
       { admit: over, ResourceQuota: quota("3Gi") },
-      /raised to at least 4.0 GiB, or stop pods that are not members\.?$/,
+      /raised to at least 4.0 GiB, or stop pods that are not members\. If [^.]*`quota` to etcd:rollout.skipChecks$/,
     ],
     [
       "the same without a dry run",
@@ -227,10 +226,6 @@ describe("admission", () => {
       },
     ],
     ["a webhook without dry runs", { admit: refusing("Invalid", 'admission webhook "x" does not support dry run') }],
-    [
-      "the key",
-      { admit: refusing("Forbidden", "only controllers"), config: { rollout: { skipChecks: ["admission"] } } },
-    ],
   ])("does not with %s", async (_, given) => {
     expect(await ask(given)).toMatchObject(fine);
   });
@@ -299,4 +294,17 @@ describe("the eviction", () => {
   ])("is not by %s", async (_, given) => {
     expect(await ask(given)).toMatchObject(fine);
   });
+});
+
+test.each([
+  ["nodes", { nodes: [node("a", cordoned)] }, [expect.stringMatching(/has `nodes`.*is cordoned/)]],
+  [
+    "admission",
+    { admit: refusing("Forbidden", "only controllers") },
+    [expect.stringMatching(/has `admission`.*only controllers/)],
+  ],
+  ["nodes", { forbidden: ["list nodes"] }, []],
+  ["admission", { forbidden: ["create pods"] }, []],
+])("skipping %s makes a warning of a refusal, and silences a doubt (%#)", async (name, given, warnings) => {
+  expect(await ask({ ...given, config: { rollout: { skipChecks: [name] } } })).toMatchObject({ refusal: "", warnings });
 });

@@ -3,7 +3,7 @@ import { describeProblem } from "../../../../config";
 import { renderBackup } from "../../../../manifests";
 import { checkPodObjects } from "../../../../rollout/checks";
 import { Cluster } from "../../../../rollout/cluster";
-import { memberReferences, missingObjects } from "../../../../rollout/scheduling";
+import { awaitPodObjects, memberReferences, missingObjects } from "../../../../rollout/scheduling";
 import { plainSpec, Scenario, tlsSpec } from "../../../simulation/world";
 import { override } from "../../../simulation/world/override";
 import { addSecret, fromSecret, sidecar, withoutObjects } from "./pod-objects-setup";
@@ -62,7 +62,6 @@ test.each([
   ["the cluster's own certificate", tlsSpec(3, mounted({ secret: { secretName: "db-client-cert" } }))],
   ["the cluster's own trust bundle", tlsSpec(3, mounted({ configMap: { name: "db-trust-bundle" } }))],
   ["a field of the wrong shape", plainSpec(3, sidecar({ env: "x", envFrom: [null], volumeMounts: [1] }))],
-  ["a skipped check", plainSpec(3, { ...fromSecret("absent"), rollout: { skipChecks: ["admission"] } })],
 ])("%s keeps no pod from starting", async (_, spec) => {
   expect(await missing(spec)).toEqual([]);
 });
@@ -143,3 +142,11 @@ describe("an update", () => {
     expect(scenario.invariants.evictions).toHaveLength(1);
   });
 });
+
+test.each(["objects", "admission"])("with `%s` skipped, a missing object is a warning, and is not waited for", (name) =>
+  inNamespace(plainSpec(3, { ...fromSecret("absent"), rollout: { skipChecks: [name] } }), async (cluster) => {
+    const found = await checkPodObjects(cluster, { makesPods: true, restores: false, createsNoObjects: true });
+    expect(found).toEqual({ notes: [], warnings: [expect.stringContaining("there is no such Secret")] });
+    await awaitPodObjects(cluster);
+  }),
+);

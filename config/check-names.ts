@@ -1,0 +1,12 @@
+/** The values of `rollout.skipChecks`. Their table is in rollout/scheduling/named-checks.ts. */
+export const CHECK_NAMES = [
+  "admission",
+  "quota",
+  "objects",
+  "nodes",
+  "placementPolicy",
+  "eviction",
+  "features",
+] as const;
+
+export type CheckName = (typeof CHECK_NAMES)[number];

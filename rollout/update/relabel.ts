@@ -1,0 +1,86 @@
+import {
+  bootstrapName,
+  bundleCopyName,
+  type EtcdSpec,
+  heldSecretName,
+  ledgerName,
+  METADATA_FIELDS,
+  mergedMetadata,
+  migrationMarksName,
+  ownCertificates,
+  trustBundleName,
+} from "../../config";
+import type { KubeObject } from "../../manifests";
+import type { Running } from "../action";
+import { isOnKubernetes, type KubeCluster, MADE_FOR } from "../cluster";
+import { claimNames, isForeign } from "../data";
+import type { MetadataPatch } from "../ports";
+import { specificMetadata } from "./labelling-port";
+
+/**
+ * Brings `commonMetadata` up to date on the lasting objects that no Pulumi resource writes. It comes first in an update, because
+ * a policy may refuse every other change of an object that lacks a label.
+ */
+export async function relabelKeptObjects({ cluster, previous }: Running): Promise<void> {
+  const { spec } = cluster;
+  if (!isOnKubernetes(cluster) || !(spec.commonMetadata ?? previous?.commonMetadata)) return;
+  const relabel = async (object: KubeObject): Promise<void> => {
+    const patch = patchFor(object, spec, previous);
+    if (patch) await cluster.ports.kube.patchMetadata(object, patch);
+  };
+  await cluster.retry("etcd:commonMetadata to be written", async () => {
+    await Promise.all((await keptObjects(cluster, previous)).map(relabel));
+    const lease = await cluster.platform.lock.read(spec);
+    const patch = lease && patchFor(lease, spec, previous);
+    // The deployer may update a Lease, but need not be allowed to patch one.
+    if (patch) await cluster.platform.lock.replace(patched(lease, patch));
+  });
+}
+
+async function keptObjects(cluster: KubeCluster, previous: EtcdSpec | undefined): Promise<KubeObject[]> {
+  const { spec } = cluster;
+  const read = async (kind: string, names: string[]): Promise<KubeObject[]> =>
+    (await Promise.all(names.map((name) => cluster.get("v1", kind, name)))).filter((each) => each !== undefined);
+  const maps = [
+    bootstrapName,
+    ledgerName,
+    ...(spec.tls ? [trustBundleName, bundleCopyName] : []),
+    ...(spec.migrate ? [migrationMarksName] : []),
+  ];
+  const leaves = ownCertificates(spec.tls).map(({ secretName }) => secretName);
+  const [configMaps, secrets, claims] = await Promise.all([
+    read(
+      "ConfigMap",
+      maps.map((nameOf) => nameOf(spec)),
+    ),
+    read("Secret", spec.tls ? [...leaves, heldSecretName(spec)] : []),
+    read("PersistentVolumeClaim", claimNames({ ...spec, replicas: Math.max(spec.replicas, previous?.replicas ?? 0) })),
+  ]);
+  return [
+    ...configMaps,
+    // cert-manager maintains the others, from `secretTemplate`.
+    ...secrets.filter(({ metadata }) => metadata.annotations?.[MADE_FOR] !== undefined),
+    ...claims.filter((claim) => !isForeign(claim, spec)),
+  ];
+}
+
+/** Undefined if the object is up to date. */
+function patchFor(object: KubeObject, spec: EtcdSpec, previous: EtcdSpec | undefined): MetadataPatch | undefined {
+  const wanted = mergedMetadata(spec.commonMetadata, specificMetadata(spec, object));
+  const managed = mergedMetadata(previous?.commonMetadata, spec.commonMetadata);
+  const fields = METADATA_FIELDS.flatMap((field) => {
+    const changes = Object.keys(managed?.[field] ?? {})
+      .filter((name) => object.metadata[field]?.[name] !== wanted?.[field]?.[name])
+      .map((name) => [name, wanted?.[field]?.[name] ?? null]);
+    return changes.length > 0 ? [[field, Object.fromEntries(changes)]] : [];
+  });
+  return fields.length > 0 ? Object.fromEntries(fields) : undefined;
+}
+
+function patched(object: KubeObject, patch: MetadataPatch): KubeObject {
+  const fields = METADATA_FIELDS.map((field) => {
+    const entries = Object.entries({ ...object.metadata[field], ...patch[field] });
+    return [field, Object.fromEntries(entries.filter(([, value]) => value !== null))];
+  });
+  return { ...object, metadata: { ...object.metadata, ...Object.fromEntries(fields) } };
+}

@@ -1,5 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates, withCode } from "../../config";
+import {
+  certificateName,
+  certificateOf,
+  commonMetadataUnder,
+  type EtcdSpec,
+  type LeafAlias,
+  ownCertificates,
+  secretMetadata,
+  withCode,
+} from "../../config";
 import type { KubeObject } from "../../manifests";
 import { fingerprint, renderCertificates } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
@@ -99,7 +108,8 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: C
 
 function ownLeaves({ name, cluster, opts }: Declared, own: OwnCa) {
   const certificates = own.leaves.map(({ alias, certificate, key }) => {
-    const args = { ...secretArgs(cluster, alias), cluster: cluster.from((spec) => spec.name) };
+    const commonMetadata = cluster.from((spec) => commonMetadataUnder(spec, secretMetadata(spec.tls, alias)));
+    const args = { ...secretArgs(cluster, alias), cluster: cluster.from((spec) => spec.name), commonMetadata };
     return new LeafSecret(`${name}-${alias}`, { ...args, certificate, key, ca: own.certificate }, opts);
   });
   const leaves = own.leaves.map(({ alias, certificate }) => [alias, certificate.apply(fingerprint)] as const);

@@ -1,10 +1,11 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { certificateOf, type LeafSpec, ownIssuerOf, type PemLeaf } from "../../config";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
 import { type KeepIssuer, keepSharedIssuers } from "../issuer/shared";
 import type { ChildContext } from "../resources/dynamic";
+import { knownOf } from "../resources/known";
 import type { Dependency } from "../resources/kubernetes-resource";
 import { readLastUpdate } from "../resources/own-state";
 import type { RolloutSpec } from "../state/rollout-spec";
@@ -30,7 +31,8 @@ export async function declareFormerSource(
   const rolledOut = last?.outputs.spec as RolloutSpec | undefined;
   const tls = rolledOut?.pausedFrom ?? rolledOut?.tls;
   if (!last || !rolledOut || !tls) return { resources: [] };
-  const issuer = ownIssuerOf({ ...rolledOut, tls });
+  const { value: wanted } = await knownOf(pulumi.output(cluster.spec));
+  const issuer = ownIssuerOf({ ...rolledOut, tls, commonMetadata: (wanted ?? rolledOut).commonMetadata });
   const resources = [...(issuer ? keepIssuer(issuer) : []), ...keepSharedIssuers(last.state, tls, rolledOut.namespace)];
   const { ca: present, rotate } = cluster.shape.tls!;
   const [ca] = casToKeep(tls.ca ? [tls.ca] : [], present);

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type IssuerSpec, issuerName, ownIssuerOf } from "../../config";
+import { type IssuerSpec, issuerName, METADATA_FIELDS, ownIssuerOf } from "../../config";
 import { type KubeObject, renderIssuer, renderOwnedIssuer } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { type ChildContext, IssuerSecret, type IssuerSecretArgs } from "../resources/dynamic";
@@ -34,9 +34,12 @@ export function declareIssuer(
   const key = new IssuerSecret(title, { ...secret, issuer, ...known, ...facts }, { parent, connection, dependsOn });
   const declared: Dependency[] = [key];
   for (const [index, { metadata, ...outline }] of renderOwnedIssuer(shape, facts.stack).entries()) {
+    const [labels, annotations] = METADATA_FIELDS.map((field) =>
+      from((each) => renderOwnedIssuer(each, facts.stack)[index]!.metadata[field]),
+    );
     const object = {
       ...outline,
-      metadata: { ...metadata, ...(metadata.namespace !== undefined && { namespace }) },
+      metadata: { ...metadata, labels, annotations, ...(metadata.namespace !== undefined && { namespace }) },
       spec: from((each) => renderIssuer(each)[index]!.spec),
     } as KubeObject;
     const isRoot = metadata.name !== secret.secretName;

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, migrationMarksName } from "../../config";
 import { labels } from "../../manifests";
 import type { KubePorts } from "../../rollout";
 
@@ -12,10 +12,8 @@ export interface Marks {
   membership?: string;
 }
 
-const nameOf = ({ name }: EtcdSpec): string => `${name}-migration`;
-
 export function readMarks({ kube }: KubePorts, spec: EtcdSpec): Promise<Marks | undefined> {
-  return kube.configMapData(spec.namespace, nameOf(spec));
+  return kube.configMapData(spec.namespace, migrationMarksName(spec));
 }
 
 export async function mark(
@@ -24,7 +22,7 @@ export async function mark(
   key: keyof Marks,
   instance: string = randomUUID(),
 ): Promise<string> {
-  const metadata = { name: nameOf(spec), namespace: spec.namespace, labels: labels(spec, "ledger") };
+  const metadata = { name: migrationMarksName(spec), namespace: spec.namespace, labels: labels(spec, "ledger") };
   const data = { ...(await readMarks(ports, spec)), [key]: instance };
   await ports.kube.apply({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
   return instance;
@@ -32,5 +30,6 @@ export async function mark(
 
 export async function deleteMarks(ports: KubePorts, spec: EtcdSpec): Promise<void> {
   const marks = await readMarks(ports, spec);
-  if (marks?.migration || marks?.membership) await ports.kube.delete("v1", "ConfigMap", spec.namespace, nameOf(spec));
+  if (marks?.migration || marks?.membership)
+    await ports.kube.delete("v1", "ConfigMap", spec.namespace, migrationMarksName(spec));
 }

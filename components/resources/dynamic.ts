@@ -301,6 +301,7 @@ export class IssuerSecret extends Gatekeeper {
 export interface LeafSecretArgs extends CertificateSecretArgs {
   /** Name of the etcd cluster. */
   cluster: pulumi.Input<string>;
+  commonMetadata: pulumi.Input<EtcdSpec["commonMetadata"]>;
   /** PEM. */
   certificate: pulumi.Input<string>;
   /** PEM. Must be a Pulumi secret. */

@@ -17,10 +17,10 @@ import { discoverCas, keepsOldServerCert, mustHold } from "../tls";
 import type { Trust } from "../x509";
 import { assumedCas, unlessHidden } from "./assumed-cas";
 import { comingRevision } from "./coming-revision";
-import { overriding } from "./failed-creation";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
 import { afterCertificates, beforeCertificates } from "./order";
+import { overriding } from "./overriding";
 import { Rehearsal } from "./rehearsal";
 import type { Preview, RolloutRequest } from "./rollout";
 

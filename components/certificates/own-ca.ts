@@ -13,6 +13,7 @@ import {
   wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
+import { ownChild } from "../resources/own-child";
 import { withLastSettings } from "./last-settings";
 
 const NEVER_ROTATED = "";
@@ -38,6 +39,7 @@ export class OwnCa {
   readonly leaves: OwnLeaf[];
   readonly #opts: pulumi.CustomResourceOptions;
   readonly #key: tls.PrivateKey;
+  readonly #signed: tls.SelfSignedCert;
 
   /**
    * @param made Decides, with `ca`, which resources exist.
@@ -50,7 +52,7 @@ export class OwnCa {
     opts: pulumi.CustomResourceOptions,
     leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
   ) {
-    this.#opts = opts;
+    this.#opts = ownChild(opts);
     const title = `${name}-ca-${ca.generation}`;
     this.#key = new tls.PrivateKey(title, keyArgs(ca.privateKey), this.#opts);
     const signed = new tls.SelfSignedCert(
@@ -65,12 +67,18 @@ export class OwnCa {
       },
       this.#opts,
     );
+    this.#signed = signed;
     this.certificate = signed.certPem;
     this.keyId = this.#key.id;
     announceRenewal(signed, `the CA ${ca.commonName}`, ca);
     this.leaves = ownCertificates(made).map(({ alias }) =>
       this.#leaf(name, `-${alias}`, alias, leaf(alias), made.rotate),
     );
+  }
+
+  /** Declares a CA without leaf certificates. Returns its last resource. */
+  static alone(name: string, ca: CaSpec, opts: pulumi.CustomResourceOptions): pulumi.Resource {
+    return new OwnCa(name, { certificates: [] }, ca, opts, () => undefined as never).#signed;
   }
 
   /** Declares the CA from before a paused change. Returns a server certificate of it, as a secret. */

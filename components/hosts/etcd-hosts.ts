@@ -22,13 +22,17 @@ import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { casToKeep } from "../certificates/former-ca";
 import { OwnCa } from "../certificates/own-ca";
+import { keepProtectedCas } from "../certificates/protected-cas";
+import { casOfHosts } from "../certificates/stored-cas";
+import { componentOptions } from "../options/component-options";
+import { keptChildren, settledMark } from "../options/formerly-protected";
+import { protectOf } from "../options/protect-option";
 import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
 import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
-import { casOfHosts } from "./stored-cas";
 
 export interface HostCertificate {
   /** PEM, with the intermediate certificates in any order. */
@@ -76,7 +80,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   constructor(name: string, args: Inferring<Given, EtcdHostsArgs>, opts?: pulumi.ComponentResourceOptions) {
     // The type in releases before 0.1.0.
     const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
-    super("etcd:index:EtcdHosts", name, {}, { ...opts, aliases });
+    super("etcd:index:EtcdHosts", name, {}, componentOptions(name, { ...opts, aliases }));
     const { certificates, ca: _, ...others } = args;
     // The certificates reach only HostRollout, which is never replaced.
     const keys = takeArguments(this, others);
@@ -92,8 +96,9 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const { ca, leaves } = this.declareTls(name, args, hosts, former);
     const formerLeaves = former && pulumi.secret(former);
     const ownServer = hosts.shape.own?.ca && mapInput(hosts.real, serverOfOwnCa);
-    // `protect: false` would override the option of a protected component.
-    const protection = hosts.shape.access.protect && { protect: true };
+    const { protect } = hosts.shape.access;
+    const argument = keys.protect == null ? undefined : Boolean(protect);
+    const protection = (protectOf(this, argument) ?? protect) && { protect: true };
     const rollout = new HostRollout(
       name,
       {
@@ -107,7 +112,12 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         ca,
         defaultVersion: offeredVersion(keys),
       },
-      { parent: this, additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])], ...protection },
+      {
+        parent: this,
+        additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])],
+        dependsOn: keptChildren(this),
+        ...protection,
+      },
     );
     this.endpoints = dependingOn(
       mapInput(hosts.real, (real) => endpointsOf(real.spec)),
@@ -124,7 +134,12 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     this.cloudInits = pulumi
       .all([this.installScripts, rollCall])
       .apply(([all, isNew]) => mapValues(all, isNew ? smallCloudInit : cloudInit));
-    this.registerOutputs({ endpoints: this.endpoints, members: this.members, conditions: this.conditions });
+    this.registerOutputs({
+      endpoints: this.endpoints,
+      members: this.members,
+      conditions: this.conditions,
+      ...settledMark(this),
+    });
   }
 
   /** Keeps the generations of `tls.ca` from before a paused change. Returns a server certificate of each. */
@@ -153,6 +168,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     // A CA that the pause refuses must not take the place of the present one.
     const opts = { parent: this, dependsOn: former?.then(() => []) };
     const made = own?.ca && new OwnCa(name, own, own.ca, opts, leafOf);
+    if (own) keepProtectedCas(name, this, own, opts);
     const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
     const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
     return {

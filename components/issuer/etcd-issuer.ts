@@ -12,6 +12,8 @@ import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
 import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
+import { componentOptions } from "../options/component-options";
+import { declareProtection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
@@ -21,6 +23,7 @@ import { stackName } from "../resources/rollout-outputs";
 import type { IssuerReference } from "../state/outputs";
 import { declareIssuer, issuerKeeper } from "./issuer";
 import { namespaceOfIssuer } from "./namespace";
+import { keepProtectedGenerations } from "./protected-generations";
 import { noteSharedIssuer } from "./shared";
 
 /**
@@ -32,11 +35,16 @@ export class EtcdIssuer extends ObjectParent {
   readonly issuerRef: pulumi.Output<IssuerReference>;
 
   /**
-   * @param opts `provider` or `providers` select the Kubernetes cluster.
+   * @param opts `provider` or `providers` select the Kubernetes cluster. `protect` refuses a destroy, but no new generation.
    * @throws RunError with every invalid key, before any resource is declared.
    */
   constructor(name: string, args: EtcdIssuerArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("etcd:index:EtcdIssuer", name, {}, withChildAliases("etcd:index:EtcdIssuer", name, opts));
+    super(
+      "etcd:index:EtcdIssuer",
+      name,
+      {},
+      componentOptions(name, withChildAliases("etcd:index:EtcdIssuer", name, opts)),
+    );
     const reader: Reader<ParsedIssuer> = {
       component: name,
       parse: (known) => parseIssuer(name, known),
@@ -56,12 +64,10 @@ export class EtcdIssuer extends ObjectParent {
       replacesNamespace: replacesNamespace(args.namespace),
       from: (map) => mapInput(real, ({ spec }) => map(spec)),
     });
-    noteSharedIssuer({
-      name,
-      resource: this,
-      issuer: shape.spec,
-      keep: issuerKeeper(() => place, shape.spec, facts, objects),
-    });
+    const keep = issuerKeeper(() => place, shape.spec, facts, objects);
+    noteSharedIssuer({ name, resource: this, issuer: shape.spec, keep });
+    keepProtectedGenerations(this, this, keep);
+    void declareProtection(name, this, objects);
     this.issuerRef = dependingOn(issuerRefOf(shape.spec), objects);
     this.registerOutputs({ issuerRef: this.issuerRef });
   }

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import type * as pulumi from "@pulumi/pulumi";
+import { settingText } from "../state/provider-settings";
 import type { ProviderSettings } from "./connection";
 
 /**
@@ -14,7 +15,7 @@ let protectsMigration = false;
 /** Must stay synchronous: Pulumi does not wait for it before it calls other methods. */
 export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void {
   const setting = (key: keyof ProviderSettings) => {
-    const value = request.config.get(`kubernetes:${key}`);
+    const value = settingText(request.config.get(`kubernetes:${key}`));
     return value === undefined ? {} : { [key]: value };
   };
   access = {

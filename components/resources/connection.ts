@@ -1,6 +1,8 @@
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { runError } from "../arguments/run-error";
 import type { Connection, ProviderRef } from "../providers";
+import { settingText } from "../state/provider-settings";
 import { ifPresent, knownOf } from "./known";
 
 const NAMESPACE = "kubernetes:core/v1:Namespace";
@@ -16,7 +18,7 @@ const PROPERTIES = [
   "clusterIdentifier",
   "deleteUnreachable",
 ] as const;
-type ProviderProperties = Partial<Record<(typeof PROPERTIES)[number], pulumi.Output<string>>>;
+type ProviderProperties = Partial<Record<(typeof PROPERTIES)[number], pulumi.Output<unknown>>>;
 
 /**
  * The Kubernetes cluster of a component's explicit provider, for this package's dynamic resources; undefined without an
@@ -26,24 +28,34 @@ type ProviderProperties = Partial<Record<(typeof PROPERTIES)[number], pulumi.Out
  */
 export function connectionOf(component: pulumi.ComponentResource, name: string): pulumi.Output<Connection> | undefined {
   const provider = providerOf(component);
-  if (!provider) return undefined;
-  const properties = provider as unknown as ProviderProperties;
+  if (!provider) {
+    const folder = new pulumi.Config("kubernetes").get("renderYamlToDirectory");
+    if (folder)
+      throw runError(`kubernetes:renderYamlToDirectory = ${JSON.stringify(folder)}: must not be set, ${RENDERS}`);
+    return undefined;
+  }
   const { metadata } = new KubeSystem(name, { parent: component, provider });
-  const given = Promise.all(PROPERTIES.map((key) => knownOf(properties[key])));
-  const connection = pulumi.all([metadata.uid, given]).apply(([kubeSystem, settings]) => {
-    const [kubeconfig, context, cluster, folder, identifier, deleteUnreachable] = settings;
-    if (folder?.value) throw runError(RENDERS);
-    return {
-      kubeSystem,
-      kubeconfig: kubeconfig?.value || undefined,
-      context: context?.value || undefined,
-      cluster: cluster?.value || undefined,
-      clusterIdentifier: identifier?.value || undefined,
-      deleteUnreachable: deleteUnreachable?.value?.toString(),
-      guessed: [kubeconfig, context, cluster].some((each) => each?.known === false) || undefined,
-    };
-  });
+  const connection = pulumi
+    .all([metadata.uid, settingsOf(provider)])
+    .apply(([kubeSystem, settings]) => ({ kubeSystem, ...settings }));
   return pulumi.secret(connection);
+}
+
+async function settingsOf(provider: pulumi.ProviderResource): Promise<Omit<Connection, "kubeSystem">> {
+  const properties = await propertiesOf(provider);
+  const given = await Promise.all(PROPERTIES.map((key) => knownOf(properties[key])));
+  const texts = given.map(({ value }) => settingText(value) || undefined);
+  const [kubeconfig, context, cluster, folder, clusterIdentifier, deleteUnreachable] = texts;
+  if (folder) throw runError(`provider: must not have renderYamlToDirectory, ${RENDERS}`);
+  const guessed = given.slice(0, 3).some(({ known }) => !known) || undefined;
+  return { kubeconfig, context, cluster, clusterIdentifier, deleteUnreachable, guessed };
+}
+
+/** Inside a multi-language component, a provider is only a reference. The engine has its arguments. */
+async function propertiesOf(provider: pulumi.ProviderResource): Promise<ProviderProperties> {
+  if (PROPERTIES.some((key) => key in provider)) return provider as ProviderProperties;
+  const urn = (await ifPresent(provider.urn))!;
+  return new k8s.Provider(urn.split("::").at(-1)!, undefined, { urn }) as ProviderProperties;
 }
 
 export function providerOf(component: pulumi.Resource): pulumi.ProviderResource | undefined {
@@ -68,5 +80,4 @@ class KubeSystem extends pulumi.CustomResource {
   }
 }
 
-const RENDERS =
-  "provider: must not have renderYamlToDirectory, because the update needs a running Kubernetes cluster. Give the component another provider";
+const RENDERS = "because the update needs a running Kubernetes cluster. Give the component another provider";

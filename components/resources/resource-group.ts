@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { inheritOrigins } from "../arguments/origins";
 import type { ChildContext } from "./dynamic";
 import { ObjectParent } from "./object-parent";
+import { ownChild } from "./own-child";
 
 /** A component under `EtcdCluster` that only groups resources. */
 export class ResourceGroup extends ObjectParent {
@@ -9,7 +10,7 @@ export class ResourceGroup extends ObjectParent {
   readonly within: Pick<pulumi.ResourceOptions, "aliases"> & { parent: pulumi.Resource };
 
   constructor(type: "EtcdIssuer" | "EtcdCertificates" | "EtcdWorkload", { name, parent, first }: ChildContext) {
-    super(`etcd:index:${type}`, name, {}, { parent });
+    super(`etcd:index:${type}`, name, {}, ownChild({ parent }));
     inheritOrigins(this, parent);
     this.within = { parent: this, aliases: [{ parent }] };
     // If a check fails while this call waits in the engine, Pulumi prints a stack trace below the reason.

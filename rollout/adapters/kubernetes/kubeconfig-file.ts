@@ -73,9 +73,33 @@ export function parseKubeconfig(origin: string, read: () => string): KubeconfigF
     throw invalid(`${origin} cannot be read: ${why}`);
   }
   const isList = (list: unknown): boolean => Array.isArray(list) && list.every(Boolean);
-  if (typeof file !== "object" || ![file.clusters, file.users, file.contexts].every((list) => isList(list ?? [])))
+  if (
+    typeof file !== "object" ||
+    Array.isArray(file) ||
+    ![file.clusters, file.users, file.contexts].every((list) => isList(list ?? []))
+  )
     throw invalid(`${origin} cannot be read: not a kubeconfig`);
+  const [wrong] = wrongTexts(file);
+  if (wrong) throw invalid(`${origin} cannot be read: ${wrong} must be a text`);
   return file;
+}
+
+const TEXTS =
+  /^(server|proxy-url|tls-server-name|tokenFile|command|(certificate-authority|client-certificate|client-key)(-data)?)$/;
+
+/** The paths of fields with another type, as a program may put them into a kubeconfig that is an object. */
+function wrongTexts({ clusters, users }: KubeconfigFile): string[] {
+  const within = (path: string, entry: object | undefined): string[] =>
+    Object.entries(entry ?? {})
+      .filter(([key, value]) => TEXTS.test(key) && typeof (value ?? "") !== "string")
+      .map(([key]) => `${path}.${key}`);
+  return [
+    ...(clusters ?? []).flatMap(({ cluster }, index) => within(`clusters[${index}].cluster`, cluster)),
+    ...(users ?? []).flatMap(({ user }, index) => [
+      ...within(`users[${index}].user`, user),
+      ...within(`users[${index}].user.exec`, user?.exec),
+    ]),
+  ];
 }
 
 /** Relative paths start at the file. A command without a separator is looked up on PATH. */

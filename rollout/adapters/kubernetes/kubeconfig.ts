@@ -54,7 +54,7 @@ function select(access: ClusterAccess, env: NodeJS.ProcessEnv): { cluster: KubeC
   );
   const { name, cluster } = named(
     "cluster",
-    access.cluster ?? context?.cluster ?? "",
+    access.cluster || context?.cluster || "",
     files.flatMap(({ clusters }) => clusters ?? []),
   );
   if (!cluster?.server) throw invalid(`the kubeconfig's cluster "${name}" has no server`);
@@ -77,6 +77,9 @@ function named<T extends { name: string }>(kind: string, wanted: string | undefi
 
 function readAll(access: ClusterAccess, env: NodeJS.ProcessEnv): KubeconfigFile[] {
   const given = access.kubeconfig?.trim();
+  // As for Pulumi's provider, a file comes first: its name may contain the delimiter, as the ARN of an EKS cluster does.
+  if (given && existsSync(expandHome(given, env))) return [readKubeconfig(expandHome(given, env))];
+  if (given && isBase64(given)) throw invalid("the kubeconfig is encoded in base64, but must be YAML, JSON or a path");
   if (given && isContent(given)) return [parseKubeconfig("the kubeconfig given as text", () => given)];
   const list = given || env.KUBECONFIG;
   if (!list) return [readDefault(env)];
@@ -117,6 +120,12 @@ function withRoute(cluster: KubeCluster, env: NodeJS.ProcessEnv): KubeCluster {
   return { ...cluster, server, "proxy-url": cluster["proxy-url"] || proxyFor(server, env) };
 }
 
+/** Some clouds hand a kubeconfig out like this. */
+function isBase64(text: string): boolean {
+  return /^[\w+/=\s-]+$/.test(text) && Buffer.from(text, "base64").includes("clusters");
+}
+
+/** An error quotes a path, so nothing that may have credentials counts as one. */
 function isContent(text: string): boolean {
-  return text.includes("\n") || text.startsWith("{") || text.startsWith("apiVersion:");
+  return /\n|^[{["]|^apiVersion:|: |":|[^/\\]{256}/.test(text);
 }

@@ -74,3 +74,27 @@ test("an error about an unreadable kubeconfig does not quote its credentials", (
   expect(error?.message).toMatch(/broken cannot be read: .* at line \d/);
   expect(error?.message).not.toContain("hunter2");
 });
+
+test("accepts a path with the delimiter in it", () => {
+  const kubeconfig = file(`arn${delimiter}eks`, content(["a"], "a"));
+  expect(serverOf(loadKubeConfig({ kubeconfig }))).toBe("https://a:6443");
+});
+
+test("an empty `cluster` counts as absent", () => {
+  expect(serverOf(loadKubeConfig({ kubeconfig: content(["a"], "a"), cluster: "" }))).toBe("https://a:6443");
+});
+
+test.each([
+  ["in base64", Buffer.from(content(["a"], "a")).toString("base64"), "is encoded in base64"],
+  ["encoded as JSON twice", JSON.stringify(content(["a"], "a")), "not a kubeconfig"],
+  ["in a list", `[${content(["a"], "a")}]`, "not a kubeconfig"],
+  ["without its line breaks", "kind: Config users: - user: token: token-of-a", "invalid YAML"],
+  [
+    "with a number as its server",
+    content(["a"], "a").replace('"https://a:6443"', "1"),
+    "clusters[0].cluster.server must be",
+  ],
+])("a kubeconfig %s is refused without being quoted", (_, kubeconfig, says) => {
+  expect(() => loadKubeConfig({ kubeconfig })).toThrow(says);
+  expect(() => loadKubeConfig({ kubeconfig })).not.toThrow(/token-of-a|eyJ/);
+});

@@ -1,14 +1,20 @@
 import type { CaSpec, KeySpec } from "../../config";
-import type { subjectArgs } from "../certificates/own-ca";
-import type { LastUpdate } from "../resources/own-state";
+import type { LastUpdate, State } from "../resources/own-state";
+import type { subjectArgs } from "./own-ca";
 
 /** The spec of hosts does not have `tls.ca`, so the settings are read from the resources beside HostRollout. */
 export function casOfHosts({ urn, state }: LastUpdate): CaSpec[] {
-  const sibling = (type: string): string => `${urn.replace("pulumi-nodejs:dynamic/etcd:HostRollout", type)}-ca-`;
-  const prefix = sibling("tls:index/selfSignedCert:SelfSignedCert");
+  return casUnder(urn.replace("$pulumi-nodejs:dynamic/etcd:HostRollout", ""), state);
+}
+
+/** The generations of `tls.ca` among the children of a resource. */
+export function casUnder(parent: string, state: State): CaSpec[] {
+  const [stack, project, types, ...names] = parent.split("::");
+  const child = (type: string): string => `${[stack, project, `${types}$${type}`, ...names].join("::")}-ca-`;
+  const prefix = child("tls:index/selfSignedCert:SelfSignedCert");
   return Object.entries(state).flatMap(([each, { outputs }]) => {
     const generation = each.startsWith(prefix) ? Number(each.slice(prefix.length)) : Number.NaN;
-    const key = state[sibling("tls:index/privateKey:PrivateKey") + generation];
+    const key = state[child("tls:index/privateKey:PrivateKey") + generation];
     if (!key) return [];
     const lifetime = { duration: `${outputs.validityPeriodHours}h`, renewBefore: `${outputs.earlyRenewalHours}h` };
     return [{ generation, ...lifetime, ...subjectOf(outputs.subject as Subject), privateKey: keyOf(key.outputs) }];

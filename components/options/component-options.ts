@@ -1,0 +1,44 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { describeProblem } from "../../config";
+import { readingArgsOf, runError } from "../arguments/run-error";
+import { internalsOf } from "./internals";
+import { optionErrors, optionWarnings } from "./option-rules";
+import { ProtectOption } from "./protect-option";
+import { withProvidersByPackage } from "./provider-keys";
+import { withTransformWarnings } from "./transforms";
+import { warnOfOption } from "./warn";
+
+/**
+ * The options with which a component of this package registers itself. See docs/reference/resource-options.md.
+ *
+ * @throws RunError for options that cannot work.
+ */
+export function componentOptions(
+  name: string,
+  given: pulumi.ComponentResourceOptions = {},
+): pulumi.ComponentResourceOptions {
+  readingArgsOf(name, () => {
+    const errors = optionErrors(given);
+    if (errors.length > 0) throw runError(errors.map(describeProblem).join("\n"));
+  });
+  let protection: ProtectOption | undefined;
+  const first: pulumi.ResourceTransformation = (args) => {
+    if (protection) return void protection.noteChild(args);
+    protection = new ProtectOption(args.resource, given);
+    // The transformations of parents and of the stack run after those in the options, and ours must see their result.
+    internalsOf(args.resource).__transformations?.push(last);
+    return undefined;
+  };
+  const last: pulumi.ResourceTransformation = (args) => {
+    const { resource, type, props, opts } = args;
+    if (resource !== protection!.component) return { props, opts: protection!.forChild(args) };
+    // Other options that a transformation sets are meant for the children, which it reaches itself.
+    for (const problem of optionWarnings({ ...given, retainOnDelete: opts.retainOnDelete }))
+      warnOfOption(resource, problem);
+    const watched = withTransformWarnings(resource, { type, name }, withProvidersByPackage(opts));
+    return { props, opts: protection!.forComponent({ ...args, opts: watched }) };
+  };
+  // Without `protect`, it shows whether a transformation sets it.
+  const { protect: _, transformations = [], ...others } = given;
+  return { ...others, transformations: [first, ...transformations] };
+}

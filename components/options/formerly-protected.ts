@@ -1,0 +1,61 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { Dependency } from "../resources/kubernetes-resource";
+import { stateIfReadable } from "../resources/own-state";
+import { recordedChildren } from "../resources/recorded-children";
+import { urnsOf } from "../resources/urns";
+import { hasProtectOption } from "./protect-option";
+import { warnOfOption } from "./warn";
+
+/*
+ * Up to release 0.4.0, the option `protect` reached every child. Pulumi can unprotect and replace a resource in one update, but
+ * not unprotect and delete it. A program cannot read the flag from the state, so an output records that it is lifted.
+ */
+
+export const PROTECTION = "etcd:index:Protection";
+
+interface Mark {
+  protectedByOption?: unknown;
+}
+
+/** Outputs for the component or its Protection. They must be registered only when all other children have been. */
+export function settledMark(component: pulumi.Resource): Mark {
+  return hasProtectOption(component) ? { protectedByOption: true } : {};
+}
+
+const kept = new WeakMap<pulumi.Resource, Promise<Dependency[]>[]>();
+
+/** Calls `declare` if the state may protect all children. What it declares again loses the flag, and goes in the next update. */
+export function keepIfProtected(component: pulumi.Resource, declare: () => Promise<Dependency[]>): void {
+  const declared = mayProtectAll(component).then((may) => (may ? declare() : []));
+  kept.set(component, [...(kept.get(component) ?? []), declared]);
+}
+
+/** What `keepIfProtected` has declared, for `dependsOn` of the last child. It also warns of what this update cannot do. */
+export function keptChildren(component: pulumi.Resource): Dependency[] {
+  // It stays a list, which a transformation may extend. Pulumi flattens the lists within.
+  return hasProtectOption(component) ? [announced(component) as Promise<never>] : [];
+}
+
+async function announced(component: pulumi.Resource): Promise<pulumi.Resource[]> {
+  if (!(await mayProtectAll(component))) return [];
+  const children = (await Promise.all(kept.get(component) ?? [])).flat();
+  const stays = children.length > 0 ? ". The former CA's key therefore stays until the next update" : "";
+  warnOfOption(component, {
+    path: "option protect",
+    value: true,
+    rule: `if release 0.4.0 or earlier has applied this option, it protects every child until this update has ended${stays}`,
+    fix: "If Pulumi refuses to delete a child, undo your other changes, run `pulumi up` once, and then make them again",
+  });
+  return Promise.all(children);
+}
+
+async function mayProtectAll(component: pulumi.Resource): Promise<boolean> {
+  if (!hasProtectOption(component)) return false;
+  const [state = {}, urns, protections] = await Promise.all([
+    stateIfReadable(),
+    urnsOf(component),
+    recordedChildren<Mark>(component, PROTECTION),
+  ]);
+  const own = urns.flatMap<Mark>((urn) => state[urn]?.outputs ?? []);
+  return own.length > 0 && ![...own, ...protections].some(({ protectedByOption }) => protectedByOption);
+}

@@ -1,0 +1,47 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { internalsOf } from "./internals";
+import { optionWarnings } from "./option-rules";
+import { warnOfOption } from "./warn";
+
+type Options = pulumi.ComponentResourceOptions;
+type Named = Pick<pulumi.ResourceTransformArgs, "type" | "name">;
+
+/** Transforms run in the engine, when the component has declared its children, so it can only warn of what they set. */
+export function withTransformWarnings(component: pulumi.Resource, named: Named, given: Options): Options {
+  if (!given.transforms?.length) return given;
+  return withTransform(named, given, ({ opts: { protect, retainOnDelete } }) => {
+    if (protect && !internalsOf(given.parent).__protect)
+      warnOfOption(component, {
+        path: "option protect",
+        value: true,
+        rule: "comes from a transform, so every child inherits it, and Pulumi refuses renewals and a new CA",
+        fix: "Leave this component and its children out of the transform, and give it the option itself",
+      });
+    if (!given.retainOnDelete) for (const each of optionWarnings({ retainOnDelete })) warnOfOption(component, each);
+    return undefined;
+  });
+}
+
+/**
+ * Overrides the protection of a parent. An old language host drops `protect: false` on its way to the engine, which then lets the
+ * component inherit. The answer of a transform does not pass the host, but costs a call for each child.
+ */
+export function unprotected(named: Named, given: Options): Options {
+  const plain = { ...given, protect: false };
+  if (!hasOldLanguageHost()) return plain;
+  // The SDK would read the aliases back as those of a resource without a parent.
+  const { aliases } = given;
+  return withTransform(named, plain, ({ props, opts }) => ({ props, opts: { ...opts, aliases, protect: false } }));
+}
+
+/** Every host names a folder for its pipes, and only recent ones name the project's. Inline programs and mocks have no host. */
+function hasOldLanguageHost(): boolean {
+  const has = (flag: string): boolean => Boolean(process.env[`PULUMI_NODEJS_${flag}`]);
+  return has("SYNC") && !has("ROOT_DIRECTORY");
+}
+
+function withTransform({ type, name }: Named, opts: Options, transform: pulumi.ResourceTransform): Options {
+  const ofComponent: pulumi.ResourceTransform = (args) =>
+    args.type === type && args.name === name ? transform(args) : undefined;
+  return { ...opts, transforms: [...(opts.transforms ?? []), ofComponent] };
+}

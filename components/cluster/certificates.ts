@@ -5,6 +5,7 @@ import { fingerprint, renderCertificates } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { runError } from "../arguments/run-error";
 import { OwnCa } from "../certificates/own-ca";
+import { keepProtectedCas } from "../certificates/protected-cas";
 import { declareOwnIssuer } from "../issuer/issuer";
 import {
   CertificateSecret,
@@ -57,6 +58,7 @@ export function declareTls(
     new OwnCa(name, tls, tls.ca, { ...within, dependsOn: first }, (alias) =>
       cluster.from((spec) => certificateOf(spec.tls, alias)!),
     );
+  keepProtectedCas(name, parent, tls, caOpts);
   const { certificate: ca, keyId: caKey } = own ?? {};
   const { spec, awaits } = cluster;
   const needed = [...prerequisites, ...issuer.objects];

@@ -28,6 +28,9 @@ import { originsOf } from "../arguments/detached";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
 import { takeArguments } from "../arguments/origins";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
+import { componentOptions } from "../options/component-options";
+import { protectOf } from "../options/protect-option";
+import { Protection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerOf, providerRef } from "../resources/connection";
 import { dependingOn } from "../resources/depending-on";
@@ -50,7 +53,6 @@ import { lastSpecOf } from "./last-spec";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { failIfOutageIsNear } from "./near-outages";
-import { Protection } from "./protection";
 import { unprotectIfMoved, unprotectIfReplaced } from "./replaceable";
 import { existingWorkload, requireRollout, withOwner, workloadArgs } from "./workload";
 
@@ -144,16 +146,21 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   /**
    * @param args The same keys as in the stack config.
    * @param opts `provider` or `providers` select the Kubernetes cluster. Default: the cluster of the stack config
-   * (`kubernetes:*`), else that of kubectl. `protect` is used if `args.protect` is absent.
+   * (`kubernetes:*`), else that of kubectl. `protect` guards what `args.protect` guards.
    * @throws RunError with every invalid key, before any resource is declared.
    */
   constructor(name: string, args: Inferring<Given, EtcdClusterArgs>, opts?: pulumi.ComponentResourceOptions) {
-    super("etcd:index:EtcdCluster", name, {}, withChildAliases("etcd:index:EtcdCluster", name, opts));
+    super(
+      "etcd:index:EtcdCluster",
+      name,
+      {},
+      componentOptions(name, withChildAliases("etcd:index:EtcdCluster", name, opts)),
+    );
     const taken = takeArguments(this, args);
-    const { protect = opts?.protect, ...others } = taken;
+    const { protect, ...others } = taken;
     const given = ClusterArgs.read(
       name,
-      { ...others, protect },
+      { ...others, protect: protectOf(this, protect) },
       opts,
       (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
       () => lastSpecOf(this),
@@ -341,8 +348,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
   }
 }
 
-/** `protect: false` would override the option of a protected component, so it is left out. */
-function protection(protect: boolean): pulumi.CustomResourceOptions {
+/** `protect: false` would override a protection that only the engine knows of, so it is left out. */
+function protection(protect: boolean): { protect?: boolean } {
   return protect ? { protect } : {};
 }
 

@@ -6,6 +6,7 @@ import { type ChildContext, IssuerSecret, type IssuerSecretArgs } from "../resou
 import { type Dependency, kubernetesResource } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
 import { findPredecessor } from "./predecessor";
+import { keepProtectedGenerations } from "./protected-generations";
 import type { KeepIssuer } from "./shared";
 
 /** The validated settings of an issuer. */
@@ -81,5 +82,7 @@ export function declareOwnIssuer(
   const objects = shape
     ? declareIssuer(within(), { ...facts, shape, from, namespace: cluster.namespace }, dependsOn)
     : [];
-  return { objects, keep: issuerKeeper(within, shape, facts, [...dependsOn, ...objects]) };
+  const keep = issuerKeeper(within, shape, facts, [...dependsOn, ...objects]);
+  if (part && !cluster.shape.tls?.pauseCAChange) keepProtectedGenerations(place.parent, part, keep);
+  return { objects, keep };
 }

@@ -8,6 +8,7 @@ import type { ExistingObject, ExistingObjects } from "../providers";
 import { changedByAdmission } from "./admitted";
 import { ifPresent } from "./known";
 import { noteComingChild } from "./object-parent";
+import { ownChild } from "./own-child";
 import { withRemovals } from "./removed-fields";
 
 export type { ExistingObjects };
@@ -54,7 +55,7 @@ export function kubernetesResource(
   const Kind = classOf(object);
   const declare = async (): ComingObject => {
     const found = (await existing)[objectKey(outline)];
-    const opts = afterOrigins({ ...early, ...(await late) });
+    const opts = ownChild(afterOrigins({ ...early, ...(await late) }));
     const ignored = [...(opts.ignoreChanges ?? []), ...(found?.filledIn ?? [])];
     const urn = await ifPresent(pulumi.createUrn(name, typeOf(object), early.parent));
     const wanted = await withRemovals(urn!, withFieldManager(object, found));

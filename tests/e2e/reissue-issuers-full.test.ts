@@ -49,6 +49,7 @@ describeOnCluster("an issuer for one certificate, and an intermediate CA whose i
       await stack.set({ ...issuerSettings("Issuer", "fragile"), "etcd:rollout.stepTimeout": "30s" });
       await stack.preview();
       fix = await breakIssuer(kube, namespace, "fragile");
+      stack.changedSincePreview("the issuer has lost its CA");
       expect(await stack.upRefused()).toMatch(/Pending: .*Issuer fragile is not Ready: .*not found/);
       expect({ pods: await kube.identities(namespace), serials: await readSerials(current()) }).toEqual(before);
     },

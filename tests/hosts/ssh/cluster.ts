@@ -11,6 +11,7 @@ import {
 } from "../../../rollout";
 import { openHosts } from "../../../rollout/adapters/hosts";
 import type { Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-material";
+import { recordedRestartDifference } from "../../previewed-restarts";
 
 /** What a cluster of the tests needs of a host. */
 interface ClusterHost {
@@ -86,6 +87,7 @@ export class HostsCluster<Host extends ClusterHost> {
     const preview = await this.preview(request);
     const outcome = await carryOutHosts(wrap(this.ports(request.spec)), request, this.earlier);
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
+    expect(recordedRestartDifference(preview.plan, outcome.steps)).toBeUndefined();
     return { preview, outcome };
   }
 

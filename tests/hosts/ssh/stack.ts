@@ -9,6 +9,7 @@ import { parseHosts } from "../../../config";
 import { installScript } from "../../../manifests";
 import { eventually, findEtcd } from "../../integration/adapters/etcd/etcd-process";
 import { TestAuthority } from "../../integration/adapters/etcd/tls-material";
+import { recordedRestartDifference } from "../../previewed-restarts";
 import { HostsCluster } from "./cluster";
 
 export const BOOTSTRAP = "/etc/etcd/pulumi-etcd/bootstrap.env";
@@ -113,10 +114,14 @@ export class HostsStack {
   /** The changes stay in the program. */
   async up(changes = {}) {
     this.args = { ...this.args, ...changes };
-    const { inputs, hasChanges } = await this.preview();
+    const { inputs, hasChanges, plan, cost } = await this.preview();
     const apply = () => (this.state ? provider.update("", this.state.outs, inputs) : provider.create(inputs));
     const { outs } = hasChanges ? await apply() : this.state;
+    // An update that has nothing to do on the hosts keeps the record of the last one.
+    const { steps, completedAt } = fromWire(outs);
+    const done = completedAt === fromWire(this.state?.outs ?? {}).completedAt ? [] : steps;
     this.state = { inputs, outs };
+    if (cost) expect(recordedRestartDifference(plan, done, cost.mayBeMore)).toBeUndefined();
     return fromWire(outs);
   }
 

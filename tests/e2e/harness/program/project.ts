@@ -6,6 +6,7 @@ import { demandKnown, type Known } from "../known-options";
 import { INSTALL_MS, pack } from "./archive";
 import { type CommandResult, runCommand, tail, yielding } from "./command";
 import { lockedVersion } from "./locked";
+import { PreviewCheck } from "./preview-check";
 import { installAsReadmeSays } from "./readme-install";
 import { type Reported, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
@@ -45,6 +46,7 @@ export class Project {
   private constructor(
     readonly folder: string,
     private readonly variables: NodeJS.ProcessEnv,
+    private readonly previews = new PreviewCheck(folder),
   ) {}
 
   static async create(options: ProjectOptions): Promise<Project> {
@@ -102,13 +104,23 @@ export class Project {
 
   /** Runs a preview, for a test of its steps. Throws if it fails. */
   async preview(): Promise<Reported> {
-    const result = await withStepLog(this.variables, (variables) => this.with(variables).try("preview"));
+    const result = await this.try("preview");
     if (result.code !== 0) throw new Error(`pulumi preview failed:\n${tail(result.stdout + result.stderr)}`);
     return result;
   }
 
-  try(...args: string[]): Promise<CommandResult> {
-    return this.#run(["pulumi", ...args, "--non-interactive", "--color", "never"], UPDATE_MS);
+  /** Says why the last preview does not hold for the next update, which is then not compared with it. */
+  changedSincePreview(_reason: string): void {
+    this.previews.forget();
+  }
+
+  async try(...args: string[]): Promise<CommandResult & Reported> {
+    const checked = this.previews.begin(["pulumi", ...args, "--non-interactive", "--color", "never"], this.variables);
+    const result = await withStepLog(checked.variables, (variables) =>
+      this.with(variables).#run(checked.command, UPDATE_MS),
+    );
+    checked.finish(result.code, result.entries);
+    return result;
   }
 
   /** Runs a script in the project's folder, and returns its stdout. Throws if it fails. */
@@ -133,7 +145,7 @@ export class Project {
 
   /** The same project with further environment variables. */
   with(env: NodeJS.ProcessEnv): Project {
-    return new Project(this.folder, { ...this.variables, ...env });
+    return new Project(this.folder, { ...this.variables, ...env }, this.previews);
   }
 
   remove(): void {

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { type Environment, repository } from "../cluster/environment";
 import { demandKnown, type Known } from "../known-options";
 import { BackgroundCommand, type CommandResult, runCommand, tail, yielding } from "./command";
+import { PreviewCheck } from "./preview-check";
 import { type Reported, StepLog, withStepLog } from "./step-log";
 import { withUnwrapped } from "./terminal-lines";
 import { Update } from "./update";
@@ -80,6 +81,7 @@ function diagnosis(printed: string): string {
  */
 export class PulumiStack {
   readonly #configFile: string;
+  readonly #previews: PreviewCheck;
   #printed = "";
   readonly #started: Update[] = [];
 
@@ -91,6 +93,7 @@ export class PulumiStack {
     readonly project: string,
   ) {
     this.#configFile = join(folder, `Pulumi.${name}.yaml`);
+    this.#previews = new PreviewCheck(project, [this.#configFile]);
   }
 
   static async create(
@@ -149,6 +152,11 @@ export class PulumiStack {
     return result;
   }
 
+  /** Says why the last preview does not hold for the next update, which is then not compared with it. */
+  changedSincePreview(_reason: string): void {
+    this.#previews.forget();
+  }
+
   /** Runs a preview that must fail; returns its output. */
   async previewRefused(env: NodeJS.ProcessEnv = {}): Promise<string> {
     const { command, result } = await this.#preview({ env });
@@ -190,9 +198,10 @@ export class PulumiStack {
     const command = ["pulumi", "up", "--yes", "--suppress-progress", "--skip-preview", ...this.#stackFlags()];
     command.push("--non-interactive", "--color", "never");
     const log = new StepLog(`${logFile}.steps.jsonl`);
-    const variables = log.variables(this.environment.variables);
-    const running = new BackgroundCommand(yielding(command), variables, logFile, this.project);
-    const update = new Update(running, log);
+    const checked = this.#previews.begin(command, this.environment.variables);
+    const variables = log.variables(checked.variables);
+    const running = new BackgroundCommand(yielding(checked.command), variables, logFile, this.project);
+    const update = new Update(running, log, checked.finish);
     this.#started.push(update);
     return update;
   }
@@ -277,10 +286,12 @@ export class PulumiStack {
   }
 
   async #exec(command: string[], timeoutMs: number, env: NodeJS.ProcessEnv = {}): Promise<CommandResult & Reported> {
-    const result = await withStepLog({ ...this.environment.variables, ...env }, (variables) =>
-      runCommand(yielding(command), { cwd: this.project, env: variables, timeoutMs }).then(withUnwrapped),
+    const checked = this.#previews.begin(command, { ...this.environment.variables, ...env });
+    const result = await withStepLog(checked.variables, (variables) =>
+      runCommand(yielding(checked.command), { cwd: this.project, env: variables, timeoutMs }).then(withUnwrapped),
     );
     if (command.some((word) => UPDATES.includes(word))) this.#printed += `${result.stdout}\n${result.stderr}\n`;
+    checked.finish(result.code, result.entries);
     return result;
   }
 }

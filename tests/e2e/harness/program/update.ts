@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import { type BackgroundCommand, tail } from "./command";
 import type { Moment } from "./moments";
+import type { CheckedCommand } from "./preview-check";
 import { descendants, exists, identify, type RunningProcess, signal } from "./processes";
 import { type Progress, type StepLog, shownProgress } from "./step-log";
 import { fits } from "./step-pattern";
@@ -21,6 +22,7 @@ export class Update {
   constructor(
     private readonly command: BackgroundCommand,
     private readonly log: StepLog,
+    private finish?: CheckedCommand["finish"],
   ) {}
 
   get printed(): string {
@@ -86,7 +88,11 @@ export class Update {
 
   /** Waits until the update ends; returns its exit code. */
   async end(): Promise<number> {
-    return this.command.end(END_DEADLINE_MS);
+    const code = await this.command.end(END_DEADLINE_MS);
+    const { finish } = this;
+    this.finish = undefined;
+    finish?.(code, this.log.entries);
+    return code;
   }
 
   /** Waits until the update ends. It must succeed. */

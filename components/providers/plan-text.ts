@@ -134,8 +134,17 @@ function configRisks(previous: EtcdSpec, spec: EtcdSpec): string[] {
       !path.startsWith("tls.") ||
       (previous.tls && spec.tls && (!path.endsWith("commonName") || (path.includes("[client") && old && next))),
   );
-  const keys = new Set(changes.flatMap(({ path }) => UNJUDGED.exec(path)?.[0].replace(/.*\]\./, "") ?? []));
+  const keys = new Set(
+    changes
+      .filter(({ path }) => !isMereAnnotation(path, spec))
+      .flatMap(({ path }) => UNJUDGED.exec(path)?.[0].replace(/.*\]\./, "") ?? []),
+  );
   return keys.size > 0 ? [`check that your clients work with the change of ${[...keys].join(", ")}`] : [];
+}
+
+/** Clouds configure a load balancer through annotations with a prefix, which can change its address or its reach. */
+function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
+  return path.startsWith("service.annotations") && !(service?.type === "LoadBalancer" && path.includes("/"));
 }
 
 /** Prints the warnings, loss of data and of access first. */

@@ -1,3 +1,4 @@
+import { summarizePlan, summaryLines } from "../../../components/providers/plan-text";
 import type { EtcdSpec } from "../../../config";
 import { wrap, wrapWarning } from "../../../config";
 import { displayText } from "../../../rollout/plan";
@@ -74,4 +75,19 @@ test("a command in backticks stays on one line, unless it is longer than that", 
   const start = "x".repeat(75);
   expect(wrapWarning(`${start} run \`pulumi up --yes\`.`)).toBe(`${start} run\n    \`pulumi up --yes\`.`);
   expect(wrap(`\`${start} ${start}\``)).toBe(`\`${start}\n    ${start}\``);
+});
+
+test.each([
+  [{}, { annotations: { team: "orders" } }, false],
+  [{}, { labels: { team: "orders" } }, false],
+  [{ type: "LoadBalancer" }, { labels: { team: "orders" } }, false],
+  [{ type: "LoadBalancer" }, { annotations: { team: "orders" } }, false],
+  [{ type: "LoadBalancer" }, { annotations: { "networking.gke.io/load-balancer-type": "Internal" } }, true],
+  [{}, { type: "NodePort" }, true],
+])("a Service with %j that gains or loses %j asks for a check of the clients: %s", (service, edit, asks) => {
+  const specs = [tls({}, { service }), tls({}, { service: { ...service, ...edit } })];
+  for (const [old, next] of [specs, specs.toReversed()]) {
+    const page = summaryLines(summarizePlan({ steps: [], notes: [] }, old, next), old, next).join("\n");
+    expect(page.includes("check that your clients")).toBe(asks);
+  }
 });

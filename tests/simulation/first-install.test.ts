@@ -28,6 +28,10 @@ async function forms(scenario, spec) {
   await scenario.checkQuiet(spec, 1);
   expect([scenario.invariants.broken, serving(scenario)]).toEqual([[], spec.replicas]);
   expect(result.recorded).toEqual(result.planned);
+  if (result.planned.some((step) => step.includes("never formed")))
+    expect([...result.preview.notes, ...result.preview.warnings, ...result.warnings].join("\n")).not.toContain(
+      "quorum",
+    );
   return result;
 }
 

@@ -41,7 +41,9 @@ export async function findAttempt(
   const found = await readUnformed(cluster);
   if (!found) return undefined;
   const { workload, founders, volumes } = found;
-  if (workload && checkOwnership(cluster.spec, request, workload, previous).length > 0) return undefined;
+  // A first half that is new, because the correction adds TLS, has no previous spec. That is no takeover.
+  const recorded = previous ?? (request.isUnrecorded === false ? spec : undefined);
+  if (workload && checkOwnership(cluster.spec, request, workload, recorded).length > 0) return undefined;
   const ofClaims = workload && otherStorageKey(workload, spec);
   const tried = versionInTag(imageOf(workload)) ?? previous?.version ?? spec.version;
   const ofData = otherDataKey({ ...cluster.spec, version: tried }, founders, spec);

@@ -1,5 +1,6 @@
 import { CLIENT_STAGE, PEER_STAGE, type Stage, TEMPLATE_HASH, TRUST_REVISION } from "../../manifests";
 import type { Observation } from "../cluster";
+import type { LivePod } from "../ports";
 
 /** The member template of a plan, as far as later plans need it. */
 export interface PlannedTemplate {
@@ -23,12 +24,16 @@ export function afterRestarts(
     [CLIENT_STAGE]: stage.client,
     ...(trustRevision && { [TRUST_REVISION]: trustRevision }),
   };
+  // After a revert, the members that the failed update has not reached already run the new template.
+  const isNew = workload.templateAnnotations[TEMPLATE_HASH] !== hash;
+  const untouched = (pod: LivePod): LivePod =>
+    isNew && pod.annotations[TEMPLATE_HASH] === hash ? { ...pod, revision: workload.updateRevision } : pod;
   return {
     ...rest,
     workload: { ...workload, templateAnnotations: { ...workload.templateAnnotations, ...marks } },
     pods: observation.pods.map((pod) =>
       names && !names.includes(pod.name)
-        ? pod
+        ? untouched(pod)
         : {
             ...pod,
             ready: true,

@@ -1,6 +1,6 @@
 import "./world/hosts/commands";
 import "./world/quick";
-import { HostsScenario } from "./world/hosts/scenario";
+import { type HostGoal, HostsScenario } from "./world/hosts/scenario";
 import { crashFaulty } from "./world/mistakes";
 
 const serving = ({ world }) => world.raft.members.filter((member) => world.available(member)).length;
@@ -19,6 +19,14 @@ async function repairs(scenario, goal) {
   expect(serving(scenario)).toBe(3);
 }
 
+async function repairsAsPreviewed(scenario: HostsScenario, goal: HostGoal): Promise<void> {
+  const { steps } = await scenario.preview(goal);
+  const { evictions } = scenario.invariants;
+  const before = evictions.length;
+  await repairs(scenario, goal);
+  expect(steps.filter(({ kind }) => kind === "restart").map(({ member }) => member)).toEqual(evictions.slice(before));
+}
+
 test.each(CHANGES)("a unit that cannot start is taken back, with %s", async (_, from, to) => {
   const scenario = new HostsScenario(3, []);
   await scenario.until(from);
@@ -27,6 +35,30 @@ test.each(CHANGES)("a unit that cannot start is taken back, with %s", async (_, 
   expect(serving(scenario)).toBe(3);
   await repairs(scenario, to);
 });
+
+describe.each(CHANGES)("after a unit was taken back, with %s", (_, from, to) => {
+  test.each([
+    ["reverted", from],
+    ["corrected", to],
+  ])("the preview of the %s config lists the restarts that follow", async (_, goal) => {
+    const scenario = new HostsScenario(3, []);
+    await scenario.until(from);
+    await scenario.attempts({ ...to, snapshotCount: 13 }, 1);
+    await repairsAsPreviewed(scenario, goal);
+  });
+});
+
+test.each([{}, { ca: "a" }])(
+  "a revert lists no restart for units from an earlier list of hosts, with %j",
+  async (tls) => {
+    const scenario = new HostsScenario(4, []);
+    const goal = { ...tls, hosts: [0, 1, 2] };
+    await scenario.until(tls);
+    await scenario.until(goal);
+    await scenario.attempts({ ...goal, snapshotCount: 13 }, 1);
+    await repairsAsPreviewed(scenario, goal);
+  },
+);
 
 describe.each([0, 15, 30])("all members crash after %i changes of an update", (change) => {
   test.each(CHANGES)("with %s, and the corrected config repairs them", async (_, from, to) => {

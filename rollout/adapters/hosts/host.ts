@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import { dirname } from "node:path/posix";
 import type { Duplex } from "node:stream";
-import { type HostSpec, type HostsAccess, type HostsSpec, METRICS_PORT } from "../../../config";
+import { type EtcdSpec, type HostSpec, type HostsAccess, type HostsSpec, METRICS_PORT } from "../../../config";
 import {
   annotationsIn,
   bootstrapIn,
@@ -27,6 +27,7 @@ import { type HttpAnswer, tryGet } from "../etcd";
 import { exitCause, lastError } from "../exit-reason";
 import { expandHome } from "../home";
 import { ForeignMember, readRunning, runningScript } from "./adoption";
+import { configuredHash } from "./configured-hash";
 import { stampOf } from "./copied-binary";
 import { HostError } from "./host-error";
 import { Readiness } from "./readiness";
@@ -50,6 +51,7 @@ export interface HostState {
    * member run another program than the copied etcd.
    */
   edited: boolean;
+  installedText: string;
   /** The next service file. */
   nextText: string;
   /** Whether the member has that file, but for the hash, which changes with the list of hosts. */
@@ -179,6 +181,7 @@ export class Host {
       installed: TEMPLATE_HASH in installed ? installed : undefined,
       next: next ? wanted : undefined,
       edited: isNext && (unit !== next || runsOther),
+      installedText: unit,
       nextText: next,
       isUpToDate: isSameUnit(unit, next) && !runsOther,
       lacksBinary: this.#isOther(sections.binary || "none", next),
@@ -230,9 +233,9 @@ export class Host {
   }
 
   /** The member in the form of a pod; undefined if none is installed. */
-  async pod(): Promise<LivePod | undefined> {
+  async pod(spec?: EtcdSpec): Promise<LivePod | undefined> {
     const state = await this.state();
-    const { running, installed, next, edited, isUpToDate, service, foreign, leaf, log } = state;
+    const { running, installed, edited, service, foreign, leaf, log } = state;
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
     const terminating = service.ActiveState === "deactivating";
@@ -240,7 +243,8 @@ export class Host {
     // gets a hash that no template has, so that the walk starts it.
     const found = (running ?? (isIdle(service) ? { [TEMPLATE_HASH]: STOPPED } : installed))[TEMPLATE_HASH] ?? STOPPED;
     const hash = edited && found === installed[TEMPLATE_HASH] ? EDITED : found;
-    const alias = isUpToDate && hash === installed[TEMPLATE_HASH] && { [TEMPLATE_HASH]: next![TEMPLATE_HASH]! };
+    const present = hash === installed[TEMPLATE_HASH] && this.#presentHash(state, spec);
+    const alias = present ? { [TEMPLATE_HASH]: present } : undefined;
     const serves = () =>
       this.ssh.memory?.recall([this.name], () => this.#readiness.isReady()) ?? this.#readiness.isReady();
     const ready = running !== undefined && !terminating && (await serves());
@@ -257,6 +261,14 @@ export class Host {
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
       ...(!running && !terminating && unitFailure(service, log, isIdle(service))),
     };
+  }
+
+  /** The hash of the installed service file with today's list of hosts, if that is known. */
+  #presentHash({ isUpToDate, next, installedText }: HostState, spec?: EtcdSpec): string | undefined {
+    if (isUpToDate) return next![TEMPLATE_HASH];
+    // A failed update has left another next file, which a revert replaces without a restart.
+    const configured = spec && configuredHash(spec, this.name, installedText);
+    return configured === next?.[TEMPLATE_HASH] ? undefined : configured;
   }
 
   /** Writes files and creates the folders for them. */

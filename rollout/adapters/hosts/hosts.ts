@@ -171,8 +171,8 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     return (await this.#each((host) => host.foreignMember())).filter((member) => member !== undefined);
   }
 
-  async pods(): Promise<LivePod[]> {
-    return (await this.#each((host) => host.pod())).filter((pod) => pod !== undefined);
+  async pods(spec: EtcdSpec): Promise<LivePod[]> {
+    return (await this.#each((host) => host.pod(spec))).filter((pod) => pod !== undefined);
   }
 
   /** Writes the next service file, and the binary and the trust bundle that the service file refers to. */

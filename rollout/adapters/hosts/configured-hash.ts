@@ -1,0 +1,23 @@
+import type { EtcdSpec } from "../../../config";
+import {
+  annotationsIn,
+  environmentOf,
+  type HostSet,
+  isSameUnit,
+  renderWorkload,
+  stageOf,
+  TEMPLATE_HASH,
+  TRUST_REVISION,
+} from "../../../manifests";
+
+/**
+ * The hash that the config gives a member's service file; undefined if it asks for another file. The hash in the file itself
+ * may be that of an earlier list of hosts, which is no reason for a restart.
+ */
+export function configuredHash(spec: EtcdSpec, member: string, unit: string): string | undefined {
+  const annotations = annotationsIn(environmentOf(unit));
+  const [stage, trustRevision] = [stageOf(annotations), annotations[TRUST_REVISION]];
+  if (!stage || Boolean(spec.tls) !== Boolean(trustRevision)) return undefined;
+  const { metadata, units } = (renderWorkload(spec, { stage, trustRevision }, {}) as HostSet).spec.template;
+  return isSameUnit(unit.trim(), units[member]?.trim() ?? "") ? metadata.annotations[TEMPLATE_HASH] : undefined;
+}

@@ -9,6 +9,7 @@ import {
   previewHosts,
 } from "../../../../rollout";
 import * as ssh from "../../../../rollout/adapters/hosts/ssh";
+import { recordedRestartDifference } from "../../../previewed-restarts";
 import { checkCode } from "../failures";
 import { EngineKilled } from "../faults";
 import { Invariants } from "../invariants";
@@ -190,8 +191,10 @@ export class HostsScenario {
     const holder = `update ${this.updates} of ${this.world.now()}`;
     this.world.data.update = { spec: request.spec, startedAt: this.world.now() };
     await this.faults.run(request.spec, this.earlier?.spec, async (ports) => {
-      await previewHosts(ports, request, this.earlier);
-      await carryOutHosts(ports, { ...request, holder }, this.earlier);
+      const { plan } = await previewHosts(ports, request, this.earlier);
+      const { steps } = await carryOutHosts(ports, { ...request, holder }, this.earlier);
+      const difference = this.faults.happened.length === 0 && recordedRestartDifference(plan, steps);
+      if (difference) this.invariants.fail(difference);
     });
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
   }

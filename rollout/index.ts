@@ -105,6 +105,7 @@ export {
   finalWorkload,
   inspectMembership,
   joinHalves,
+  keepingTransformations,
   type Labelling,
   labellingPort,
   type Outcome,

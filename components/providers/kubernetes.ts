@@ -5,6 +5,7 @@ import {
   deletedObjects,
   demandRightContext,
   early,
+  keepingTransformations,
   type Labelling,
   labellingPort,
   tolerate,
@@ -33,7 +34,7 @@ export function kubernetesProviders(
 ) {
   const command = new Command();
   const open = async (inputs: CommonInputs, session: Session): Promise<ProviderPorts> =>
-    withLabelling(await connect(inputs, session), inputs);
+    withLabelling(withTransformations(await connect(inputs, session), session), inputs);
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
@@ -48,6 +49,10 @@ export function kubernetesProviders(
     authentication: provider(open, forReaders(authentication), command),
     clientFiles: provider(open, forReaders(clientFiles), command),
   };
+}
+
+function withTransformations(ports: ProviderPorts, { sharedMetadata }: Session): ProviderPorts {
+  return sharedMetadata ? { ...ports, kube: keepingTransformations(ports.kube, sharedMetadata) } : ports;
 }
 
 /** A LeafSecret has no spec, but the name of its cluster and the `commonMetadata` for its Secret. */

@@ -1,5 +1,5 @@
 import type { EtcdSpec } from "../../config";
-import type { Findings, HostsPorts, KubePorts, Named, TokenWork, UpdateRecord } from "../../rollout";
+import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork, UpdateRecord } from "../../rollout";
 import type { Memory } from "../../rollout/adapters";
 import type { Connection } from "./connection";
 import type { Foresight } from "./foresight";
@@ -36,6 +36,7 @@ export interface Session {
   recordedWorkload?: string | undefined;
   /** Whether that state is known to lack it. */
   isUnrecorded?: boolean;
+  sharedMetadata?: RecordedObjects["shared"];
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
   /** The config, if a restore or migration that has failed must first be removed from another place. */

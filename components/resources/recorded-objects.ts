@@ -1,3 +1,4 @@
+import type { AddedMetadata } from "../../config";
 import { fullName } from "../../manifests";
 import type { RecordedObjects } from "../providers";
 import { fromWire } from "../state/wire";
@@ -6,8 +7,10 @@ import { type State, stateIfReadable } from "./own-state";
 interface ObjectOutputs {
   kind: string;
   metadata: { name: string; namespace?: string; uid?: string };
-  __inputs?: { metadata?: { labels?: object; annotations?: object } };
+  __inputs?: { metadata?: AddedMetadata };
 }
+
+const SHARED_KINDS = ["StatefulSet", "PetSet", "Certificate"];
 
 /** The Kubernetes objects that this package's components have in the state; undefined if that cannot be read. */
 export async function recordedObjects(): Promise<RecordedObjects | undefined> {
@@ -18,8 +21,13 @@ export async function recordedObjects(): Promise<RecordedObjects | undefined> {
       ([urn, { type, outputs }]) => type.startsWith("kubernetes:") && /\betcd:index:/.test(urn) && outputs.metadata,
     )
     .map(([, { outputs }]) => outputs as unknown as ObjectOutputs);
+  const names = objects.map(fullName);
+  // Two Kubernetes clusters may have objects of one name.
+  const isUnique = (name: string): boolean => names.indexOf(name) === names.lastIndexOf(name);
+  const shared = objects.filter((object) => SHARED_KINDS.includes(object.kind) && isUnique(fullName(object)));
   return {
-    names: objects.map(fullName),
+    names,
+    shared: Object.fromEntries(shared.map((object) => [fullName(object), object.__inputs?.metadata ?? {}])),
     uids: objects.map(({ metadata }) => metadata.uid ?? ""),
     isSpread: kubernetesClusters(state).size > 1,
     written: Object.fromEntries(objects.map((object) => [fullName(object), writtenKeys(object)])),

@@ -1,4 +1,4 @@
-import type { CodedProblem, EtcdSpec } from "../../config";
+import type { AddedMetadata, CodedProblem, EtcdSpec } from "../../config";
 import {
   fullName,
   type KubeObject,
@@ -48,6 +48,8 @@ export interface RecordedObjects {
   isSpread: boolean;
   /** The keys of the labels and annotations that Pulumi wrote last, by `fullName`. */
   written?: Record<string, string[]>;
+  /** The same with their values, for the objects that the engine applies as well. */
+  shared?: Record<string, AddedMetadata>;
 }
 
 export interface Search {

@@ -10,4 +10,5 @@ export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";
 export { type Outcome, type Preview, previewRollout, type RolloutRequest, runRollout } from "./rollout";
 export type { TokenWork } from "./tokens";
+export { keepingTransformations } from "./transformed-port";
 export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";

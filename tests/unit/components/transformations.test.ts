@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdIssuer } from "../../../components";
+import { keepingTransformations } from "../../../rollout";
 
 jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
 jest.setTimeout(30_000);
@@ -50,4 +51,19 @@ describe.each([
       expect(await objects(namespace, change)).toEqual(Object.fromEntries(wanted));
     },
   );
+});
+
+test("the engine's apply keeps what a transformation has added, but no mark of an earlier stage", async () => {
+  const written = {
+    labels: { ...TEAM, version: "old" },
+    annotations: { ...TEAM, "pulumi-etcd/tls": "{}", "pulumi.com/skipAwait": "true" },
+  };
+  const kube = keepingTransformations({ apply: async (object) => object }, { "StatefulSet shop/etcd": written });
+  const object = { kind: "StatefulSet", metadata: { name: "etcd", namespace: "shop", labels: { version: "new" } } };
+  expect((await kube.apply(object)).metadata).toEqual({
+    ...object.metadata,
+    labels: { ...TEAM, version: "new" },
+    annotations: TEAM,
+  });
+  expect(await kube.apply(object, { fieldManager: "other" })).toEqual(object);
 });

@@ -7,6 +7,7 @@ const { endpoints, members, clientSecretName, caBundle, trustHoldsUntil, trust, 
 // Pulumi warns of every stack output that is undefined.
 export = {
   endpoints,
+  ...(config.settings?.httpPort && { httpEndpoints: cluster.httpEndpoints }),
   members,
   ...(config.tls && { clientSecretName, caBundle, trustHoldsUntil }),
   ...(config.tls?.clients && { clientSecretNames: cluster.clientSecretNames }),

@@ -12,6 +12,21 @@ export const METRICS_PORT = 2381;
 /** Serves the same metrics over TLS, with the settings of the client port. Open only with `monitoring.tls`. */
 export const METRICS_TLS_PORT = 2382;
 
+/** The ports of a member that no key can move. */
+export function fixedPorts({ monitoring }: Pick<EtcdSpec, "monitoring">): number[] {
+  return [CLIENT_PORT, PEER_PORT, METRICS_PORT, ...(monitoring?.tls ? [METRICS_TLS_PORT] : [])];
+}
+
+/** The port of `settings.httpPort`, if there is one. */
+export function httpPorts({ settings }: Pick<EtcdSpec, "settings">): number[] {
+  return settings?.httpPort === undefined ? [] : [settings.httpPort];
+}
+
+/** Where members serve the gateway, `/version` and `/health`. */
+export function httpPortOf({ settings }: Pick<EtcdSpec, "settings">): number {
+  return settings?.httpPort ?? CLIENT_PORT;
+}
+
 /** Name of a member in etcd; its pod or host has the same name. */
 export function memberName(spec: Pick<EtcdSpec, "name" | "hosts">, ordinal: number): string {
   return spec.hosts?.members[ordinal]?.name ?? `${spec.name}-${ordinal}`;
@@ -204,4 +219,9 @@ export function endpointsOf(spec: EtcdSpec): string[] {
     clientUrl(spec, ordinal, spec.tls ? "https" : "http"),
   );
   return spec.hosts ? members : [serviceUrl(spec), ...members];
+}
+
+/** As `endpointsOf`, for clients that use HTTP instead of gRPC. */
+export function httpEndpointsOf(spec: EtcdSpec): string[] {
+  return endpointsOf(spec).map((url) => url.replace(/\d+$/, String(httpPortOf(spec))));
 }

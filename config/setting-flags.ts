@@ -18,6 +18,7 @@ type Row = [key: string, flag: string, value: string | number | boolean | undefi
 /** The flags for `settings`, by the names that they have in the spec's version of etcd. */
 export function settingFlags({ settings = {}, version }: Omit<FlagSpec, "extraArgs">): SettingFlag[] {
   const { autoCompaction, corruptionCheck = {} } = settings;
+  const is35 = isNewerMinor("3.6", minorOf(version));
   const rows: Row[] = [
     ["quota", "quota-backend-bytes", bytes(settings.quota)],
     ["autoCompaction.mode", "auto-compaction-mode", autoCompaction?.mode],
@@ -29,7 +30,12 @@ export function settingFlags({ settings = {}, version }: Omit<FlagSpec, "extraAr
     ["maxRequestSize", "max-request-bytes", bytes(settings.maxRequestSize)],
     ["maxTxnOps", "max-txn-ops", settings.maxTxnOps],
     ["maxConcurrentStreams", "max-concurrent-streams", settings.maxConcurrentStreams],
-    ...(isNewerMinor("3.6", minorOf(version)) ? experimentalChecks(corruptionCheck) : gatedChecks(corruptionCheck)),
+    [
+      "defragmentAtStart",
+      `${is35 ? "experimental-" : ""}bootstrap-defrag-threshold-megabytes`,
+      mebibytes(settings.defragmentAtStart),
+    ],
+    ...(is35 ? experimentalChecks(corruptionCheck) : gatedChecks(corruptionCheck)),
   ];
   return rows.flatMap(([key, flag, value]) => (value === undefined ? [] : [{ key, flag, value: String(value) }]));
 }
@@ -69,6 +75,10 @@ export function chosenFlags(spec: FlagSpec): Record<string, string> {
 
 function bytes(quantity: string | undefined): number | undefined {
   return quantity === undefined ? undefined : Math.round(quantityValue(quantity)!);
+}
+
+function mebibytes(quantity: string | undefined): number | undefined {
+  return quantity === undefined ? undefined : Math.round(quantityValue(quantity)! / 1024 ** 2);
 }
 
 function inMilliseconds(duration: string | undefined): number | undefined {

@@ -146,6 +146,10 @@ export interface ResourcesSpec {
 
 /** Settings of etcd itself, as the user wrote them. An absent one has etcd's default. */
 export interface SettingsSpec {
+  /** Absent: the client port serves HTTP as well as gRPC. */
+  httpPort?: number;
+  /** Kubernetes quantity. */
+  defragmentAtStart?: string;
   /** Maximum size of the database, as a Kubernetes quantity. */
   quota?: string;
   autoCompaction?: { mode: "periodic" | "revision"; retention: string };

@@ -1,6 +1,13 @@
 import { ApiObject } from "cdk8s";
 import { Construct } from "constructs";
-import { applicationSecrets, certificateOf, type EtcdSpec, endpointsOf, trustBundleName } from "../config";
+import {
+  applicationSecrets,
+  certificateOf,
+  type EtcdSpec,
+  endpointsOf,
+  httpEndpointsOf,
+  trustBundleName,
+} from "../config";
 import { allObjects, type MissingObject, missingObjects, settledObjects } from "./objects";
 
 export interface Settled {
@@ -21,6 +28,8 @@ export class SettledCluster extends Construct {
   readonly missing: MissingObject[];
   /** The client URL of the Service, followed by those of the members unless `service.stableEndpoints` is on. */
   readonly endpoints: string[];
+  /** The same for clients that use HTTP. They differ with `settings.httpPort`. */
+  readonly httpEndpoints: string[];
   /** Name of the Secret with a client certificate for the user root. Undefined without TLS. */
   readonly clientSecretName: string | undefined;
   /** Names of the Secrets of `tls.clients`, by the names of the applications. */
@@ -36,6 +45,7 @@ export class SettledCluster extends Construct {
     this.workload = this.node.findChild(`${workload.kind}-${name}`) as ApiObject;
     this.missing = missingObjects(spec, trusted);
     this.endpoints = endpointsOf(spec);
+    this.httpEndpoints = httpEndpointsOf(spec);
     this.clientSecretName = certificateOf(tls, "client")?.secretName;
     this.clientSecretNames = applicationSecrets(spec);
     const hasBundle = trusted !== undefined || this.missing.some(({ kind }) => kind === "ConfigMap");

@@ -11,6 +11,9 @@ import { backupMounts } from "./volumes";
 /** The kubelet replaces the variable. Only a verified snapshot gets a name that ends in `.db`. */
 const UNVERIFIED = `${SNAPSHOTS_PATH}/$(POD_NAME).unverified`;
 
+/** A NetworkPolicy may admit a new pod 30 s late, and by then gRPC pauses for about 17 s between two attempts. */
+const PATIENCE = ["--command-timeout=60s", "--dial-timeout=60s"];
+
 /** Keys of a user's Secret. */
 export type PasswordKey = "password" | "formerPassword";
 
@@ -44,7 +47,7 @@ export function backupContainers(
     initContainers: [
       ...(volume ? [shellContainer(spec, backup, "clean", cleanScript(spec, DEADLINE_SECONDS))] : []),
       // If no member answers, `snapshot save` would wait until the pod's deadline.
-      etcdctl("connect", "endpoint", "status", "--command-timeout=30s"),
+      etcdctl("connect", "endpoint", "status", ...PATIENCE),
       etcdctl("save", "snapshot", "save", UNVERIFIED),
       verification(spec, UNVERIFIED),
     ],

@@ -55,6 +55,14 @@ function inStorage({ folder, file }: Rclone): SnapshotStore {
   };
 }
 
+/** A NetworkPolicy may admit a new pod 30 s late, and rclone does not repeat its first request. */
+function patiently(command: string): string[] {
+  return [
+    "last=$(($(date +%s) + 30))",
+    `until began=$(date +%s); ${command}; do [ "$began" -le "$last" ] || exit 1; sleep 3; done`,
+  ];
+}
+
 /** Brings a snapshot into the folder, or says which there are. */
 export function fetchScript(place: SnapshotPlace, snapshot: string): string {
   const newest = "sort -r | head -n 20 | tr '\\n' ' '";
@@ -64,5 +72,5 @@ export function fetchScript(place: SnapshotPlace, snapshot: string): string {
   if (!rclone) return demand(`ls | grep '[.]db$'`);
   // rclone takes a file that does not exist for a folder: an empty one in a bucket, else a missing one (exit code 3).
   const copy = `rclone copyto "${rclone.file(snapshot)}" ./${snapshot}${place.remote ? " || [ $? = 3 ]" : ""}`;
-  return [...rclone.setup, copy, demand(`rclone lsf ${rclone.folder} --files-only`)].join("\n");
+  return [...rclone.setup, ...patiently(copy), demand(`rclone lsf ${rclone.folder} --files-only`)].join("\n");
 }

@@ -22,7 +22,7 @@ export function flags(spec: MemberSpec, stage: Stage, place: MemberPlace): strin
     `--data-dir=${place.dataDir}`,
     `--listen-metrics-urls=${metricsUrls(spec, stage, place).join(",")}`,
     ...peerUrlFlags(place, stage.peer),
-    ...clientUrlFlags(place, stage.client),
+    ...clientUrlFlags(place, stage.client, spec.settings?.httpPort),
     // Members of two clusters refuse each other if they meet by mistake, such as after an address was reused.
     `--initial-cluster-token=${spec.namespace}/${spec.name}`,
     ...sortedFlags(chosenFlags(spec)),
@@ -60,12 +60,23 @@ function peerTlsFlags(place: MemberPlace, stage: PlaneStage): string[] {
   return stage === "plain" ? [] : [...leafFlags("peer-", place.peer), ...trustFlags("peer-", place)];
 }
 
-/** On the stage `bridge` the client port serves both schemes. etcd demands that https is listed first. */
-function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage): string[] {
+/**
+ * On the stage `bridge` the client port serves both schemes. etcd demands that https is listed first. A port that serves only gRPC
+ * cannot have both, so on that stage the port for HTTP is a second client port, and its clients keep their address.
+ */
+function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage, httpPort: number | undefined): string[] {
   const schemes = { plain: ["http"], bridge: ["https", "http"], tls: ["https"] }[stage];
-  const urls = (hosts: string[]) =>
-    schemes.flatMap((scheme) => hosts.map((each) => `${scheme}://${each}:${CLIENT_PORT}`)).join(",");
-  return [`--listen-client-urls=${urls(listen.client)}`, `--advertise-client-urls=${urls([host])}`];
+  const urls = (hosts: string[], port = CLIENT_PORT) =>
+    schemes.flatMap((scheme) => hosts.map((each) => `${scheme}://${each}:${port}`)).join(",");
+  const [listened, advertised] = [
+    `--listen-client-urls=${urls(listen.client)}`,
+    `--advertise-client-urls=${urls([host])}`,
+  ];
+  if (httpPort === undefined) return [listened, advertised];
+  const forHttp = urls(listen.client, httpPort);
+  return stage === "bridge"
+    ? [`${listened},${forHttp}`, advertised]
+    : [listened, advertised, `--listen-client-http-urls=${forHttp}`];
 }
 
 function clientTlsFlags(spec: MemberSpec, place: MemberPlace, stage: PlaneStage): string[] {

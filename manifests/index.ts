@@ -219,6 +219,7 @@ function synthesizeOne(spec: Pick<EtcdSpec, "commonMetadata">, build: (scope: Ch
 export { fingerprint } from "./fingerprint";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
+export { VOLUME_PATH } from "./place";
 export { LIVE_PROCESS } from "./pod";
 export {
   DEFAULT_CONTAINER,

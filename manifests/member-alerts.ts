@@ -19,7 +19,7 @@ const PERCENT = "{{ $value | humanizePercentage }}";
 
 /** Alerts on the metrics that etcd 3.5, 3.6 and 3.7 share. They aggregate `without`, to keep labels that users add. */
 export function memberAlerts(spec: EtcdSpec): Alert[] {
-  return [connections, leadership, requests, disk, space].flatMap((alerts) => alerts(spec));
+  return [connections, leadership, requests, disk, space, corruption].flatMap((alerts) => alerts(spec));
 }
 
 function connections(spec: EtcdSpec): Alert[] {
@@ -153,6 +153,19 @@ function space(spec: EtcdSpec): Alert[] {
       for: "2h",
       summary: "A defragmentation would free much of the quota.",
       description: `Empty pages in the database file of ${POD} take ${PERCENT} of settings.quota.`,
+    }),
+  ];
+}
+
+/** The readiness probe runs this check every two seconds. */
+function corruption(spec: EtcdSpec): Alert[] {
+  return [
+    alertOf(spec, "etcdDataCorrupt", "critical", {
+      expr: `min without (instance, pod, name, type) (${series(spec, "etcd_server_healthcheck", 'name="data_corruption"')}) == 0`,
+      for: "1m",
+      summary: "The members have different data.",
+      description:
+        "etcd has raised the alarm CORRUPT, and refuses reads and writes. Delete no volume before you know which member differs.",
     }),
   ];
 }

@@ -4,6 +4,7 @@ import type { Construct } from "constructs";
 import {
   CLIENT_PORT,
   type EtcdSpec,
+  httpPorts,
   METRICS_PORT,
   METRICS_TLS_PORT,
   type NetworkPolicySpec,
@@ -30,6 +31,7 @@ export class MemberNetworkPolicy extends ApiObject {
           ...allow([{ podSelector: { matchLabels: memberSelector(spec) } }], PEER_PORT),
           ...allow([...clients, ...backupPods(spec)], CLIENT_PORT),
           ...allow(metrics, spec.monitoring?.tls ? METRICS_TLS_PORT : METRICS_PORT),
+          ...httpPorts(spec).flatMap((port) => allow(clients, port)),
         ],
       } satisfies networking.v1.NetworkPolicySpec,
     });

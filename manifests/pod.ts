@@ -1,5 +1,13 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { CLIENT_PORT, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT, type PodSpec, podMetadata } from "../config";
+import {
+  CLIENT_PORT,
+  httpPorts,
+  METRICS_PORT,
+  METRICS_TLS_PORT,
+  PEER_PORT,
+  type PodSpec,
+  podMetadata,
+} from "../config";
 import { templateAnnotations } from "./annotations";
 import { bootstrapEnv } from "./bootstrap";
 import { flags, servesMetricsOverTls } from "./flags";
@@ -13,6 +21,9 @@ import { volumeMounts, volumes } from "./volumes";
 
 /** Name of the port with metrics over TLS. */
 export const METRICS_TLS = "metrics-tls";
+
+/** Name of `settings.httpPort`. A service mesh would take a name that begins with `http` for a port without TLS. */
+export const CLIENT_HTTP = "client-http";
 
 /** The path of a liveness probe that a defragmentation does not fail. */
 export const LIVE_PROCESS = "/livez?exclude=serializable_read";
@@ -95,6 +106,7 @@ function container(spec: MemberSpec, template: MemberTemplate) {
     ports: [
       ...[port("client", CLIENT_PORT), port("peer", PEER_PORT), port("metrics", METRICS_PORT)],
       ...(servesMetricsOverTls(spec, template.stage) ? [port(METRICS_TLS, METRICS_TLS_PORT)] : []),
+      ...httpPorts(spec).map((number) => port(CLIENT_HTTP, number)),
     ],
     resources: resources(spec),
     securityContext: CONTAINER_SECURITY,

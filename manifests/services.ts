@@ -6,17 +6,22 @@ import {
   clientServiceName,
   type EtcdSpec,
   headlessServiceName,
+  httpPorts,
   METRICS_PORT,
   memberName,
   PEER_PORT,
   peerServiceName,
 } from "../config";
 import { labels, memberSelector } from "./labels";
+import { CLIENT_HTTP } from "./pod";
 
 /** Pulumi must not wait for endpoints: the Services are created before the members. */
 const NO_AWAIT = { "pulumi.com/skipAwait": "true" };
 
 const port = (name: string, number: number) => ({ name, port: number, protocol: "TCP", targetPort: name });
+
+/** By its name, the port leads only to members that have it already. */
+const forHttp = (spec: EtcdSpec): core.v1.ServicePort[] => httpPorts(spec).map((number) => port(CLIENT_HTTP, number));
 
 /** The controllers of StatefulSets and PetSets give each pod this label, with its name. */
 const POD_NAME = "statefulset.kubernetes.io/pod-name";
@@ -32,7 +37,7 @@ export class ClientService extends ApiObject {
       spec: {
         ...clientSettings(spec),
         selector: memberSelector(spec),
-        ports: [{ ...port("client", CLIENT_PORT), ...(nodePort !== undefined && { nodePort }) }],
+        ports: [{ ...port("client", CLIENT_PORT), ...(nodePort !== undefined && { nodePort }) }, ...forHttp(spec)],
       } satisfies core.v1.ServiceSpec,
     });
   }
@@ -49,7 +54,7 @@ export class MemberService extends ApiObject {
       spec: {
         ...clientSettings(spec),
         selector: { ...memberSelector(spec), [POD_NAME]: name },
-        ports: [port("client", CLIENT_PORT)],
+        ports: [port("client", CLIENT_PORT), ...forHttp(spec)],
       } satisfies core.v1.ServiceSpec,
     });
   }
@@ -90,7 +95,7 @@ export class HeadlessService extends ApiObject {
         clusterIP: "None",
         publishNotReadyAddresses: true,
         selector: memberSelector(spec),
-        ports: [port("client", CLIENT_PORT), port("peer", PEER_PORT), port("metrics", METRICS_PORT)],
+        ports: [port("client", CLIENT_PORT), port("peer", PEER_PORT), port("metrics", METRICS_PORT), ...forHttp(spec)],
       } satisfies core.v1.ServiceSpec,
     });
   }

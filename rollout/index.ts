@@ -26,6 +26,8 @@ export {
   ForeignOwner,
   findExisting,
   foreignIssuerProblems,
+  formerCertificateNotes,
+  holdsUntil,
   isGone,
   isNeededLater,
   issuerWarnings,
@@ -46,6 +48,7 @@ export {
   trustExpiryNote,
   trustOutputs,
   unrenewedNote,
+  WARN_MS,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
 export {

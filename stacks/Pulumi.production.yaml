@@ -51,10 +51,17 @@ config:
     rules: {}
   etcd:settings:
     quota: 4Gi
+    # Port 2379 serves only gRPC, which halves the processor time. APISIX, Patroni and curl use this port.
+    httpPort: 2383
+    defragmentAtStart: 500Mi
     # Members whose data differs from that of the others are found when they start, and after each compaction.
     corruptionCheck:
       initial: true
       compactHashInterval: 1m
+  etcd:maintenance:
+    # The scheduled update returns free space to the volumes, and ends the alarm NOSPACE.
+    defragmentAbove:
+      freePercent: 50
   etcd:tls:
     # A CA for this cluster alone: with a shared issuer, every certificate of that issuer could read the data.
     issuer: {}
@@ -81,6 +88,9 @@ config:
     # Every night at 3:00 UTC, and before a change of TLS or of the version.
     schedule: "0 3 * * *"
     before: true
+    # Every snapshot stays until you set this, or give the bucket a lifecycle rule. It needs s3:DeleteObject.
+    # retention:
+    #   age: 720h
     # Snapshots in a bucket also survive the loss of the Kubernetes cluster.
     s3:
       bucket: etcd-backups

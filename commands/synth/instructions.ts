@@ -3,6 +3,7 @@ import {
   clientUrl,
   type EtcdSpec,
   heldSecretName,
+  httpPortOf,
   memberName,
   peerUrl,
   type Scheme,
@@ -129,12 +130,12 @@ function commands(spec: EtcdSpec, from: EtcdSpec): [kind: PlanStep["kind"], step
     [
       "version-snapshot",
       "write a snapshot",
-      "`etcdctl downgrade enable 3.5`, wait until `/version` on port 2379 shows 3.5 as `etcdcluster`, then `etcdctl downgrade cancel`",
+      `\`etcdctl downgrade enable 3.5\`, wait until \`/version\` on port ${httpPortOf(spec)} shows 3.5 as \`etcdcluster\`, then \`etcdctl downgrade cancel\``,
     ],
     [
       "version-settle",
       "wait until the cluster speaks",
-      "`/version` on port 2379 of a member shows it as `etcdcluster`",
+      `\`/version\` on port ${httpPortOf(spec)} of a member shows it as \`etcdcluster\``,
     ],
   ];
 }

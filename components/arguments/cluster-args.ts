@@ -1,12 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  type EtcdSpec,
-  endpointsOf,
-  IN_KUBERNETES,
-  type ParsedConfig,
-  parseSpec,
-  withoutUndefined,
-} from "../../config";
+import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
 import type { KubeObject } from "../../manifests";
 import { NOT_KNOWN } from "../state/not-known";
 import { type LastSpec, withFixedValues } from "./fixed-values";
@@ -118,10 +111,12 @@ export class ClusterArgs {
     });
   }
 
-  /** Unlike the values of `from`, they also depend on `service`. */
-  get endpoints(): pulumi.Input<string[]> {
-    const real = mapInput(this.real, endpointsOf);
-    return this.withPreviewFallback(real, ({ lacks }) => (lacks.includes("service") ? real : this.from(endpointsOf)));
+  /** As `from`, for the URLs of the cluster, which depend on further keys. */
+  urls(of: (spec: EtcdSpec) => string[]): pulumi.Input<string[]> {
+    const real = mapInput(this.real, of);
+    return this.withPreviewFallback(real, ({ lacks }) =>
+      lacks.includes("service") || lacks.includes("settings") ? real : this.from(of),
+    );
   }
 
   /** A preview knows it whatever else is unknown, unless the cluster is new. */

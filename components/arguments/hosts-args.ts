@@ -333,6 +333,10 @@ export interface HostExtraEnvArgs {
 }
 
 export interface HostSettingsArgs {
+  /** A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes about half the processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
+  httpPort?: pulumi.Input<number> | undefined;
+  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never. */
+  defragmentAtStart?: pulumi.Input<string> | undefined;
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
   /** Deletes old revisions of the keys regularly. Without it, the history fills the quota unless clients compact it. It is off by default, and `defaults: 2` turns it on as `retention` describes. */

@@ -14,6 +14,8 @@ export interface EtcdClientOptions {
 export interface EtcdClient {
   /** The URLs to connect to. */
   endpoints: pulumi.Output<string[]>;
+  /** The same for clients that use HTTP instead of gRPC. They differ only with `settings.httpPort`. */
+  httpEndpoints: pulumi.Output<string[]>;
   /**
    * A volume with `ca.crt`, `tls.crt` and `tls.key`, for a pod in the cluster's namespace. Kubernetes keeps the files up to date.
    * Without TLS, it is empty.

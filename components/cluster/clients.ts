@@ -1,6 +1,13 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import * as pulumi from "@pulumi/pulumi";
-import { applicationAlias, certificateOf, type EtcdSpec, trustBundleName } from "../../config";
+import {
+  applicationAlias,
+  certificateOf,
+  type EtcdSpec,
+  endpointsOf,
+  httpEndpointsOf,
+  trustBundleName,
+} from "../../config";
 import { TRUST_BUNDLE_KEY } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { readingArgsOf } from "../arguments/run-error";
@@ -35,11 +42,13 @@ export class Clients {
       };
     });
     const volume = dependingOn(source, this.ready);
-    const endpoints = dependingOn(this.cluster.endpoints, this.ready).apply((urls) =>
-      plaintext ? urls.map((url) => url.replace("https:", "http:")) : urls,
-    );
+    const urlsOf = (of: typeof endpointsOf): pulumi.Output<string[]> =>
+      dependingOn(this.cluster.urls(of), this.ready).apply((urls) =>
+        plaintext ? urls.map((url) => url.replace("https:", "http:")) : urls,
+      );
     return {
-      endpoints,
+      endpoints: urlsOf(endpointsOf),
+      httpEndpoints: urlsOf(httpEndpointsOf),
       volume,
       volumeMount: { name, mountPath, readOnly: true },
       files: () => this.filesOf(application),

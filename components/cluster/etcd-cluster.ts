@@ -4,6 +4,8 @@ import {
   certificateOf,
   describeProblem,
   type EtcdSpec,
+  endpointsOf,
+  httpEndpointsOf,
   newBackupSize,
   trustBundleName,
   wrapWarning,
@@ -110,6 +112,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
    * follow it.
    */
   readonly endpoints: pulumi.Output<string[]>;
+  /** The same for clients that use HTTP instead of gRPC. They differ only with `settings.httpPort`. */
+  readonly httpEndpoints: pulumi.Output<string[]>;
   /** The etcd members with their registered URLs. */
   readonly members: pulumi.Output<Member[]>;
   readonly namespace: pulumi.Output<string>;
@@ -185,7 +189,8 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     const { tls, backup } = cluster.shape;
     const forClients = <T>(value: pulumi.Input<T>): pulumi.Output<T> => dependingOn(value, ready);
     this.trustBundleName = ifConfigured(tls, forClients(trustBundleName(given.shape))) as TlsOutput<Given>;
-    this.endpoints = forClients(given.endpoints);
+    this.endpoints = forClients(given.urls(endpointsOf));
+    this.httpEndpoints = forClients(given.urls(httpEndpointsOf));
     this.members = forClients(membership.members);
     const clientSecret = given.from((spec) => certificateOf(spec.tls, "client")?.secretName);
     this.clientSecretName = ifConfigured(tls, forClients(clientSecret)) as TlsOutput<Given>;

@@ -4,6 +4,7 @@ import {
   describeProblem,
   type EtcdSpec,
   endpointsOf,
+  httpEndpointsOf,
   type LeafAlias,
   type LeafSpec,
   type ParsedHosts,
@@ -64,6 +65,8 @@ export interface EtcdHostsArgs extends EtcdHostsKeys {
 export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
   /** The client URL of each host. */
   readonly endpoints: pulumi.Output<string[]>;
+  /** The same for clients that use HTTP instead of gRPC. They differ only with `settings.httpPort`. */
+  readonly httpEndpoints: pulumi.Output<string[]>;
   readonly members: pulumi.Output<Member[]>;
   /** The CA certificates that members accept after the update, PEM. Undefined without TLS. */
   readonly caBundle: TlsOutput<Given>;
@@ -123,6 +126,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
       mapInput(hosts.real, (real) => endpointsOf(real.spec)),
       [rollout],
     );
+    this.httpEndpoints = dependingOn(mapInput(spec, httpEndpointsOf), [rollout]);
     this.members = rollout.members;
     this.caBundle = (former ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
     this.conditions = rollout.conditions;

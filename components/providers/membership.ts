@@ -24,9 +24,7 @@ import {
   removeBackupAccount,
   supportingObjectsOf,
   tolerate,
-  trustExpiryNote,
   trustOutputs,
-  unrenewedNote,
   verifyFirstStart,
   verifyMembership,
 } from "../../rollout";
@@ -37,6 +35,7 @@ import { type CommonInputs, type Methods, viewOf } from "./base";
 import { foreseenOutputs } from "./foresight";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
+import { type FoundHorizon, isStale, reportTrustExpiry } from "./trust-expiry";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -46,7 +45,10 @@ interface MembershipInputs extends CommonInputs {
   drift?: string[];
   /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
   instance?: string;
+  /** Found by `check`. */
+  horizon?: FoundHorizon | undefined;
   /** Only in the outputs. */
+  trustHoldsUntil?: string;
   outages?: NearOutages;
 }
 
@@ -65,7 +67,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (verifies) return { ...(await foreseen), drift: [] };
     if (ports.isReadOnly) return { ...(await foreseen), drift: deleted };
     const issuers = early(failingIssuers(cluster));
-    const outages = await reportTrustExpiry(ports, news, issuers);
+    const { outages, horizon } = await reportTrustExpiry(ports, news, issuers);
     const reasons = await findDrift(cluster);
     // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -77,6 +79,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     ]);
     return {
       ...(await foreseen),
+      horizon,
       drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
     };
   },
@@ -84,7 +87,11 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   unforeseen: () => ({ drift: [] }),
 
   // The dates in the outputs, and the alert that is built from them, must not outlast an outage that somebody has averted.
-  diff: (olds, news) => needsVerification(olds, news) || (news.drift ?? []).length > 0 || olds.outages !== undefined,
+  diff: (olds, news) =>
+    needsVerification(olds, news) ||
+    (news.drift ?? []).length > 0 ||
+    olds.outages !== undefined ||
+    isStale(olds.trustHoldsUntil, news.horizon),
 
   async apply(ports, olds, { spec }, { whole }) {
     const cluster = new Cluster(ports, spec);
@@ -184,28 +191,6 @@ async function findDrift(cluster: Cluster): Promise<string[]> {
     if (reasons.length === 0) return [];
   }
   return reasons;
-}
-
-/**
- * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
- * that are near and that no update prevents. They count as drift, so that an update with nothing else to do gets to `findOutages`.
- */
-async function reportTrustExpiry(
-  ports: ProviderPorts,
-  { spec, dryRun }: MembershipInputs,
-  dead: Promise<string[]>,
-): Promise<string[]> {
-  const lifetimes =
-    (await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
-  const outages = nearOutages(spec, lifetimes, ports.clock.now());
-  if (!dryRun) return outages;
-  for (const line of outages) ports.report.warn(line);
-  if (outages.length > 0) return outages;
-  const unrenewed = (await dead).length > 0 && unrenewedNote(lifetimes);
-  const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(lifetimes, ports.clock.now());
-  if (note?.urgent) ports.report.warn(note.text);
-  else if (note) ports.report.plan([note.text]);
-  return outages;
 }
 
 /** Issuers that cannot sign count as drift. Rollout prints the warnings about them. */

@@ -7,6 +7,7 @@ import type { Check } from "../fields";
 const RESERVED: [pattern: RegExp, fix: string][] = [
   [/^name$/, "Leave it out: each member has the name of its pod (etcd:name) or host (etcd:hosts)"],
   [/^(data|wal)-dir$/, "Leave it out: the data is on the member's volume (etcd:storage), on hosts in etcd:dataDir"],
+  [/^listen-client-http-urls$/, "Use etcd:settings.httpPort"],
   [
     /^listen-.*|^(initial-)?advertise-.*$/,
     "Leave it out: addresses are derived from etcd:name, etcd:namespace, etcd:clusterDomain and etcd:tls",

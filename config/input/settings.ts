@@ -10,6 +10,12 @@ const POSITIVE_NUMBER: Check<number> = {
   fix: "Leave the key out to use etcd's default",
 };
 
+const PORT: Check<number> = {
+  test: (v) => v >= 1024 && v <= 65535,
+  rule: "must be a port from 1024 to 65535",
+  fix: "Write a port such as `2383`",
+};
+
 /** etcd reads this number with 32 bits. */
 const UINT32: Check<number> = {
   test: (v) => v <= 4294967295,
@@ -62,6 +68,16 @@ const corruptionCheck = section({
 
 /** Settings of etcd itself. Each one has a default in etcd, and is a flag only if it is set. */
 export const settings = section({
+  httpPort: wholeNumber(PORT)
+    .optional()
+    .describe(
+      "A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes about half the processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
+    ),
+  defragmentAtStart: text(QUANTITY, atLeast("1Mi"))
+    .optional()
+    .describe(
+      "A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never.",
+    ),
   quota: text(QUANTITY, atLeast("16Mi"))
     .optional()
     .describe(

@@ -1,4 +1,4 @@
-import { CLIENT_PORT, METRICS_PORT, METRICS_TLS_PORT, PEER_PORT } from "../names";
+import { fixedPorts, httpPorts } from "../names";
 import { type ConfigProblem, problem } from "../problems";
 import type { EtcdSpec, PodSpec } from "../types";
 
@@ -15,8 +15,8 @@ interface Taken {
 }
 
 /** Rules without which the first restarted member would not start. The API server checks everything else. */
-export function* podProblems(pod: PodSpec, { monitoring }: Pick<EtcdSpec, "monitoring">): Iterable<ConfigProblem> {
-  const ports = [CLIENT_PORT, PEER_PORT, METRICS_PORT, ...(monitoring?.tls ? [METRICS_TLS_PORT] : [])];
+export function* podProblems(pod: PodSpec, spec: Pick<EtcdSpec, "monitoring" | "settings">): Iterable<ConfigProblem> {
+  const ports = [...fixedPorts(spec), ...httpPorts(spec)];
   const taken = { names: new Set<unknown>(["etcd"]), ports };
   for (const key of ["initContainers", "sidecars"] as const) {
     for (const [index, container] of (pod[key] ?? []).entries()) {

@@ -1,6 +1,7 @@
 import { durationSeconds, quantityValue } from "../formats";
 import { goInteger } from "../go-values";
 import type { ClusterConfig } from "../input";
+import { fixedPorts } from "../names";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { chosenFlags, settingFlags } from "../setting-flags";
 import type { EtcdSpec, SettingsSpec } from "../types";
@@ -22,6 +23,13 @@ export function* settingsProblems(settings: ClusterConfig["settings"], spec: Etc
   yield* compactionProblems(settings?.autoCompaction ?? {});
   yield* electionProblems(spec);
   yield* quotaProblems(spec);
+  yield* httpPortProblems(spec);
+}
+
+function* httpPortProblems(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const port = spec.settings?.httpPort;
+  if (port === undefined || !fixedPorts(spec).includes(port)) return;
+  yield problem("settings.httpPort", port, "is a port that the members use already", "Write another, such as `2383`");
 }
 
 /** etcd exits if some options are set twice; for others the last value wins, unseen. */

@@ -72,6 +72,7 @@ function targetOf(spec: EtcdSpec, { spec: service, status }: Service, servedName
   return {
     isHost: (host) => own.test(host) || names.includes(host),
     mayBeHost: (host) => coversName(names, host),
+    httpPort: spec.settings?.httpPort,
     nodePort: service?.ports?.[0]?.nodePort,
   };
 }

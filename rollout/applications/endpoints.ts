@@ -19,6 +19,7 @@ export interface Target {
   isHost(host: string): boolean;
   /** Whether a wildcard of the server certificate covers it. Other programs may have such names, too. */
   mayBeHost(host: string): boolean;
+  httpPort?: number | undefined;
   nodePort?: number | undefined;
 }
 
@@ -78,7 +79,7 @@ export function endpointsIn(containers: Settings[], target: Target): Endpoint[] 
     .flatMap(({ onlyWaits, ...endpoint }) => (onlyWaits && !endpoint.usesTls && anyTls ? [] : endpoint));
 }
 
-function mentionsIn(text: string, { isHost, mayBeHost, nodePort }: Target): Mention[] {
+function mentionsIn(text: string, { isHost, mayBeHost, nodePort, httpPort }: Target): Mention[] {
   const mentions: Mention[] = [];
   for (const { 0: whole, 1: scheme, 2: name, 3: port, index } of text.matchAll(ADDRESS)) {
     const bare = name!.toLowerCase().replace(/^\[|\]$|\.$/g, "");
@@ -89,7 +90,7 @@ function mentionsIn(text: string, { isHost, mayBeHost, nodePort }: Target): Ment
       port === undefined
         ? isAddress(text.slice(Math.max(0, index - 80), index), whole, text.slice(end, end + 20)) &&
           !wantsOtherPort(text)
-        : [CLIENT_PORT, nodePort, Number(ANY_NUMBER)].includes(Number(port));
+        : [CLIENT_PORT, httpPort, nodePort, Number(ANY_NUMBER)].includes(Number(port));
     if (isForClients) mentions.push({ host, usesTls: usesTls(scheme) });
   }
   return mentions;

@@ -64,7 +64,11 @@ function whyStuck(spec: EtcdSpec, application: Application, files: Files): strin
 }
 
 /** The certificate that the pod has read is gone, so its expiry is counted back by whole periods of renewal. */
-function earliestEnd({ createdAt }: ApplicationPod, { leaf, writtenAt }: LeafFile, known: number | undefined): number {
+export function earliestEnd(
+  { createdAt }: Pick<ApplicationPod, "createdAt">,
+  { leaf, writtenAt }: LeafFile,
+  known: number | undefined,
+): number {
   const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   const period = known ?? ((to - from) * 2) / 3;
   return to - Math.max(1, Math.ceil((writtenAt - createdAt) / period)) * period;

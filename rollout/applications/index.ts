@@ -6,6 +6,7 @@ export { findObstacles, type Obstacle, PAUSE_KEY } from "./problems";
 export { isFinished, type PodSpec, type References, referencesOf } from "./references";
 export { restartApplication, restartStep } from "./restart";
 export { restartToSignIn } from "./sign-in";
+export { readOnce, readUndeclared } from "./undeclared";
 export { readVisibleClients, startedWithNewFiles, type VisibleClient } from "./visible";
 export {
   type Application,

@@ -121,7 +121,7 @@ export function createdAt({ metadata }: KubeObject): number {
   return Date.parse((metadata as { creationTimestamp?: string }).creationTimestamp ?? "");
 }
 
-function applicationPod(pod: KubeObject): ApplicationPod {
+export function applicationPod(pod: KubeObject): ApplicationPod {
   const { name, uid = "", annotations = {} } = pod.metadata as Workload["metadata"];
   const status = (pod.status ?? {}) as Partial<core.v1.PodStatus>;
   const states = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])].map(

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { certificateOf, durationSeconds, type EtcdSpec, type LeafAlias } from "../../config";
-import { declaredWorkloads } from "../applications";
+import { declaredWorkloads, readOnce } from "../applications";
 import type { KubeCluster } from "../cluster";
 import { tolerate } from "../ports";
 import { holdsUntil, type LeafTerm } from "./horizon";
@@ -30,6 +30,8 @@ export async function comingHorizon(
 
 /** What a new certificate will last at least, judging by another of its issuer, which may grant less than it is asked for. */
 function shortestTerms(spec: EtcdSpec, alias: LeafAlias, terms: LeafTerm[], now: number): LeafTerm[] | undefined {
+  // Pods that no update restarts keep a certificate whose end can then only be estimated.
+  if (terms.some((term) => term.alias === alias && term.loaded?.isUndeclared)) return undefined;
   const leaf = certificateOf(spec.tls, alias)!;
   const model = terms.find((term) => {
     const other = certificateOf(spec.tls, term.alias);
@@ -42,9 +44,7 @@ function shortestTerms(spec: EtcdSpec, alias: LeafAlias, terms: LeafTerm[], now:
   const lifetime = Math.min(granted, leaf.duration ? durationSeconds(leaf.duration)! * 1000 : granted);
   const renewal = model.renewal && { ...model.renewal, at: now + model.renewal.everyMs - (granted - lifetime) };
   const ends = now + lifetime;
-  const readers = declaredWorkloads(spec).filter((each) => each.alias === alias);
-  return [
-    { ...model, alias, ends, ...(renewal && { renewal }) },
-    ...readers.map(({ ref }) => ({ alias, ends, loaded: { by: ref, from: undefined } })),
-  ];
+  const isLoaded = [...declaredWorkloads(spec), ...readOnce(spec)].some((each) => each.alias === alias);
+  const term = { ...model, alias, ends, ...(renewal && { renewal }) };
+  return isLoaded ? [term, { alias, ends }] : [term];
 }

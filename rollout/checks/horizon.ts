@@ -1,4 +1,4 @@
-import type { LeafAlias } from "../../config";
+import { type LeafAlias, leafPath } from "../../config";
 
 /** The CA that will sign the next leaf. Times are milliseconds since 1970. */
 export interface CaTerm {
@@ -29,10 +29,22 @@ export interface LeafTerm {
   intermediate?: { subject: string; fix: string };
   /** cert-manager's next renewal, and the time between two renewals; absent if only an update renews the leaf. */
   renewal?: { at: number; everyMs: number; by: CaTerm };
-  /** If it is the copy in the memory of a workload. `from`: when a restart will bring a newer one, if not now. `stuck`: why no update can restart it. */
-  loaded?: { by: string; from: number | undefined; stuck?: string };
+  /** If it is the copy in the memory of an application. */
+  loaded?: Loaded;
   /** Whether it is the server certificate of the old CA, during a pause. */
   isHeld?: boolean;
+}
+
+interface Loaded {
+  by: string;
+  /** When a restart will bring a newer certificate, if not now. */
+  from: number | undefined;
+  /** Why no update can restart it. */
+  stuck?: string;
+  /** Whether it has neither `restart` nor `reloads`. */
+  isUndeclared?: true;
+  /** See `UndeclaredUntil`. */
+  formerEnds?: number;
 }
 
 /** The event that ends the trust between running members if no update runs. */
@@ -93,6 +105,7 @@ export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string
   const { at, from } = horizon;
   const holds = `the members' certificates stay trusted ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
   if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
+  if (leaf.loaded?.isUndeclared) return { text: undeclaredText(leaf, leaf.loaded, now), urgent: at - now < warnMs };
   if (horizon.cause === "caEnds" && leaf.intermediate) {
     const { subject, fix } = leaf.intermediate;
     const text = `${holds}: the intermediate CA ${subject} of the ${leaf.alias} certificate expires then. ${fix}, and run an update before that`;
@@ -103,6 +116,21 @@ export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string
     text: `${holds}: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
     urgent: at - now < warnMs || tooShort,
   };
+}
+
+function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0 }: Loaded, now: number): string {
+  const when = from > now ? `between ${moment(from)} and then` : "now";
+  const fate = ends > now ? "expires" : "may have expired";
+  return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give etcd:${leafPath(alias)} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
+}
+
+/** Notes on the certificates that applications outside of the namespace may still have. */
+export function formerCertificateNotes(leaves: LeafTerm[], now: number): string[] {
+  return leaves.flatMap(({ loaded: { by, formerEnds = 0 } = {} }) =>
+    formerEnds > now
+      ? `${by} has a renewed certificate, which no pod of the namespace mounts. If it still uses the former one, restart it with the new files before ${moment(formerEnds)}`
+      : [],
+  );
 }
 
 /** Takes the place of `trustExpiryNote` while an issuer is down: the renewals that it counts on do not come. */

@@ -9,7 +9,7 @@ import {
   ownCertificates,
 } from "../../config";
 import { CERT_MANAGER, type KubeObject } from "../../manifests";
-import { createdAt, readLoaded } from "../applications";
+import { createdAt, readLoaded, readUndeclared } from "../applications";
 import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
 import { expected, Failure, type KubePorts } from "../ports";
@@ -67,14 +67,26 @@ export async function readCertificateLifetimes(cluster: KubeCluster): Promise<Le
   const found = await Promise.all(own.map((certificate) => readLeaf(cluster, certificate, bundle, caOf)));
   const terms = found.filter((term) => term !== undefined);
   const renewal = (alias: LeafAlias): LeafTerm["renewal"] => terms.find((term) => term.alias === alias)?.renewal;
-  const loaded = (await readLoaded(cluster, bundle, (alias) => renewal(alias)?.everyMs)).map(
+  const periodOf = (alias: LeafAlias): number | undefined => renewal(alias)?.everyMs;
+  const [declared, others] = await Promise.all([
+    readLoaded(cluster, bundle, periodOf),
+    readUndeclared(cluster, bundle, periodOf),
+  ]);
+  const undeclared = others.map(
+    ({ alias, ends, isOutdated, ...known }): LeafTerm => ({
+      alias,
+      ends,
+      loaded: { ...known, from: isOutdated ? undefined : renewal(alias)?.at, isUndeclared: true },
+    }),
+  );
+  const loaded = declared.map(
     ({ ref, alias, ends, isOutdated, stuck }): LeafTerm => ({
       alias,
       ends,
       loaded: { by: ref, from: isOutdated ? undefined : renewal(alias)?.at, ...(stuck && { stuck }) },
     }),
   );
-  return [...terms, ...loaded];
+  return [...terms, ...loaded, ...undeclared];
 }
 
 /** cert-manager does not renew the server certificate that members keep during a pause. */

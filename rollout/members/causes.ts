@@ -1,3 +1,4 @@
+import { VOLUME_PATH } from "../../manifests";
 import { type Cluster, managersOf } from "../cluster";
 import { withAdvice } from "../data";
 import type { LivePod, LiveWorkload, StartFailure } from "../ports";
@@ -26,11 +27,17 @@ const REMEDIES: Record<StartFailure["kind"], string> = {
   volume: "Provide the volume, or correct etcd:pod.volumes",
 };
 
+const UNWRITABLE =
+  "The volume belongs to another user. Choose an etcd:storage.class whose volumes honor fsGroup, or correct fsGroup in etcd:pod.securityContext";
+
 /** Which keys can end a failure, as an imperative sentence. */
-export function remedyFor({ spec }: Cluster, { kind, isSidecar }: StartFailure): string {
+export function remedyFor({ spec }: Cluster, { kind, isSidecar, cause }: StartFailure): string {
   if (spec.hosts)
     return "If the config is the cause, correct etcd:binary, etcd:settings, etcd:extraArgs or etcd:extraEnv";
-  return isSidecar ? "Correct etcd:pod.sidecars" : REMEDIES[kind];
+  if (isSidecar) return "Correct etcd:pod.sidecars";
+  return kind === "crash" && cause.includes(VOLUME_PATH) && cause.includes("permission denied")
+    ? UNWRITABLE
+    : REMEDIES[kind];
 }
 
 /** The same for the failure that tells most, and a word on tools that have edited the containers. */

@@ -126,7 +126,11 @@ export interface EtcdPort {
    * Opens a connection with the address's scheme and credentials, and returns the result: `accepted` (an etcd call
    * succeeded), `refused` (the member refused the handshake or the call), `unreachable`.
    */
-  probe(member: MemberAddress, deadlineMs: number): Promise<"accepted" | "refused" | "unreachable">;
+  probe(
+    member: MemberAddress,
+    deadlineMs: number,
+    target?: ProbeTarget,
+  ): Promise<"accepted" | "refused" | "unreachable">;
   /** ID of the member that runs in the pod, in hexadecimal. A member reports it even before it serves clients. */
   identity(pod: PodAddress, deadlineMs: number): Promise<string>;
   /** As `identity`, with more facts that a member reports even if it refuses every client. */
@@ -179,6 +183,13 @@ export interface MemberAddress extends PodAddress {
   credentials?: ClientCredentials;
   /** User for the call, if etcd's authentication is on. */
   user?: EtcdUser;
+}
+
+/** A port for clients, and how to ask it. */
+export interface ProbeTarget {
+  /** Default: the client port. */
+  port?: number;
+  protocol: "http" | "grpc";
 }
 
 /** A user of etcd's own authentication. */

@@ -4,7 +4,7 @@ import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
 import { readHealth } from "../members";
 import { explainHang, startMembers } from "../operations/create";
-import type { LivePod, LiveWorkload, MemberAddress } from "../ports";
+import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
 
 export interface MemberFacts {
   name: string;
@@ -117,18 +117,28 @@ interface Attempt {
   what: string;
   address: MemberAddress;
   admitted: boolean;
+  target?: ProbeTarget;
 }
 
 /** Checks that a member accepts the intended connections and refuses all others. */
 async function checkAccess(cluster: Cluster, pod: LivePod): Promise<string[]> {
   const reasons = await Promise.all(
-    (await attempts(cluster, pod)).map(async ({ address, what, admitted }) => {
-      const outcome = await cluster.ports.etcd.probe(address, CALL_DEADLINE_MS);
+    onEveryPort(cluster, await attempts(cluster, pod)).map(async ({ address, what, admitted, target }) => {
+      const outcome = await cluster.ports.etcd.probe(address, CALL_DEADLINE_MS, target);
       if (outcome === (admitted ? "accepted" : "refused")) return [];
       return [`${pod.name}: ${what} is ${outcome}, and should be ${admitted ? "accepted" : "refused"}`];
     }),
   );
   return reasons.flat();
+}
+
+function onEveryPort({ spec }: Cluster, all: Attempt[]): Attempt[] {
+  const port = spec.settings?.httpPort;
+  if (port === undefined) return all;
+  return all.flatMap((each): Attempt[] => [
+    { ...each, target: { protocol: "grpc" } },
+    { ...each, what: `${each.what} on port ${port}`, target: { protocol: "http", port } },
+  ]);
 }
 
 async function attempts(cluster: Cluster, pod: LivePod): Promise<Attempt[]> {

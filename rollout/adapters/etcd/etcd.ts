@@ -14,6 +14,7 @@ import {
   type MemberStorage,
   type MemberVersions,
   type PodAddress,
+  type ProbeTarget,
   tolerate,
   type Vitals,
 } from "../../ports";
@@ -211,8 +212,17 @@ export class EtcdAdapter implements EtcdPort {
   }
 
   /** See `probeMember`. */
-  probe(member: MemberAddress, deadlineMs: number): Promise<"accepted" | "refused" | "unreachable"> {
-    return probeMember(this.#transport, member, this.#port, this.#allowed(deadlineMs));
+  probe(
+    member: MemberAddress,
+    deadlineMs: number,
+    target?: ProbeTarget,
+  ): Promise<"accepted" | "refused" | "unreachable"> {
+    return probeMember(
+      this.#transport,
+      member,
+      { port: this.#port, protocol: "http", ...target },
+      this.#allowed(deadlineMs),
+    );
   }
 
   async identity(pod: PodAddress, deadlineMs: number): Promise<string> {

@@ -1,10 +1,11 @@
 import { performance } from "node:perf_hooks";
 import type { Duplex } from "node:stream";
 import type { Scheme } from "../../../config";
-import type { MemberAddress } from "../../ports";
+import type { MemberAddress, ProbeTarget } from "../../ports";
 import { type Transport, TransportError } from "../transport";
 import { EtcdError } from "./error";
 import { get } from "./http";
+import { speaksHttp2 } from "./http2-greeting";
 import { type Failure, failureOf, handshake } from "./tls-handshake";
 
 interface Outcome {
@@ -15,8 +16,8 @@ interface Outcome {
 }
 
 /**
- * Tries one way to talk to a member, with `GET /version`: every client port answers it without quorum and without a
- * user. gRPC would not do, because its errors do not distinguish a refusal from a broken connection.
+ * Tries one way to talk to a member, with `GET /version`, or with the greeting of HTTP/2 if the port serves only gRPC. Neither needs
+ * a quorum or a user. A gRPC call would not do, because its errors do not distinguish a refusal from a broken connection.
  *
  * - `accepted`: etcd answered.
  * - `refused`: the member sent a TLS alert, an HTTP error, or an answer in another protocol. A closed connection alone
@@ -31,14 +32,14 @@ interface Outcome {
 export async function probeMember(
   transport: Transport,
   member: MemberAddress,
-  port: number,
+  target: Required<ProbeTarget>,
   deadlineMs: number,
 ): Promise<"accepted" | "refused" | "unreachable"> {
   const deadline = performance.now() + deadlineMs;
   const fail = (code: string, detail: string, cause?: Error) =>
     new EtcdError({ member: member.pod, call: "probe", code, detail, deadlineMs }, { cause });
   const attempt = (scheme: Scheme) =>
-    tryScheme(transport, { ...member, scheme }, port, deadline).catch((error: Error) => {
+    tryScheme(transport, { ...member, scheme }, target, deadline).catch((error: Error) => {
       throw fail(error instanceof TransportError ? "UNAVAILABLE" : "INVALID_ARGUMENT", error.message, error);
     });
   const { kind, distrust } = await attempt(member.scheme);
@@ -62,7 +63,7 @@ function verdict({ kind }: Outcome, proof: Outcome["kind"][]): "refused" | "unre
 async function tryScheme(
   transport: Transport,
   member: MemberAddress,
-  port: number,
+  { port, protocol }: Required<ProbeTarget>,
   deadline: number,
 ): Promise<Outcome> {
   const left = Math.ceil(deadline - performance.now());
@@ -75,12 +76,20 @@ async function tryScheme(
     if (error instanceof TransportError && error.kind === "no-answer") return { kind: "unreachable" };
     throw error;
   }
+  const isEtcd = (stream: Duplex): Promise<boolean> =>
+    protocol === "grpc" ? speaksHttp2(stream, signal) : hasVersion(stream, member.host, signal);
   try {
-    if (member.scheme === "http") return await askVersion(connection, connection, member.host, signal);
-    const result = await handshake(connection, member.host, member.credentials, signal);
+    if (member.scheme === "http") return await ask(connection, connection, isEtcd, signal);
+    const result = await handshake(
+      connection,
+      member.host,
+      member.credentials,
+      signal,
+      protocol === "grpc" ? "h2" : undefined,
+    );
     if (result.kind !== "done") return result;
     const { socket } = result;
-    const answer = await askVersion(socket, connection, member.host, signal);
+    const answer = await ask(socket, connection, isEtcd, signal);
     if (answer.kind === "closed") return { kind: "dropped" };
     if (answer.kind === "answered" && !socket.authorized) {
       return { ...answer, distrust: `${socket.authorizationError}` };
@@ -92,13 +101,22 @@ async function tryScheme(
 }
 
 /** @param below The connection under the stream: its error is more precise than the stream's. */
-async function askVersion(stream: Duplex, below: Duplex, host: string, signal: AbortSignal): Promise<Outcome> {
+async function ask(
+  stream: Duplex,
+  below: Duplex,
+  isEtcd: (stream: Duplex) => Promise<boolean>,
+  signal: AbortSignal,
+): Promise<Outcome> {
   if (below.destroyed) return failureOf(below.errored, signal);
   below.once("error", (error) => stream.destroy(error));
   try {
-    const { status, body } = await get(stream, host, "/version", signal);
-    return { kind: status === 200 && body.includes("etcdserver") ? "answered" : "refused" };
+    return { kind: (await isEtcd(stream)) ? "answered" : "refused" };
   } catch (error) {
     return failureOf(below.errored ?? (error as Error), signal);
   }
+}
+
+async function hasVersion(stream: Duplex, host: string, signal: AbortSignal): Promise<boolean> {
+  const { status, body } = await get(stream, host, "/version", signal);
+  return status === 200 && body.includes("etcdserver");
 }

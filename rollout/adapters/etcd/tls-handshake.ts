@@ -29,6 +29,7 @@ export function handshake(
   host: string,
   credentials: ClientCredentials | undefined,
   signal: AbortSignal,
+  protocol: "http/1.1" | "h2" = "http/1.1",
 ): Promise<Handshake> {
   // The connection emits no event for an error from before this line.
   if (connection.destroyed) return Promise.resolve(failureOf(connection.errored, signal));
@@ -37,7 +38,7 @@ export function handshake(
     servername: host,
     secureContext: clientContext(credentials),
     rejectUnauthorized: false,
-    ALPNProtocols: ["http/1.1"],
+    ALPNProtocols: [protocol],
   });
   return new Promise((resolve) => {
     const settle = (result: Handshake) => {

@@ -94,13 +94,19 @@ export async function planAbove(observation: Observation, spec: EtcdSpec): Promi
   const all = await readStorage(cluster, pods);
   // It can wait, and must not make an update wait that renews certificates or repairs a member.
   if (all.length < cluster.spec.replicas) return undefined;
-  const pays = ({ size, sizeInUse }: NamedStorage): boolean =>
+  const isLoose = ({ size, sizeInUse }: NamedStorage): boolean =>
     size >= quantityValue(above.minSize)! && 100 * (size - sizeInUse) > above.freePercent * size;
-  const hasRoom = (each: NamedStorage): boolean =>
-    (pays(each) ? each.sizeInUse : each.size) < FULL * (each.quota ?? Number.POSITIVE_INFINITY);
+  const fits = (size: number, { quota = Number.POSITIVE_INFINITY }: NamedStorage): boolean => size < FULL * quota;
+  // Any share is worth it if it lets clients write again.
+  const endsAlarm =
+    all.some((each) => !fits(each.size, each)) &&
+    all.every((each) => fits(each.sizeInUse, each)) &&
+    (await cluster.alarms(pods).catch(tolerate("no-answer")))?.includes(NO_SPACE) === true;
+  const pays = (each: NamedStorage): boolean => isLoose(each) || (endsAlarm && !fits(each.size, each));
+  const hasRoom = (each: NamedStorage): boolean => fits(pays(each) ? each.sizeInUse : each.size, each);
   const spared = all.filter((each) => !pays(each)).map(({ name }) => name);
   const plan = await planMaintenance(observation, spec, { spared, disarms: all.every(hasRoom) });
-  return plan && { ...plan, notes: [...reasons(all.filter(pays), above.freePercent), ...plan.notes] };
+  return plan && { ...plan, notes: [...reasons(all.filter(isLoose), above.freePercent), ...plan.notes] };
 }
 
 function reasons(members: NamedStorage[], percent: number): string[] {

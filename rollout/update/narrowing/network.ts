@@ -1,6 +1,14 @@
 import { BlockList, isIPv6 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
-import { type EtcdSpec, endpointsOf, memberName, type ServiceSpec } from "../../../config";
+import {
+  CLIENT_PORT,
+  type EtcdSpec,
+  endpointsOf,
+  httpEndpointsOf,
+  httpPortOf,
+  memberName,
+  type ServiceSpec,
+} from "../../../config";
 import type { VisibleClient } from "../../applications";
 import { type LabelSelector, selects } from "../../scheduling";
 import { type Cause, cannotTell, isClient } from "./cause";
@@ -13,11 +21,31 @@ interface Peer {
 
 /** Addresses that go, and clients that may no longer reach one. */
 export function networkCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
-  if (spec.hosts) return [];
+  if (spec.hosts) return httpCauses(previous, spec);
   return [
+    ...httpCauses(previous, spec),
     ...memberCauses(previous, spec),
     ...serviceCauses(previous, spec),
     ...policyCauses(previous.networkPolicy?.clients, spec.networkPolicy?.clients),
+  ];
+}
+
+/** A member that serves both schemes serves HTTP on the client port, too. */
+function httpCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
+  const portsOf = (each: EtcdSpec): number[] => [
+    httpPortOf(each),
+    ...(each.tls?.client?.alsoPlaintext ? [CLIENT_PORT] : []),
+  ];
+  const lost = portsOf(previous).find((port) => !portsOf(spec).includes(port));
+  if (lost === undefined) return [];
+  return [
+    {
+      kind: "network/http",
+      change: `port ${lost} stops serving HTTP`,
+      victims: `HTTP clients of port ${lost} (such as APISIX, Patroni and curl)`,
+      fix: `move them to ${httpEndpointsOf(spec)[0]}, as docs/http-port.md describes`,
+      hits: cannotTell,
+    },
   ];
 }
 

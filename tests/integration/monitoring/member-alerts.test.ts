@@ -50,6 +50,7 @@ const roundTrip = (seconds: number) =>
     of("etcd_network_peer_round_trip_time_seconds_sum", perMinute(4 * seconds), 'To="1"'),
     of("etcd_network_peer_round_trip_time_seconds_count", perMinute(4), 'To="1"'),
   );
+const intact = (value: number) => of("etcd_server_healthcheck", level(value), 'name="data_corruption",type="readyz"');
 const leaders = (values: string) => of("etcd_server_leader_changes_seen_total", values);
 const lostWrites = (values: string) => of("etcd_server_proposals_failed_total", values);
 const database = (file: string, used = file) =>
@@ -62,6 +63,7 @@ const HEALTHY = merged(
   answers("OK", perMinute(100)),
   answers("Unavailable", perMinute(2)),
   lostWrites(perMinute(1)),
+  intact(1),
   of("etcd_server_proposals_committed_total", perMinute(100)),
   of("etcd_server_quota_backend_bytes", level(1000)),
   database(level(890), level(650)),
@@ -97,6 +99,7 @@ const FAULTS: [string, string, Series, number, string][] = [
     6,
     `${MEMBER},${PUT}`,
   ],
+  ["etcdDataCorrupt critical", "the alarm CORRUPT", intact(0), 1, CLUSTER],
   ["etcdGRPCRequestsSlow critical", "slow writes", calls(6), 11, `${MEMBER},${PUT}`],
   ["etcdHighNumberOfFailedProposals warning", "lost writes", lostWrites(perMinute(2)), 11, MEMBER],
   ["etcdHighFsyncDurations warning", "a slow log", log("0.128", 6), 16, MEMBER],

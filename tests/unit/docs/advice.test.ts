@@ -23,7 +23,7 @@ const TESTED_ELSEWHERE: Record<string, [string, string]> = {
 const WITHOUT_EDIT = `
   ETCD_CLOCK_SKEW ETCD_KUBE_UNREACHABLE ETCD_KUBE_LOGIN_FAILED ETCD_KUBE_FORBIDDEN ETCD_WRONG_CONTEXT
   ETCD_DELETION_BLOCKED ETCD_UPDATE_LOCKED ETCD_PARTIAL_UPDATE ETCD_STATE_UNREADABLE ETCD_UNEXPECTED ETCD_HOST_COMMAND_FAILED
-  ETCD_TWO_CLUSTERS etcdInsufficientMembers etcdMembersDown etcdNoLeader etcdCertificateNotRenewed etcdUpdateDue etcdHighCommitDurations
+  ETCD_TWO_CLUSTERS etcdInsufficientMembers etcdMembersDown etcdDataCorrupt etcdNoLeader etcdCertificateNotRenewed etcdUpdateDue etcdHighCommitDurations
   etcdHighNumberOfFailedGRPCRequests etcdHighNumberOfFailedProposals etcdGRPCRequestsSlow etcdBackupOverdue etcdUpdateUnfinished
   etcdDatabaseHighFragmentationRatio`;
 

@@ -74,6 +74,7 @@ describe("alerts", () => {
       etcdBackupOverdue: ["warning"],
       etcdCertificateNotRenewed: ["critical"],
       etcdDatabaseHighFragmentationRatio: ["warning"],
+      etcdDataCorrupt: ["critical"],
       etcdDatabaseQuotaLowSpace: ["critical"],
       etcdExcessiveDatabaseGrowth: ["warning"],
       etcdGRPCRequestsSlow: ["critical"],

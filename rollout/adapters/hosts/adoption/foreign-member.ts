@@ -22,7 +22,7 @@ import { handshake, tryGet } from "../../etcd";
 import { SECTION, sectionsOf } from "../scripts";
 import type { Ssh } from "../ssh";
 import { nameIn } from "../verified-name";
-import { clientPlace, type RunningEtcd } from "./running";
+import { clientPlace, httpPlace, type RunningEtcd } from "./running";
 import { caFiles, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
 
 const TIMEOUT_MS = 5000;
@@ -109,12 +109,13 @@ export class ForeignMember {
     await this.ssh.run(shellScript([...PUT, ...lines]));
   }
 
-  /** Opens a connection to a port. The client port answers what the metrics port of this program's members does. */
+  /** Opens a connection to a port. The port for HTTP answers what the metrics port of this program's members does. */
   async open(port: number): Promise<Duplex> {
-    const { address, scheme } = clientPlace(this.etcd, this.address);
+    const { address } = clientPlace(this.etcd, this.address);
     if (port !== METRICS_PORT) return this.ssh.forward(port === CLIENT_PORT ? address : this.address, port);
-    const connection = await this.ssh.forward(address, CLIENT_PORT);
-    if (scheme === "http") return connection;
+    const http = httpPlace(this.etcd, this.address);
+    const connection = await this.ssh.forward(http.address, http.port);
+    if (http.scheme === "http") return connection;
     const credentials = { caBundle: await this.cas(), ...(await this.leaf("client")) };
     const result = await handshake(connection, "localhost", credentials, AbortSignal.timeout(TIMEOUT_MS));
     if (result.kind !== "done") throw new Error(result.why);

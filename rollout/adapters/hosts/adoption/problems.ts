@@ -33,7 +33,6 @@ const IMPOSSIBLE: [flag: string, fix: string][] = [
   ["wal-dir", "Stop etcd, move the folder to `member/wal` in the data directory, and start etcd without the flag"],
   ["auto-tls", "Give the members certificates of a CA first"],
   ["peer-auto-tls", "Give the members certificates of a CA first"],
-  ["listen-client-http-urls", "Let clients use the URLs in --listen-client-urls, and start etcd without the flag"],
 ];
 
 /** Why a running member cannot be taken over as the spec describes it. */
@@ -43,6 +42,7 @@ export function problemsOf(member: Candidate): CodedProblem[] {
   return [
     ...identity(member),
     ...ports(member),
+    ...httpPort(member),
     ...addresses(member),
     ...tls(member),
     ...lostFlags(member),
@@ -104,6 +104,20 @@ function ports(member: Candidate): CodedProblem[] {
   });
 }
 
+function httpPort(member: Candidate): CodedProblem[] {
+  const wanted = member.spec.settings?.httpPort;
+  const found = [...new Set(urlsOf(member.etcd, "listen-client-http-urls").map(({ port }) => port))];
+  if (found.every((port) => port === String(wanted))) return [];
+  const rule = `${nameOf(member)} serves HTTP on port ${found.join(" and ")}, which its clients would lose`;
+  const fix =
+    found.length === 1 ? `Set it to ${found[0]}` : "Start etcd with one port in --listen-client-http-urls first";
+  return [codedProblem("ETCD_HOST_MISMATCH", "settings.httpPort", wanted, rule, fix)];
+}
+
+function clientUrls(etcd: RunningEtcd): URL[] {
+  return [...urlsOf(etcd, "listen-client-urls"), ...urlsOf(etcd, "listen-client-http-urls")];
+}
+
 /** Clients and members must find the member where it was. */
 function addresses(member: Candidate): CodedProblem[] {
   const { spec, ordinal, etcd } = member;
@@ -125,7 +139,7 @@ function addresses(member: Candidate): CodedProblem[] {
     );
   }
   const listens = urlsOf(next, "listen-client-urls").map(hostOf);
-  const lost = urlsOf(etcd, "listen-client-urls")
+  const lost = clientUrls(etcd)
     .map(hostOf)
     .find((host) => !covers(listens, host));
   if (lost !== undefined) {
@@ -145,7 +159,7 @@ function covers(listens: string[], host: string): boolean {
 function tls(member: Candidate): CodedProblem[] {
   const { spec, etcd } = member;
   const name = nameOf(member);
-  const clients = urlsOf(etcd, "listen-client-urls").map(schemeOf);
+  const clients = clientUrls(etcd).map(schemeOf);
   const isEncrypted = [...clients, ...urlsOf(etcd, "listen-peer-urls").map(schemeOf)].includes("https");
   if (!isEncrypted) return [];
   if (!spec.tls) {

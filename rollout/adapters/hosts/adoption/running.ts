@@ -20,6 +20,7 @@ export interface RunningEtcd {
 /** The values of the flags that a URL is read from, if etcd was started without them. */
 const DEFAULT_URLS = {
   "listen-client-urls": "http://localhost:2379",
+  "listen-client-http-urls": "",
   "advertise-client-urls": "http://localhost:2379",
   "listen-peer-urls": "http://localhost:2380",
   "initial-advertise-peer-urls": "http://localhost:2380",
@@ -96,8 +97,31 @@ export function hostOf({ hostname }: URL): string {
 }
 
 /** Where the host itself reaches the client port. `preferred`: the address that the member will have. */
-export function clientPlace(etcd: RunningEtcd, preferred: string): { address: string; scheme: "http" | "https" } {
+export function clientPlace(etcd: RunningEtcd, preferred: string): Place {
   const urls = urlsOf(etcd, "listen-client-urls").filter(({ port }) => port === String(CLIENT_PORT));
+  return placeOf(urls, preferred);
+}
+
+/** The same for the port that serves HTTP. */
+export function httpPlace(etcd: RunningEtcd, preferred: string): Place & { port: number } {
+  const urls = urlsOf(etcd, "listen-client-http-urls");
+  if (urls.length === 0) return { ...clientPlace(etcd, preferred), port: CLIENT_PORT };
+  const { port } = urls[0]!;
+  return {
+    ...placeOf(
+      urls.filter((url) => url.port === port),
+      preferred,
+    ),
+    port: Number(port),
+  };
+}
+
+interface Place {
+  address: string;
+  scheme: "http" | "https";
+}
+
+function placeOf(urls: URL[], preferred: string): Place {
   const url = urls.find((each) => hostOf(each) === preferred) ?? urls[0];
   const host = url ? hostOf(url) : preferred;
   return { address: /^(localhost|0\.0\.0\.0|::)$/.test(host) ? "127.0.0.1" : host, scheme: schemeOf(url) };

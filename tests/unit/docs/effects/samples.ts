@@ -150,6 +150,8 @@ export const SAMPLES: Record<string, Sample> = {
   ...storageCas("remote", inRemote.backup.remote),
   "backup.image": { value: "registry.example.org/busybox:1.37.0", base: nightly },
   clusterDomain: { value: "cluster.example.org" },
+  "settings.httpPort": { value: 2383 },
+  "settings.defragmentAtStart": { value: "500Mi" },
   "settings.quota": { value: "4Gi" },
   "settings.autoCompaction.mode": {
     value: "revision",

@@ -101,3 +101,11 @@ test("a percent sign is accepted, and an empty map turns it off", () => {
 test("the key without --path gets that advice", () => {
   expect(() => plainSpec(3, { "maintenance.defragmentAbove.freePercent": "50" })).toThrow("pulumi config set --path");
 });
+
+test("NOSPACE ends although less than the share is free", async () => {
+  const scenario = await loose(2048, 600);
+  expect([...scenario.world.databases.alarms]).toEqual(["NOSPACE"]);
+  const { planned, recorded } = await scenario.once(above());
+  expect(recorded).toEqual(planned);
+  expect([...scenario.world.databases.alarms]).toEqual([]);
+});

@@ -1,0 +1,53 @@
+import type { EtcdSpec } from "../../config";
+import {
+  Cluster,
+  formerCertificateNotes,
+  holdsUntil,
+  nearOutages,
+  readCertificateLifetimes,
+  tolerate,
+  trustExpiryNote,
+  unrenewedNote,
+  WARN_MS,
+} from "../../rollout";
+import type { ProviderPorts } from "./ports";
+
+/** When the trust ends, and when that was found, in milliseconds since 1970. */
+export interface FoundHorizon {
+  at: number;
+  now: number;
+}
+
+/**
+ * A preview reports until when members trust each other without an update; as a warning if an update is due. Returns the outages
+ * that are near and that no update prevents. They count as drift, so that an update with nothing else to do fails with them.
+ */
+export async function reportTrustExpiry(
+  ports: ProviderPorts,
+  { spec, dryRun }: { spec: EtcdSpec; dryRun?: boolean },
+  dead: Promise<string[]>,
+): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
+  const lifetimes =
+    (await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
+  const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
+  const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
+  if (!dryRun) return found;
+  for (const line of found.outages) ports.report.warn(line);
+  if (found.outages.length > 0) return found;
+  const unrenewed = (await dead).length > 0 && unrenewedNote(lifetimes);
+  const note = unrenewed ? { text: unrenewed, urgent: false } : trustExpiryNote(lifetimes, now);
+  if (note?.urgent) ports.report.warn(note.text);
+  else if (note) ports.report.plan([note.text]);
+  for (const line of formerCertificateNotes(lifetimes, now)) ports.report.plan([line]);
+  return found;
+}
+
+/** A weekly job moves the date before the alert fires. */
+const AHEAD_MS = WARN_MS + 8 * 86_400_000;
+
+/** Whether the stored date, and so the alert, would come too late or without a reason. Other differences are not worth an update. */
+export function isStale(stored: string | undefined, found: FoundHorizon | undefined): boolean {
+  if (!stored || !found) return false;
+  const at = Date.parse(stored);
+  return found.at < at || (found.at > at && at - found.now < AHEAD_MS);
+}

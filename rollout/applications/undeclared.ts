@@ -1,0 +1,58 @@
+import { applicationOf, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
+import type { KubeCluster } from "../cluster";
+import { earliestEnd } from "./expiry";
+import { isOlder, type LeafFile, readFiles } from "./loaded";
+import { workloadOf } from "./references";
+import { applicationPod, declaredWorkloads, readPods } from "./workloads";
+
+/** Until when an application can connect that neither reloads its certificate nor is restarted by updates. */
+export interface UndeclaredUntil {
+  alias: LeafAlias;
+  /** A workload of the namespace, or words for an application that runs elsewhere. */
+  by: string;
+  ends: number;
+  /** Whether the Secret has a newer certificate already. */
+  isOutdated: boolean;
+  /** If it runs elsewhere: when the certificate before the present one expires at the earliest. Nothing shows which it has. */
+  formerEnds?: number;
+}
+
+/** The certificates of `tls.clients` without `reloads`. */
+export function readOnce({ tls }: Pick<EtcdSpec, "tls">): LeafSpec[] {
+  const reloaded = (tls?.applications ?? []).flatMap(({ alias, reloads }) => (reloads ? alias : []));
+  return (tls?.clients ?? []).filter(({ alias }) => !reloaded.includes(alias));
+}
+
+/** `periodOf`: as for `readLoaded`. */
+export async function readUndeclared(
+  cluster: KubeCluster,
+  bundle: string,
+  periodOf: (alias: LeafAlias) => number | undefined,
+): Promise<UndeclaredUntil[]> {
+  const { spec } = cluster;
+  const leaves = readOnce(spec);
+  if (leaves.length === 0) return [];
+  const [files, all] = await Promise.all([readFiles(cluster, { leaves }, bundle), readPods(cluster)]);
+  const declared = declaredWorkloads(spec).map(({ ref }) => ref);
+  const pods = all
+    .map((pod) => ({ ...applicationPod(pod), ref: workloadOf(pod) }))
+    .filter(({ ref, isTerminating }) => !isTerminating && !declared.includes(ref));
+  return files.leaves.flatMap((file) => {
+    const { alias, secretName } = file.spec;
+    const readers = pods.filter(({ secrets }) => secrets.includes(secretName));
+    const isRestarted = spec.tls?.applications?.some((each) => each.alias === alias && each.restart?.length);
+    if (readers.length === 0 && !isRestarted) return [unseen(file, periodOf(alias))];
+    return [...new Set(readers.map(({ ref }) => ref))].sort().map((by) => {
+      const older = readers.filter((pod) => pod.ref === by && isOlder(pod, file));
+      const ends = Math.min(file.ends, ...older.map((pod) => earliestEnd(pod, file, periodOf(alias))));
+      return { alias, by, ends, isOutdated: older.length > 0 };
+    });
+  });
+}
+
+/** It counts with the present certificate, because no restart could end an alert about the former one. */
+function unseen(file: LeafFile, period: number | undefined): UndeclaredUntil {
+  const { spec, ends, createdAt, writtenAt } = file;
+  const former = writtenAt > createdAt && { formerEnds: earliestEnd({ createdAt: writtenAt }, file, period) };
+  return { alias: spec.alias, by: `the application ${applicationOf(spec.alias)}`, ends, isOutdated: false, ...former };
+}

@@ -1,0 +1,55 @@
+import "./world/quick";
+import { Scenario, tlsSpec } from "./world";
+import { CA_A } from "./world/client-story";
+
+const DAY_MS = 86_400_000;
+const specWith = (entry = {}) =>
+  tlsSpec(1, { tls: { ...CA_A, clients: [{ name: "app", duration: "2160h", ...entry }] } });
+
+async function begin(isSeen: boolean) {
+  const scenario = await Scenario.settled(specWith());
+  const { world, state } = scenario;
+  if (isSeen) world.clients.deploy("app", "Deployment", "db-client-app-cert");
+  world.timeline.advance(30_000);
+  const start = world.now();
+  const job = async (spec = specWith()) => {
+    const { preview } = await scenario.once(spec);
+    const { trustHoldsUntil, trust, outages } = state.dynamic.outputs("membership");
+    expect(outages).toBeUndefined();
+    return { ...preview, trust, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
+  };
+  return { world, job };
+}
+
+test("the date stays that of the certificate which the pods have loaded, until they restart", async () => {
+  const { world, job } = await begin(true);
+  world.passTime(80);
+  const late = await job();
+  expect(late.day).toBe(90);
+  expect(late.warnings).toEqual([expect.stringMatching(/deployment\/app has loaded expires .* Restart it now/)]);
+  const application = world.clients.find("Deployment", "app");
+  application.change({ ...application.template, metadata: { annotations: { restarted: "now" } } });
+  world.timeline.advance(120_000);
+  const after = await job();
+  expect(after.day).toBeGreaterThan(110);
+  expect(after.warnings).toEqual([]);
+  expect((await job()).changed).toEqual([]);
+});
+
+test("an expired one fails no job, and `reloads` ends the alert", async () => {
+  const { world, job } = await begin(true);
+  world.passTime(95);
+  expect((await job()).warnings.join()).toContain("may have expired");
+  expect((await job(specWith({ reloads: true }))).day).toBeGreaterThan(110);
+});
+
+test("an application elsewhere counts with the present certificate, and gets a note on the former one", async () => {
+  const { world, job } = await begin(false);
+  const first = await job();
+  expect(first.trust.join()).toContain("the application app");
+  expect(first.notes.join()).not.toContain("former");
+  world.passTime(80);
+  const { day, notes } = await job();
+  expect(day).toBeGreaterThan(110);
+  expect(notes.join()).toContain("If it still uses the former one");
+});

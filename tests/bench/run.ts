@@ -7,6 +7,7 @@ import { lockedVersion } from "../e2e/harness/program/locked";
 import { Lab } from "./lab";
 import { changes, peers, pods } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
+import { cost } from "./parts/cost";
 import { dns } from "./parts/dns";
 import { nodes } from "./parts/nodes";
 import { preview } from "./parts/preview";
@@ -30,6 +31,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   proxy,
   dns,
   rolling,
+  cost: (lab) => cost(lab, `The code of ${commit} was measured on ${machine}.`),
   clusters,
   fifty,
   nodes,

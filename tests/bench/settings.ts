@@ -12,6 +12,7 @@ export const PARTS = [
   "tls",
   "dns",
   "rolling",
+  "cost",
   "clusters",
   "fifty",
   "nodes",

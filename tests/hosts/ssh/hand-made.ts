@@ -12,6 +12,7 @@ export interface HandMadeTls {
   leaf: Leaf;
   /** Whether only clients use TLS. */
   clientsOnly?: boolean;
+  httpPort?: number;
 }
 
 /** The usual service file of people who follow a guide: every flag on a line, files in /etc/etcd, data in /var/lib/etcd. */
@@ -34,6 +35,7 @@ export function handMadeUnit(hosts: Machine[], host: Machine, tls?: HandMadeTls)
     `--initial-advertise-peer-urls ${url(peers, host, 2380)}`,
     `--listen-peer-urls ${url(peers, host, 2380)}`,
     `--listen-client-urls ${url(clients, host, 2379)}`,
+    ...(tls?.httpPort ? [`--listen-client-http-urls ${url(clients, host, tls.httpPort)}`] : []),
     `--advertise-client-urls ${url(clients, host, 2379)}`,
     "--initial-cluster-token etcd-cluster-0",
     `--initial-cluster ${hosts.map((each) => `${each.name}=${url(peers, each, 2380)}`).join(",")}`,

@@ -29,3 +29,18 @@ describeSideBySide("one host with an etcd without TLS that was set up by hand; a
     },
   },
 });
+
+describeSideBySide("one host whose etcd has a port for HTTP; a small supervisor instead of systemd", {
+  "it needs the key, and its HTTP clients go on": {
+    address: "127.0.0.184",
+    run: async (own) => {
+      const { address, authority, cluster, host, server } = own;
+      setUpByHand([host], { authority, leaf: server, httpPort: 2382 });
+      const before = await answering(address, authority, server);
+      const request = (settings) => cluster.request({ tls: {}, settings }, [authority], { server });
+      await expect(cluster.plan(request({}))).rejects.toThrow(/settings.httpPort.*Set it to 2382/);
+      expect(await own.takeOver(request({ httpPort: 2382 }), [{ ...overTls(authority, server), port: 2382 }])).toBe(1);
+      expect(await answering(address, authority, server)).toEqual(before);
+    },
+  },
+});

@@ -5,6 +5,8 @@ import type { Leaf, TestAuthority } from "../../integration/adapters/etcd/tls-ma
 /** Scheme and credentials of a client. */
 export interface ClientWay {
   scheme: "http" | "https";
+  /** Default: 2379. */
+  port?: number;
   ca?: string;
   cert?: string;
   key?: string;
@@ -149,11 +151,11 @@ export function call(address: string, way: ClientWay, name: "put" | "range", bod
 }
 
 function post(address: string, way: ClientWay, path: string, body: object): Promise<unknown> {
-  const { scheme, ...credentials } = way;
+  const { scheme, port = 2379, ...credentials } = way;
   const send = scheme === "https" ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {
     const options = { method: "POST", timeout: ATTEMPT_MS, agent: false, ...(scheme === "https" && credentials) };
-    const outgoing = send(`${scheme}://${address}:2379/v3/${path}`, options, (answer) => {
+    const outgoing = send(`${scheme}://${address}:${port}/v3/${path}`, options, (answer) => {
       let text = "";
       answer.on("data", (chunk: Buffer) => {
         text += chunk;

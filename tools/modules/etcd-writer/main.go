@@ -13,7 +13,7 @@ import (
 
 func main() {
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: etcd-writer write|hold|leader|inspect|admission|enable-auth CONFIG.json")
+		fmt.Fprintln(os.Stderr, "usage: etcd-writer write|hold|leader|inspect|admission|cost|enable-auth CONFIG.json")
 		os.Exit(2)
 	}
 	if err := run(os.Args[1], os.Args[2]); err != nil {
@@ -40,10 +40,12 @@ func run(command, path string) error {
 		return inspect(ctx, config)
 	case "admission":
 		return printAdmissions(ctx, config)
+	case "cost":
+		return printCosts(ctx, config)
 	case "enable-auth":
 		return enableAuth(ctx, config)
 	}
-	return fmt.Errorf("unknown command %q: use write, hold, leader, inspect, admission or enable-auth", command)
+	return fmt.Errorf("unknown command %q: use write, hold, leader, inspect, admission, cost or enable-auth", command)
 }
 
 // staleAfter: if the run file was not touched for this long, the test run is assumed dead.

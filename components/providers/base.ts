@@ -120,14 +120,14 @@ export function provider<I extends CommonInputs, P>(
       command.noteConnection(wanted);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
       const look = async (): Promise<object> => {
-        const ports = await open(inputs);
+        const ports = await open(wanted);
         return methods
           .check(ports, before, inputs, command.sessionOf(inputs))
           .finally(() => (ports as Viewing | undefined)?.checked?.());
       };
       // An update does not stop half-way for a short outage.
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
-      const result = await check(inputs, inputs.dryRun === false ? patiently : look);
+      const result = await check(inputs, unknownInputs(wanted), inputs.dryRun === false ? patiently : look);
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
       // The CLI ends this process after the last check of a preview, also if lines are on their way.
       await logged();
@@ -213,12 +213,11 @@ function isRollout({ resourceUrn }: CommonInputs): boolean {
  *
  * If an input comes from a resource that this update creates, a preview cannot check anything, and says so.
  */
-async function check(given: CommonInputs, find: () => Promise<object>): Promise<CheckResult> {
+async function check(given: CommonInputs, unknown: string[], find: () => Promise<object>): Promise<CheckResult> {
   const { dryRun } = given;
   const inputs = Object.fromEntries(
     Object.entries(given).filter(([key]) => !ONLY_FOR_CHECK.includes(key)),
   ) as CommonInputs;
-  const unknown = ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));
   if (unknown.length > 0) {
     if (dryRun && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([notKnownYet(unknown)]);
     return { inputs, failures: [] };
@@ -229,6 +228,11 @@ async function check(given: CommonInputs, find: () => Promise<object>): Promise<
     if (dryRun && error instanceof WrongGuess) return { inputs, failures: [] };
     return { inputs, failures: reasons(error).map((reason) => ({ property: "", reason })) };
   }
+}
+
+/** Those without which nothing can be checked. */
+function unknownInputs(inputs: CommonInputs): string[] {
+  return ["connection", "spec", "place", "namespace"].filter((key) => isUnknown(inputs[key]));
 }
 
 function notKnownYet(unknown: string[]): string {

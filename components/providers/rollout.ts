@@ -121,14 +121,16 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     return { ...inputs, trustRevision };
   },
 
-  unforeseen: (olds, { adopt, spec, dryRun }) => ({
-    // Otherwise a saved plan would not allow the update to have one.
-    ...(dryRun && { operation: UNKNOWN }),
-    cost: unforeseenCost(olds.spec !== undefined || adopt !== undefined),
-    ...(!isUnknown(spec) && {
-      spec: { ...spec, podDefaults: olds.spec?.podDefaults, pausedFrom: olds.spec?.pausedFrom },
-    }),
-  }),
+  // A saved plan allows the update only what the preview has either known or left unknown.
+  unforeseen(olds, { adopt, spec, dryRun }) {
+    const isRunning = olds.spec !== undefined || adopt !== undefined;
+    const podDefaults = dryRun && !isRunning ? UNKNOWN : olds.spec?.podDefaults;
+    return {
+      ...(dryRun && { operation: UNKNOWN }),
+      cost: unforeseenCost(isRunning),
+      ...(!isUnknown(spec) && { spec: { ...spec, podDefaults, pausedFrom: olds.spec?.pausedFrom } }),
+    };
+  },
 
   diff: differs,
 

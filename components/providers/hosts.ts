@@ -20,7 +20,7 @@ import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider, UNKNOWN } from "./base";
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOfOtherUpdate } from "./other-update";
@@ -89,6 +89,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   },
 
   unforeseen: (olds, news) => ({
+    // Otherwise a saved plan would not allow the update to have one.
+    ...(news.dryRun && { operation: UNKNOWN }),
     cost: unforeseenCost(mayRun(olds, news)),
     discarded: olds.discarded,
     keptVersion: olds.keptVersion,

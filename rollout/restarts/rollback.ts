@@ -75,7 +75,9 @@ export class Rollback {
         versions,
       );
     const failed = this.failures.definite(pods.filter((each) => each.revision === revision));
-    if (failed.length > 0 && this.wayBack(pods)) throw new CannotStart(this.cluster, failed);
+    const witness = failed.length > 0 && this.safeToGoBack(pods)?.witness;
+    if (witness && (this.history.previous?.hosts || formerTemplate(this.history, witness, this.next)))
+      throw new CannotStart(this.cluster, failed);
   }
 
   /** Goes back if that is safe and may help. Returns the error, with what has become of the members. */
@@ -88,7 +90,7 @@ export class Rollback {
       const stuck = pods.filter((pod) => pod.revision === this.revision && isStuck(pod));
       if (stuck.length > 0 && error.failureCode === "ETCD_MEMBER_NOT_READY")
         error.message = new CannotStart(this.cluster, stuck).message;
-      const way = this.wayBack(pods);
+      const way = await this.wayBack(pods);
       if (!way) return this.withAdvice(error, pods);
       const members = await this.goBack(way);
       error.message += `\nThe update has given ${members.join(", ")} the former ${template} again, and all members serve. Each update with this config tries the new one again`;
@@ -98,7 +100,14 @@ export class Rollback {
     return error;
   }
 
-  private wayBack(pods: LivePod[]): RollbackTarget | undefined {
+  private async wayBack(pods: LivePod[]): Promise<RollbackTarget | undefined> {
+    const way = this.safeToGoBack(pods);
+    if (!way) return undefined;
+    const manifest = formerTemplate(this.history, way.witness, this.next) ?? (await this.formerUnit(way.witness));
+    return manifest && { ...way, manifest };
+  }
+
+  private safeToGoBack(pods: LivePod[]): Omit<RollbackTarget, "manifest"> | undefined {
     const { served, revision } = this;
     const updated = pods.filter((pod) => pod.revision === revision);
     const failed = updated.filter(hasFailed);
@@ -110,8 +119,15 @@ export class Rollback {
     // Once every member has run a newer release, etcd may have migrated the data.
     const hasRun = failed.some(({ exit, running }) => exit || running);
     if (hasRun && !served.isSameRelease && !pods.some((pod) => pod.revision === served.pod.revision)) return undefined;
-    const manifest = formerTemplate(this.history, served.pod, this.next);
-    return manifest && { manifest, members, witness: served.pod };
+    return { members, witness: served.pod };
+  }
+
+  /** The hash in a unit may be that of an earlier list of hosts. Under the last config, a host tells whether it has that unit. */
+  private async formerUnit({ uid }: LivePod): Promise<KubeObject | undefined> {
+    const { previous } = this.history;
+    if (!previous?.hosts) return undefined;
+    const same = (await this.cluster.withSpec(previous).pods()).find((pod) => pod.uid === uid);
+    return same && formerTemplate(this.history, same, this.next);
   }
 
   private withoutPod(pods: LivePod[]): string[] {

@@ -49,13 +49,16 @@ describe.each(CHANGES)("after a unit was taken back, with %s", (_, from, to) => 
 });
 
 test.each([{}, { ca: "a" }])(
-  "a revert lists no restart for units from an earlier list of hosts, with %j",
+  "units from an earlier list of hosts are taken back, and a revert lists no further restart, with %j",
   async (tls) => {
     const scenario = new HostsScenario(4, []);
     const goal = { ...tls, hosts: [0, 1, 2] };
     await scenario.until(tls);
     await scenario.until(goal);
-    await scenario.attempts({ ...goal, snapshotCount: 13 }, 1);
+    expect(await scenario.attempts({ ...goal, snapshotCount: 13 }, 1)).toEqual([
+      expect.stringContaining("former unit again"),
+    ]);
+    expect(serving(scenario)).toBe(3);
     await repairsAsPreviewed(scenario, goal);
   },
 );

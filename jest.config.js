@@ -18,7 +18,7 @@ const PROJECTS = {
   programs: ["integration/"],
   simulation: ["simulation/"],
   slow: [
-    "unit/components/(engine-log|outputs/every-key)",
+    "unit/components/(engine-log|resource-options|outputs/every-key)",
     "unit/package/second-copies",
     "unit/rollout/checks/replacement",
     "unit/rollout/members/links",

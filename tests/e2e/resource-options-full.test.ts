@@ -19,7 +19,7 @@ const [namespace, generation] = ["${namespace}", 1];
 const provider = new k8s.Provider("k", { kubeconfig: pulumi.secret(require("./kubeconfig.json")) });
 const parent = new pulumi.ComponentResource("shop:index:Data", "data", {}, { protect: true, providers: [provider] });
 new EtcdIssuer("shared", { namespace, generation }, { parent });
-const tls = { ca: { generation }, rotate: "1", clients: [{ name: "orders" }, { name: "billing" }] };
+const tls = { ca: { generation }, clients: [{ name: "orders" }, { name: "billing" }] };
 new EtcdCluster("etcd", { namespace, createNamespace: false, ${small()} tls }, { parent });
 `;
 
@@ -101,7 +101,7 @@ describeOnCluster("components under a protected parent", () => {
     "get new CAs and certificates with a saved plan although the state protects every child",
     async () => {
       await protectEveryChild();
-      project.edit({ '", 1]': '", 2]', 'rotate: "1"': 'rotate: "2"' });
+      project.edit({ '", 1]': '", 2]' });
       expect(await project.pulumi("preview", "--save-plan", "plan.json")).toContain("stays until the next update");
       await project.pulumi("up", "--yes", "--plan", "plan.json");
       expect(await names()).toEqual(expect.arrayContaining(["PrivateKey etcd-ca-1", "IssuerSecret shared-1"]));

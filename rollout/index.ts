@@ -49,6 +49,7 @@ export {
   trustOutputs,
   unrenewedNote,
   WARN_MS,
+  withCopies,
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
 export {

@@ -56,6 +56,11 @@ export class Clients {
     };
   }
 
+  /** The aliases of the applications whose files the program has asked for so far; undefined if there are none. */
+  get copied(): string[] | undefined {
+    return this.#files.size > 0 ? [...this.#files.keys()].map(applicationAlias) : undefined;
+  }
+
   private filesOf(application: string): EtcdClientFiles {
     const files = this.#files.get(application) ?? this.declareFiles(application);
     this.#files.set(application, files);

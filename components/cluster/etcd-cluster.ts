@@ -255,9 +255,11 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       { parent: this, connection: place.connection, dependsOn: [...needed, ...migration.resources] },
     );
     const workload = this.declareWorkload(place, cluster, rollout, owner, migration.workload);
+    // When Pulumi has answered, the program has declared what follows the cluster.
+    const copied = rollout.urn.apply(() => clientsOf.get(this)?.copied);
     const membership = new Membership(
       name,
-      { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt },
+      { spec: cluster.spec, rolloutCompletedAt: rollout.completedAt, copied },
       { parent: this, connection: place.connection, dependsOn: [workload] },
     );
     const ready = [membership, ...declareAuthentication(place, cluster, membership)];

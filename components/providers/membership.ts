@@ -1,4 +1,4 @@
-import { CodedError, codedProblem, type EtcdSpec } from "../../config";
+import { CodedError, codedProblem, type EtcdSpec, type LeafAlias } from "../../config";
 import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupAccountDrift,
@@ -45,6 +45,8 @@ interface MembershipInputs extends CommonInputs {
   drift?: string[];
   /** Identifies this instance of the resource during a migration. Absent in the state of earlier releases. */
   instance?: string;
+  /** The certificates whose files the program has asked for. */
+  copied?: LeafAlias[];
   /** Found by `check`. */
   horizon?: FoundHorizon | undefined;
   /** Only in the outputs. */

@@ -1,4 +1,4 @@
-import type { EtcdSpec } from "../../config";
+import type { EtcdSpec, LeafAlias } from "../../config";
 import {
   Cluster,
   formerCertificateNotes,
@@ -9,6 +9,7 @@ import {
   trustExpiryNote,
   unrenewedNote,
   WARN_MS,
+  withCopies,
 } from "../../rollout";
 import type { ProviderPorts } from "./ports";
 
@@ -24,11 +25,11 @@ export interface FoundHorizon {
  */
 export async function reportTrustExpiry(
   ports: ProviderPorts,
-  { spec, dryRun }: { spec: EtcdSpec; dryRun?: boolean },
+  { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
   dead: Promise<string[]>,
 ): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
-  const lifetimes =
-    (await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"))) ?? [];
+  const terms = await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
+  const lifetimes = withCopies(terms ?? [], copied);
   const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
   const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
   if (!dryRun) return found;

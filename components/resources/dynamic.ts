@@ -218,6 +218,7 @@ export class Migration extends EtcdDynamicResource {
 export interface MembershipArgs {
   spec: pulumi.Input<EtcdSpec>;
   rolloutCompletedAt: pulumi.Input<string>;
+  copied?: pulumi.Input<string[] | undefined>;
 }
 
 /** Outputs that a preview does not know. */

@@ -1,7 +1,7 @@
 import { applicationOf, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
 import type { KubeCluster } from "../cluster";
 import { earliestEnd } from "./expiry";
-import { isOlder, type LeafFile, readFiles } from "./loaded";
+import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
 import { workloadOf } from "./references";
 import { applicationPod, declaredWorkloads, readPods } from "./workloads";
 
@@ -13,6 +13,7 @@ export interface UndeclaredUntil {
   ends: number;
   /** Whether the Secret has a newer certificate already. */
   isOutdated: boolean;
+  isElsewhere?: true;
   /** If it runs elsewhere: when the certificate before the present one expires at the earliest. Nothing shows which it has. */
   formerEnds?: number;
 }
@@ -41,18 +42,37 @@ export async function readUndeclared(
     const { alias, secretName } = file.spec;
     const readers = pods.filter(({ secrets }) => secrets.includes(secretName));
     const isRestarted = spec.tls?.applications?.some((each) => each.alias === alias && each.restart?.length);
-    if (readers.length === 0 && !isRestarted) return [unseen(file, periodOf(alias))];
+    if (readers.length === 0 && !isRestarted) return [unseen(file, files.cas, periodOf(alias))];
     return [...new Set(readers.map(({ ref }) => ref))].sort().map((by) => {
       const older = readers.filter((pod) => pod.ref === by && isOlder(pod, file));
-      const ends = Math.min(file.ends, ...older.map((pod) => earliestEnd(pod, file, periodOf(alias))));
+      const ends = Math.min(file.ends, ...older.map((pod) => endOfOlder(pod.createdAt, file, periodOf(alias))));
       return { alias, by, ends, isOutdated: older.length > 0 };
     });
   });
 }
 
 /** It counts with the present certificate, because no restart could end an alert about the former one. */
-function unseen(file: LeafFile, period: number | undefined): UndeclaredUntil {
+function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
   const { spec, ends, createdAt, writtenAt } = file;
-  const former = writtenAt > createdAt && { formerEnds: earliestEnd({ createdAt: writtenAt }, file, period) };
-  return { alias: spec.alias, by: `the application ${applicationOf(spec.alias)}`, ends, isOutdated: false, ...former };
+  const formerEnds = endOfOlder(writtenAt, file, period);
+  // A certificate that is older than every CA has stopped working already.
+  const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
+  const former = writtenAt > createdAt && isTrusted && { formerEnds };
+  return {
+    alias: spec.alias,
+    by: `the application ${applicationOf(spec.alias)}`,
+    ends,
+    isOutdated: false,
+    isElsewhere: true,
+    ...former,
+  };
+}
+
+/** The earliest end of the certificate that the Secret had at that time. None is older than the Secret. */
+function endOfOlder(readAt: number, file: LeafFile, period: number | undefined): number {
+  return Math.max(earliestEnd({ createdAt: readAt }, file, period), file.createdAt + lifetimeOf(file));
+}
+
+function lifetimeOf({ leaf, writtenAt }: LeafFile): number {
+  return Date.parse(leaf.validTo) - writtenAt;
 }

@@ -44,6 +44,7 @@ interface Loaded {
   /** Whether it has neither `restart` nor `reloads`. */
   isUndeclared?: true;
   /** See `UndeclaredUntil`. */
+  isElsewhere?: true;
   formerEnds?: number;
 }
 
@@ -122,6 +123,16 @@ function undeclaredText({ alias, ends }: LeafTerm, { by, from = 0 }: Loaded, now
   const when = from > now ? `between ${moment(from)} and then` : "now";
   const fate = ends > now ? "expires" : "may have expired";
   return `the certificate that ${by} has loaded ${fate} on ${moment(ends)}, and no update restarts it. Restart it ${when}, or give etcd:${leafPath(alias)} \`restart\` or \`reloads\`. See docs/clients.md#renewed-certificates`;
+}
+
+/** The terms, if updates copy the files of these certificates to their applications. */
+export function withCopies(leaves: LeafTerm[], copied: LeafAlias[] = []): LeafTerm[] {
+  return leaves.map((term) => {
+    const { alias, loaded } = term;
+    return loaded?.isElsewhere && copied.includes(alias)
+      ? { ...term, loaded: { by: loaded.by, from: loaded.from } }
+      : term;
+  });
 }
 
 /** Notes on the certificates that applications outside of the namespace may still have. */

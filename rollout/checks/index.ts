@@ -14,7 +14,7 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export { formerCertificateNotes, holdsUntil, trustExpiryNote, unrenewedNote, WARN_MS } from "./horizon";
+export { formerCertificateNotes, holdsUntil, trustExpiryNote, unrenewedNote, WARN_MS, withCopies } from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {

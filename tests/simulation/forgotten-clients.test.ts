@@ -18,7 +18,7 @@ async function begin(isSeen: boolean) {
     expect(outages).toBeUndefined();
     return { ...preview, trust, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
   };
-  return { world, job };
+  return { world, state, job };
 }
 
 test("the date stays that of the certificate which the pods have loaded, until they restart", async () => {
@@ -52,4 +52,17 @@ test("an application elsewhere counts with the present certificate, and gets a n
   const { day, notes } = await job();
   expect(day).toBeGreaterThan(110);
   expect(notes.join()).toContain("If it still uses the former one");
+});
+
+test("one whose files the program copies needs no such note", async () => {
+  const { world, state, job } = await begin(false);
+  state.copiedFiles = "client-app";
+  world.passTime(80);
+  expect((await job()).notes.join()).not.toMatch(/former one|no update restarts/);
+});
+
+test("an early rotation does not bring the date forward", async () => {
+  const { job } = await begin(true);
+  const spec = specWith();
+  expect((await job({ ...spec, tls: { ...spec.tls, rotate: "1" } })).day).toBe(90);
 });

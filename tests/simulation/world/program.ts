@@ -179,7 +179,11 @@ async function declareCluster(run: Deployment, ports: Ports, spec: EtcdSpec, sta
       ),
     );
   }
-  await run.declare("membership", { spec, rolloutCompletedAt: completedAt });
+  await run.declare("membership", {
+    spec,
+    rolloutCompletedAt: completedAt,
+    copied: state.copiedFiles && [state.copiedFiles],
+  });
   if (maintainsUsers(spec)) await run.declare("authentication", { spec });
   if (state.copiedFiles) await run.declare("clientFiles", { spec, alias: state.copiedFiles });
 }

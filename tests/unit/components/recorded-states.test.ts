@@ -82,7 +82,7 @@ function declarable(inputs: Properties | undefined): Properties {
 /**
  * The recorded inputs with the intended changes. The workload's owner annotation now has the owner's ID, too: it is not in
  * the pod template, so no member restarts. Certificates have no labels any more: these are not in their spec, so none is
- * reissued. The last container of a backup has another script, which no member runs.
+ * reissued. The last container of a backup has another script, and the first that connects waits longer. No member runs these.
  */
 function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): Properties {
   if (type.endsWith(":Certificate")) {
@@ -91,7 +91,14 @@ function taken({ type, inputs = {} }: RecordedResource, state: RecordedState): P
   }
   if (type.endsWith(":CronJob")) {
     const cronJob = structuredClone(inputs);
-    const [last] = cronJob.spec.jobTemplate.spec.template.spec.containers;
+    const {
+      containers: [last],
+      initContainers,
+    } = cronJob.spec.jobTemplate.spec.template.spec;
+    const connect = initContainers.find(({ name }) => name === "connect");
+    connect.args = connect.args.flatMap((arg) =>
+      arg === "--command-timeout=30s" ? ["--command-timeout=60s", "--dial-timeout=60s"] : arg,
+    );
     Object.assign(last, { command: expect.any(Array), env: expect.arrayContaining(last.env) });
     return cronJob;
   }

@@ -360,4 +360,4 @@ export interface RolloutSpec {
 export type Scheme = "http" | "https";
 
 /** What the liveness probe of a member checks. */
-export type Liveness = "read" | "process";
+export type Liveness = "read" | "process" | "leader";

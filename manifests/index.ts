@@ -220,7 +220,6 @@ export { fingerprint } from "./fingerprint";
 export { holdsServer, withHeldServer } from "./held-server";
 export { smallCloudInit } from "./hosts";
 export { VOLUME_PATH } from "./place";
-export { LIVE_PROCESS } from "./pod";
 export {
   DEFAULT_CONTAINER,
   offlinePodDefaults,
@@ -229,6 +228,7 @@ export {
   podDefaultsIn,
   SLEEPS_SINCE,
 } from "./pod-defaults";
+export { LIVE_LEADER, LIVE_PROCESS } from "./probes";
 export { RCLONE_CONF } from "./rclone";
 export type { PodDefaults } from "./types";
 export { renderTemplateHash } from "./workload";

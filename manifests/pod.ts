@@ -14,6 +14,7 @@ import { flags, servesMetricsOverTls } from "./flags";
 import { labels, memberSelector } from "./labels";
 import { podPlace } from "./place";
 import { defaultsAnnotations, lifecycle } from "./pod-defaults";
+import { probes } from "./probes";
 import { CONTAINER_SECURITY, podSecurity } from "./security";
 import { sorted } from "./sorted";
 import type { MemberSpec, MemberTemplate } from "./types";
@@ -24,9 +25,6 @@ export const METRICS_TLS = "metrics-tls";
 
 /** Name of `settings.httpPort`. A service mesh would take a name that begins with `http` for a port without TLS. */
 export const CLIENT_HTTP = "client-http";
-
-/** The path of a liveness probe that a defragmentation does not fail. */
-export const LIVE_PROCESS = "/livez?exclude=serializable_read";
 
 const ETCD = "/usr/local/bin/etcd";
 
@@ -143,25 +141,4 @@ export function podName() {
 
 function port(name: string, containerPort: number) {
   return { name, containerPort, protocol: "TCP" };
-}
-
-/**
- * Startup and readiness check that the member serves requests (/readyz needs a leader). Liveness needs no
- * other member.
- *
- * A member may take half an hour to start: a restart would not help a member that waits for quorum or reads a large
- * database.
- */
-function probes({ pod }: MemberSpec) {
-  const probe = (path: string) => ({ httpGet: { path, port: "metrics", scheme: "HTTP" } });
-  return {
-    startupProbe: { ...probe("/readyz"), periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },
-    readinessProbe: { ...probe("/readyz"), periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 3 },
-    livenessProbe: {
-      ...probe(pod?.liveness === "process" ? LIVE_PROCESS : "/livez"),
-      periodSeconds: 10,
-      timeoutSeconds: 15,
-      failureThreshold: 8,
-    },
-  } satisfies Partial<core.v1.Container>;
 }

@@ -664,8 +664,8 @@ export interface PodArgs {
   automountServiceAccountToken?: pulumi.Input<boolean> | undefined;
   /** Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves. */
   securityContext?: pulumi.Input<core.v1.PodSecurityContext> | undefined;
-  /** What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`. */
-  liveness?: pulumi.Input<"read" | "process"> | undefined;
+  /** What the liveness probe checks: that the member can `read` its database, only that its `process` answers, or that it has a `leader`. The last frees the clients of a member that is cut off, but also restarts the survivors of a lost quorum. A member cannot read while it is defragmented, so with `read` or `leader` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`. */
+  liveness?: pulumi.Input<"read" | "process" | "leader"> | undefined;
   /** For how many seconds, at most 30, a member keeps serving after its pod has begun to terminate, so that Services stop sending clients to it first. Raise it behind a load balancer. It needs Kubernetes 1.30 or later, where the default is 2. Members that run without a delay get that default with their next rolling restart. YAML for GitOps has it only with `defaults: 2`. */
   shutdownDelaySeconds?: pulumi.Input<number> | undefined;
   /** Containers that run before etcd starts. */

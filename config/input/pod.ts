@@ -39,10 +39,10 @@ export const pod = section({
       "Security context of the pods. Its fields replace those of the default, which fits the Pod Security Standard `restricted`. `null` removes a field, for platforms that assign user and group themselves.",
     ),
   liveness: z
-    .enum(["read", "process"])
+    .enum(["read", "process", "leader"])
     .optional()
     .describe(
-      "What the liveness probe checks: that the member can `read` its database, or only that its `process` answers. A member cannot read while it is defragmented, so with `read` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`.",
+      "What the liveness probe checks: that the member can `read` its database, only that its `process` answers, or that it has a `leader`. The last frees the clients of a member that is cut off, but also restarts the survivors of a lost quorum. A member cannot read while it is defragmented, so with `read` or `leader` Kubernetes kills it after 2 minutes of that. The default is `process` with `defaults: 2`, and for a new cluster that Pulumi creates. Otherwise a running cluster keeps its probe, and YAML for GitOps gets `read`.",
     ),
   shutdownDelaySeconds: wholeNumber({
     test: (seconds) => seconds >= 0 && seconds <= 30,

@@ -12,7 +12,7 @@ import { serviceProblems } from "./exposure";
 import { goVariableProblems, goVariableWarnings } from "./go-variables";
 import { migrationProblems } from "./migration";
 import { monitoringProblems } from "./monitoring";
-import { podProblems } from "./pod";
+import { livenessProblems, podProblems } from "./pod";
 import { podSpecProblems, podSpecWarnings } from "./pod-spec";
 import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
@@ -58,6 +58,7 @@ export function* clusterProblems(config: ClusterConfig, spec: EtcdSpec): Iterabl
   yield* flagProblems(spec, versionInTag(spec.image));
   yield* goVariableProblems(spec);
   yield* settingsProblems(config.settings, spec);
+  yield* livenessProblems(spec);
   yield* riskyFlagProblems(spec);
   yield* imageProblems(config, spec);
   if (config.tls?.minVersion === "TLS1.3" && spec.extraArgs["tls-max-version"] === "TLS1.2") {

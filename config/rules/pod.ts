@@ -45,3 +45,10 @@ function* containerProblems(path: string, { name, image, ports }: Container, tak
     yield problem(`${path}.ports[${index}].containerPort`, containerPort, rule, "Choose another port");
   }
 }
+
+export function* livenessProblems({ pod, replicas }: EtcdSpec): Iterable<ConfigProblem> {
+  if (pod?.liveness !== "leader" || replicas !== 2) return;
+  const rule =
+    "cannot help the clients of two members: neither has a leader without the other, so a slow restart of one would restart both";
+  yield problem("pod.liveness", pod.liveness, rule, "Write `process`, or set etcd:replicas to 3");
+}

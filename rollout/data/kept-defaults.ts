@@ -1,5 +1,5 @@
 import { backupClaimName, type EtcdSpec, type Liveness } from "../../config";
-import { LIVE_PROCESS } from "../../manifests";
+import { LIVE_LEADER, LIVE_PROCESS } from "../../manifests";
 import type { KubePorts, LiveWorkload, WorkloadPlace } from "../ports";
 import type { Claim } from "./claim";
 
@@ -13,7 +13,16 @@ interface Template {
   spec?: { containers?: { livenessProbe?: { httpGet?: { path?: string } } }[] };
 }
 
-export function livenessOf({ object }: LiveWorkload): Liveness {
+/** The default of `pod.liveness` for these members. It is never `leader`, which must end when its key is removed. */
+export function livenessOf(workload: LiveWorkload): Exclude<Liveness, "leader"> {
+  return livenessPath(workload) === LIVE_PROCESS || probesLeader(workload) ? "process" : "read";
+}
+
+export function probesLeader(workload: LiveWorkload): boolean {
+  return livenessPath(workload) === LIVE_LEADER;
+}
+
+function livenessPath({ object }: LiveWorkload): string | undefined {
   const { template } = (object.spec ?? {}) as { template?: Template };
-  return template?.spec?.containers?.[0]?.livenessProbe?.httpGet?.path === LIVE_PROCESS ? "process" : "read";
+  return template?.spec?.containers?.[0]?.livenessProbe?.httpGet?.path;
 }

@@ -13,6 +13,7 @@ import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
+import { failIfKilledByProbe } from "./liveness";
 import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
 import { writeProgress } from "./progress";
@@ -148,6 +149,8 @@ export class Defragmentation {
       if (failure && (await this.cluster.vitals(pod)).activity === "defragmenting") return "it still defragments";
       return { done: await this.cluster.storage(pod) };
     };
+    const { clock } = this.cluster.ports;
+    const startedAt = clock.monotonic();
     const call = this.cluster.ports.etcd.defragment(await this.cluster.address(pod), this.deadlineMs);
     const failure = await untilAnswered(this.cluster, call, `${member} defragments its database`).then(
       () => undefined,
@@ -160,7 +163,10 @@ export class Defragmentation {
       answer,
       watchingMemberProgress(this.cluster, member),
     );
-    if (failure && after.defragmentations <= before.defragmentations) throw failure;
+    if (failure && after.defragmentations <= before.defragmentations) {
+      await failIfKilledByProbe(this.cluster, member, clock.monotonic() - startedAt);
+      throw failure;
+    }
     await this.keep([...(this.defragmented ?? []), member]);
     return `database ${bytes(before.size)} -> ${bytes(after.size)}`;
   }

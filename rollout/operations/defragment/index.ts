@@ -3,8 +3,9 @@ import { NO_SPACE } from "../../members";
 import type { RequestRule } from "../../requests";
 import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
+import { probeWarnings } from "./liveness";
 import { type MaintenancePlan, planAbove, planMaintenance } from "./plan";
-import { probeWarnings, readStorage, storageNotes } from "./storage";
+import { readStorage, storageNotes } from "./storage";
 
 export { disarm } from "./disarm";
 export { readStorage, storageNotes } from "./storage";

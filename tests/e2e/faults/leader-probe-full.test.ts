@@ -1,0 +1,98 @@
+import { describeCreation, describeOnCluster, eventually, onScenario, type Scenario } from "../harness";
+import { withoutShell } from "../harness/cluster/run-pod";
+import { endedWithoutData, loseVolume } from "../harness/faults/replace-member";
+import { etcdctl, leaderOf } from "../harness/load/etcdctl";
+import { overwrite } from "../harness/load/overwrite";
+import { backUpOnRequest, newSnapshot, restore } from "../harness/operations/snapshots";
+import { underLoad } from "../harness/operations/under-load";
+
+const STEP_MS = 10 * 60_000;
+
+describeOnCluster("operations on members whose liveness probe needs a leader", describeOperations, withoutShell);
+
+function describeOperations(): void {
+  const { step, current } = onScenario(
+    { name: "leader-probe", replicas: 3, issuerKind: "Issuer" },
+    async (scenario) => {
+      await scenario.addTls();
+      await backUpOnRequest(scenario);
+      await scenario.stack.set({ "etcd:pod.liveness": "leader" });
+    },
+  );
+  let snapshot = "";
+
+  describeCreation("created with TLS", step, current, "https");
+
+  step(
+    "a defragmentation under writes restarts nobody",
+    async () => {
+      const scenario = current();
+      await etcdctl(scenario, "https", "put", "order", "saved");
+      snapshot = await newSnapshot(scenario);
+      await etcdctl(scenario, "https", "put", "order", "newer");
+      await overwrite(scenario, 12);
+      await scenario.stack.set({ "etcd:maintenance.defragment": "1", "etcd:maintenance.keepRevisions": "0" });
+      const up = () => scenario.stack.up({ skipPreview: true });
+      const { lost, stdout } = await underLoad(scenario, "defragment", { from: "https", to: "https" }, up);
+      expect(stdout).toMatch(/defragment etcd-\d: database/);
+      expect(lost).toEqual([]);
+      await expectServing(scenario, "newer");
+    },
+    STEP_MS,
+  );
+
+  step(
+    "the cluster is recovered from a survivor that the probe has restarted",
+    async () => {
+      const scenario = current();
+      await scenario.stack.set({ "etcd:rollout.recover": await loseQuorum(scenario) });
+      await scenario.stack.up({ skipPreview: true });
+      await expectServing(scenario, "newer");
+    },
+    STEP_MS,
+  );
+
+  step(
+    "such a survivor gives no snapshot, so a restore needs `discard`",
+    async () => {
+      const scenario = current();
+      await loseQuorum(scenario);
+      await scenario.stack.set({ "etcd:backup.restore.snapshot": snapshot });
+      const said = await scenario.stack.preview().then(({ stdout }) => stdout, String);
+      expect(said).toContain("restore.discard");
+      await scenario.stack.set({ "etcd:backup.restore.discard": "true" });
+      await restore(scenario, snapshot);
+      await expectServing(scenario, "saved");
+    },
+    STEP_MS,
+  );
+
+  step(
+    "a member is replaced",
+    async () => {
+      const scenario = current();
+      await scenario.stack.set({ "etcd:rollout.replace": "etcd-1" });
+      expect((await scenario.stack.up({ skipPreview: true })).stdout).toContain("promote etcd-1");
+      await expectServing(scenario, "saved");
+    },
+    STEP_MS,
+  );
+}
+
+/** Returns the only member that still has its data, once the probe has restarted it. */
+async function loseQuorum(scenario: Scenario): Promise<string> {
+  const survivor = await leaderOf(scenario, "https");
+  const lost = scenario.members.map(({ name }) => name).filter((name) => name !== survivor);
+  for (const member of lost) await loseVolume(scenario, member);
+  await endedWithoutData(scenario, lost);
+  await eventually(`the probe to restart ${survivor}`, 60_000, async () =>
+    (await scenario.pods()).some(({ name, containerRestarts }) => name === survivor && containerRestarts === 1),
+  );
+  return survivor;
+}
+
+async function expectServing(scenario: Scenario, order: string): Promise<void> {
+  await scenario.membersUp();
+  expect(await etcdctl(scenario, "https", "get", "order", "--print-value-only")).toBe(`${order}\n`);
+  expect((await scenario.pods()).map(({ containerRestarts }) => containerRestarts)).toEqual([0, 0, 0]);
+}

@@ -140,6 +140,10 @@ function pairs(files: string[]): Promise<Tally> {
 async function applications(files: string[]): Promise<Tally> {
   const runs = (name: string): boolean => !givenKubeconfig() && files.some((file) => file.endsWith(`/${name}.test.ts`));
   if (runs("libraries")) process.env.PULUMI_ETCD_CLIENT_LIBRARIES = await fetchClientLibraries();
+  if (runs("cut-off")) {
+    await ensureTools(["etcd"]);
+    process.env.ETCD_BINARY = testEnvironment().ETCD_BINARY;
+  }
   if (runs("patroni")) process.env.PULUMI_ETCD_PATRONI_ROOT = asSeenInside(await fetchPatroni());
   return endToEnd(files, { images: [buildEtcd3Image()] });
 }

@@ -23,7 +23,7 @@ func connect(endpoints []string, folder string) (*clientv3.Client, error) {
 		following := followingFiles{credentials.NewTLS(nil), folder}
 		config.DialOptions = []grpc.DialOption{grpc.WithTransportCredentials(following)}
 	}
-	return clientv3.New(config)
+	return newClient(config)
 }
 
 // followingFiles reads the files again for every connection, so that a client knows new CAs and has its new certificate

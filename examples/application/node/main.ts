@@ -4,11 +4,20 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
 import { Channel, ChannelCredentials, type ClientOptions } from "@grpc/grpc-js";
-import { noop } from "cockatiel";
+import { ConstantBackoff, noop } from "cockatiel";
 import { Etcd3 } from "etcd3";
 
 /** Deadline of one attempt. While leadership moves, a write can get lost, and the client would wait for it. */
 const ATTEMPT_MS = 1000;
+
+/** A member that is cut off refuses such calls and ends such streams. etcd3's next channel then gets a connection of its own. */
+const NEEDS_LEADER: ClientOptions = {
+  "grpc.use_local_subchannel_pool": 1,
+  callInvocationTransformer(call) {
+    call.metadata.set("hasleader", "true");
+    return call;
+  },
+};
 
 /**
  * A client that uses the files ca.crt, tls.crt and tls.key of a folder, if the endpoints begin with https. etcd3 knows
@@ -52,12 +61,13 @@ function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 
   return new Etcd3({
     hosts,
     // By default, etcd3 avoids a host for five seconds after a restart, and gRPC for even longer.
-    faultHandling: { global: noop, host: () => noop },
+    faultHandling: { global: noop, host: () => noop, watchBackoff: new ConstantBackoff(250) },
     grpcOptions: {
       "grpc.initial_reconnect_backoff_ms": 100,
       "grpc.max_reconnect_backoff_ms": 500,
       "grpc.keepalive_time_ms": 10_000,
       "grpc.keepalive_timeout_ms": 5000,
+      ...NEEDS_LEADER,
       ...(tls && secured(tls)),
     },
   });

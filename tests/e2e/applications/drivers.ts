@@ -20,25 +20,35 @@ export function withoutLibraries(): string | undefined {
   return LIBRARIES ? undefined : "only `make test-e2e SUITE=applications` on the local cluster installs the libraries";
 }
 
-/** Builds the drivers in a new folder, and returns their commands. */
-export async function buildDrivers(folder: string): Promise<Record<Language, string[]>> {
+export async function buildGo(folder: string, program: string): Promise<void> {
+  // With the flags of the example's build, its compiled packages are used again.
+  const flags = ["-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false"];
+  await run(...yielding(["env", "CGO_ENABLED=0", "go", "build", "-C", folder, ...flags, "-o", program]));
+}
+
+/** These two need no fetched library. They also know the variables ONLY_WATCH and LEASE_SECONDS. */
+export async function buildGoAndNodeDrivers(folder: string): Promise<Record<"Go" | "Node", string[]>> {
   const file = (name: string): string => join(folder, name);
   cpSync(join(__dirname, "drivers"), folder, { recursive: true });
   writeFileSync(file("guide.go"), `package main\n${guideBlock("Go")}`);
+  writeFileSync(file("leader.go"), `package main\n${guideBlock("Go", 1)}`);
   writeFileSync(file("guide.mjs"), guideBlock("Node"));
-  writeFileSync(file("Etcd.java"), guideBlock("Java"));
-  writeFileSync(file("guide.py"), guideBlock("Python"));
-
   symlinkSync(join(repository, "node_modules"), file("node_modules"));
   for (const name of ["go.mod", "go.sum"]) cpSync(join(repository, "examples/application/go", name), file(name));
-  // With the flags of the example's build, its compiled packages are used again.
-  const flags = ["-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false"];
-  await run(...yielding(["env", "CGO_ENABLED=0", "go", "build", "-C", folder, ...flags, "-o", "driver"]));
+  await buildGo(folder, "driver");
+  return { Go: [file("driver")], Node: [process.execPath, file("main.mjs")] };
+}
+
+/** Builds the drivers in a new folder, and returns their commands. */
+export async function buildDrivers(folder: string): Promise<Record<Language, string[]>> {
+  const file = (name: string): string => join(folder, name);
+  const goAndNode = await buildGoAndNodeDrivers(folder);
+  writeFileSync(file("Etcd.java"), guideBlock("Java"));
+  writeFileSync(file("guide.py"), guideBlock("Python"));
   const classes = ["-cp", `${folder}:${LIBRARIES}/java/*`];
   await run(...yielding(["javac", ...classes, file("Etcd.java"), file("Main.java")]));
   return {
-    Go: [file("driver")],
-    Node: [process.execPath, file("main.mjs")],
+    ...goAndNode,
     // The optimizing compiler would take the processor from the members.
     Java: ["java", "-XX:TieredStopAtLevel=1", ...classes, "Main"],
     Python: ["env", `PYTHONPATH=${LIBRARIES}/python`, "python3", file("main.py")],

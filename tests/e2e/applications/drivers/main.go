@@ -2,9 +2,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
+	"strconv"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -15,7 +17,13 @@ func main() {
 	ctx := context.Background()
 	client, err := connect(os.Args[1], os.Args[2])
 	check(err)
-	session, err := concurrency.NewSession(client, concurrency.WithTTL(10))
+	if os.Getenv("ONLY_WATCH") != "" {
+		follow(watch(ctx, client, "/orders/busy"))
+		return
+	}
+	ttl, err := strconv.Atoi(cmp.Or(os.Getenv("LEASE_SECONDS"), "10"))
+	check(err)
+	session, err := concurrency.NewSession(client, concurrency.WithTTL(ttl))
 	check(err)
 	check(concurrency.NewMutex(session, "/orders/held/go").Lock(ctx))
 	go follow(watch(ctx, client, "/orders/busy"))

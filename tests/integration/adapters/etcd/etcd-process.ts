@@ -82,6 +82,10 @@ export class TestCluster {
     return `${this.scheme.peer}://127.0.0.1:${peerPort}`;
   }
 
+  protected flagsOf(_member: TestMember): string[] {
+    return this.flags;
+  }
+
   #run(member: TestMember, state: "new" | "existing"): void {
     const initial = this.members.map((each) => `${each.pod}=${this.peerUrl(each)}`).join(",");
     const peerUrl = this.peerUrl(member);
@@ -92,7 +96,7 @@ export class TestCluster {
       ...["--listen-client-urls", clientUrl, "--advertise-client-urls", clientUrl],
       ...["--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl],
       ...["--listen-metrics-urls", `http://127.0.0.1:${member.metricsPort}`],
-      ...["--log-level", "error", "--heartbeat-interval", "50", "--election-timeout", "500", ...this.flags],
+      ...["--log-level", "error", "--heartbeat-interval", "50", "--election-timeout", "500", ...this.flagsOf(member)],
     ];
     const child = spawn(findEtcd(this.binary)!, args, { stdio: ["ignore", "ignore", "pipe"] });
     let log = "";

@@ -93,6 +93,11 @@ describe("the defaults of the liveness probe and of the volume for snapshots", (
     expect(await defaultsOf(newer, {}, { adopt: ownerId })).toEqual(["process", "16Gi"]);
   });
 
+  test("never need a leader, so that removing the key ends that probe", async () => {
+    const cluster = await running(plainSpec(3, { pod: { liveness: "leader" } }));
+    expect(await defaultsOf(cluster, {}, { adopt: ownerId })).toEqual(["process", "16Gi"]);
+  });
+
   test("stay when the quota changes", async () => {
     const olds = { ownerId, liveness: "process", backupSize: "20Gi" };
     expect(await defaultsOf(await running(), olds)).toEqual(["process", "20Gi"]);

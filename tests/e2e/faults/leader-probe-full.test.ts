@@ -56,6 +56,7 @@ function describeOperations(): void {
     "such a survivor gives no snapshot, so a restore needs `discard`",
     async () => {
       const scenario = current();
+      await scenario.stack.unset("etcd:rollout.recover");
       await loseQuorum(scenario);
       await scenario.stack.set({ "etcd:backup.restore.snapshot": snapshot });
       const said = await scenario.stack.preview().then(({ stdout }) => stdout, String);

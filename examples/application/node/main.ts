@@ -61,7 +61,7 @@ function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 
   return new Etcd3({
     hosts,
     // By default, etcd3 avoids a host for five seconds after a restart, and gRPC for even longer.
-    faultHandling: { global: noop, host: () => noop, watchBackoff: new ConstantBackoff(250) },
+    faultHandling: { global: noop, host: () => noop, watchBackoff: new ConstantBackoff(250).next() },
     grpcOptions: {
       "grpc.initial_reconnect_backoff_ms": 100,
       "grpc.max_reconnect_backoff_ms": 500,

@@ -23,6 +23,7 @@ interface Internals {
 /** Config that an example needs and does not have. */
 const CONFIG: Record<string, Record<string, string>> = {
   application: { image: "registry.example.org/orders" },
+  "other-namespace": { image: "registry.example.org/orders" },
   "kubernetes-etcd": { sha256: "0123456789ab".padEnd(64, "c") },
 };
 
@@ -98,5 +99,5 @@ test("application: one volume has the CAs and its own certificate", () => {
     { configMap: { name: "etcd-trust-bundle", items: files("ca.crt") } },
     { secret: { name: "etcd-client-orders-cert", items: files("tls.crt", "tls.key") } },
   ];
-  expect(volumes).toEqual([{ name: "etcd", projected: { sources } }]);
+  expect(volumes).toEqual([{ name: "etcd", projected: { defaultMode: 0o644, sources } }]);
 });

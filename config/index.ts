@@ -38,6 +38,7 @@ export {
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
 export { kubernetesFindings } from "./kubernetes";
 export * from "./names";
+export { hasUnknown, NOT_KNOWN, showingUnknown } from "./not-known";
 export * from "./peer-services";
 export {
   containsCertificate,

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, IN_KUBERNETES, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
+import { type EtcdSpec, IN_KUBERNETES, NOT_KNOWN, type ParsedConfig, parseSpec, withoutUndefined } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { NOT_KNOWN } from "../state/not-known";
 import { type LastSpec, withFixedValues } from "./fixed-values";
 import { isDeferred, mapInput } from "./inputs";
 import { type PartialSpec, partialSpecOf, withUnknownFields } from "./partial-spec";

@@ -1,5 +1,4 @@
-import { type ConfigProblem, type EtcdSpec, problem } from "../../config";
-import { NOT_KNOWN } from "../state/not-known";
+import { type ConfigProblem, type EtcdSpec, NOT_KNOWN, problem } from "../../config";
 import type { Args } from "./read-args";
 
 /** What the state knows of a cluster. After a first update that has failed early, that is only the namespace. */

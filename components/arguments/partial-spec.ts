@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError, parseSpec } from "../../config";
+import { ConfigError, hasUnknown, NOT_KNOWN, parseSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { hasUnknown, NOT_KNOWN } from "../state/not-known";
 import { backupClassOf, withBackupClass } from "./fixed-values";
 import { isDeferred } from "./inputs";
 import type { Args } from "./read-args";

@@ -1,5 +1,4 @@
-import { ConfigError, type EtcdSpec, parseSpec } from "../../config";
-import { NOT_KNOWN } from "../state/not-known";
+import { ConfigError, type EtcdSpec, NOT_KNOWN, parseSpec } from "../../config";
 import type { Args } from "./read-args";
 
 /*

@@ -1,4 +1,4 @@
-import { NOT_KNOWN } from "../state/not-known";
+import { NOT_KNOWN } from "../../config";
 import { isDeferred } from "./inputs";
 
 type Fields = Record<string, unknown>;

@@ -1,3 +1,4 @@
+import { hasUnknown } from "../../config";
 import { quote } from "../../manifests";
 import {
   accountStep,
@@ -17,7 +18,6 @@ import {
   stillUsedProblems,
   type TokenWork,
 } from "../../rollout";
-import { hasUnknown } from "../state/not-known";
 import { same } from "../state/same";
 import type { AwaitingInputs, Methods } from "./base";
 import type { ProviderPorts } from "./ports";

@@ -6,6 +6,7 @@ import {
   chosenFlags,
   diffSpecs,
   type EtcdSpec,
+  showingUnknown,
 } from "../../config";
 import {
   type Cost,
@@ -17,7 +18,6 @@ import {
   rollingRestartsIn,
   stepLines,
 } from "../../rollout";
-import { showingUnknown } from "../state/not-known";
 import type { Timeline } from "../state/outputs";
 import type { EngineReport } from "./report";
 

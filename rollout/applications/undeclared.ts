@@ -1,4 +1,5 @@
-import { applicationOf, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
+import { applicationOf, certificateName, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
+import { CERT_MANAGER } from "../../manifests";
 import type { KubeCluster } from "../cluster";
 import { earliestEnd } from "./expiry";
 import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
@@ -13,6 +14,7 @@ export interface UndeclaredUntil {
   ends: number;
   /** Whether the Secret has a newer certificate already. */
   isOutdated: boolean;
+  /** Whether no pod is known to read it. */
   isElsewhere?: true;
   /** If it runs elsewhere: when the certificate before the present one expires at the earliest. Nothing shows which it has. */
   formerEnds?: number;
@@ -33,7 +35,10 @@ export async function readUndeclared(
   const { spec } = cluster;
   const leaves = readOnce(spec);
   if (leaves.length === 0) return [];
-  const [files, all] = await Promise.all([readFiles(cluster, { leaves }, bundle), readPods(cluster)]);
+  const files = await readFiles(cluster, { leaves }, bundle);
+  const areFirst = await Promise.all(files.leaves.map((file) => isFirst(cluster, file)));
+  // A namespace may have many pods, and before a renewal all have the same certificate.
+  const all = areFirst.every(Boolean) ? [] : await readPods(cluster);
   const declared = declaredWorkloads(spec).map(({ ref }) => ref);
   const pods = all
     .map((pod) => ({ ...applicationPod(pod), ref: workloadOf(pod) }))
@@ -49,6 +54,14 @@ export async function readUndeclared(
       return { alias, by, ends, isOutdated: older.length > 0 };
     });
   });
+}
+
+/** People also renew a certificate by deleting its Secret, which only the Certificate remembers. */
+async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: LeafFile): Promise<boolean> {
+  if (writtenAt > createdAt) return false;
+  if (!spec.issuerRef) return true;
+  const certificate = await cluster.get(CERT_MANAGER, "Certificate", certificateName(cluster.spec, spec.alias));
+  return (certificate?.status as { revision?: number } | undefined)?.revision === 1;
 }
 
 /** It counts with the present certificate, because no restart could end an alert about the former one. */

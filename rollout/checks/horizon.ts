@@ -183,7 +183,9 @@ function advice({ cause, at, from = 0 }: Horizon, now: number, tooShort: boolean
 /** One line for each leaf and each CA, for the stack's outputs. */
 export function trustLines(leaves: LeafTerm[]): string[] {
   const cas = new Map(leaves.flatMap(({ renewal }) => (renewal ? [[renewal.by.label, renewal.by]] : [])));
-  return [...leaves.map(leafLine), ...[...cas.values()].map(caLine)];
+  // These would repeat the line of their certificate.
+  const listed = leaves.filter(({ loaded }) => !loaded?.isElsewhere);
+  return [...listed.map(leafLine), ...[...cas.values()].map(caLine)];
 }
 
 function leafLine({ alias, ends, caEnds = ends, intermediate, renewal, loaded, isHeld }: LeafTerm): string {

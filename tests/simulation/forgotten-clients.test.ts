@@ -14,9 +14,9 @@ async function begin(isSeen: boolean) {
   const start = world.now();
   const job = async (spec = specWith()) => {
     const { preview } = await scenario.once(spec);
-    const { trustHoldsUntil, trust, outages } = state.dynamic.outputs("membership");
+    const { trustHoldsUntil, outages } = state.dynamic.outputs("membership");
     expect(outages).toBeUndefined();
-    return { ...preview, trust, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
+    return { ...preview, day: Math.round((Date.parse(trustHoldsUntil) - start) / DAY_MS) };
   };
   return { world, state, job };
 }
@@ -46,7 +46,7 @@ test("an expired one fails no job, and `reloads` ends the alert", async () => {
 test("an application elsewhere counts with the present certificate, and gets a note on the former one", async () => {
   const { world, job } = await begin(false);
   const first = await job();
-  expect(first.trust.join()).toContain("the application app");
+  expect(first.day).toBe(90);
   expect(first.notes.join()).not.toContain("former");
   world.passTime(80);
   const { day, notes } = await job();

@@ -9,6 +9,9 @@ import type { Lab } from "../lab";
 import { type Args, clusterArgs, etcdProgram } from "../programs";
 import { COST_PAGE, type Costs, costPage, type Variant } from "../report/cost-page";
 
+/** The speed of a shared machine can halve within a minute, so the clusters take turns within a run, too. */
+const SLICES = 10;
+
 const settings = { httpPort: 2383 };
 const ECDSA = ["server", "peer", "client"].map((alias) => ({ alias, privateKey: { algorithm: "ECDSA" } }));
 const VARIANTS: Record<Variant, Args> = {
@@ -18,7 +21,7 @@ const VARIANTS: Record<Variant, Args> = {
   ecdsa: { tls: { issuer: {}, certificates: ECDSA }, settings },
 };
 
-/** The members' processor time. The clusters take turns, so that a change of the machine's speed hits all of them. */
+/** The members' processor time. */
 export async function cost(lab: Lab, origin: string): Promise<void> {
   await lab.clear();
   const clusters = new Map<Variant, Scenario>();
@@ -28,10 +31,17 @@ export async function cost(lab: Lab, origin: string): Promise<void> {
     clusters.set(variant as Variant, scenario);
   }
   const samples: Record<Variant, Costs[]> = { plain: [], tls: [], split: [], ecdsa: [] };
-  for (let run = 0; run < Math.max(3, lab.settings.runs); run++)
-    for (const [variant, scenario] of clusters) samples[variant].push(await measure(scenario, variant));
+  for (let run = 0; run < Math.max(3, lab.settings.runs); run++) {
+    for (let slice = 0; slice < SLICES; slice++)
+      for (const [variant, scenario] of clusters)
+        samples[variant][run] = added(await measure(scenario, variant), samples[variant][run]);
+  }
   writeFileSync(join(repository, COST_PAGE), costPage(samples, origin));
   await lab.clear();
+}
+
+function added(costs: Costs, before: Costs | undefined): Costs {
+  return Object.fromEntries(Object.entries(costs).map(([work, ms]) => [work, ms + (before?.[work] ?? 0)])) as Costs;
 }
 
 async function measure(scenario: Scenario, variant: Variant): Promise<Costs> {

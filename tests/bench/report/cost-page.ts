@@ -20,7 +20,7 @@ export type Costs = Record<keyof typeof WORK, number>;
 export function costPage(samples: Record<Variant, Costs[]>, origin: string): string {
   const all = (variant: Variant, work: keyof Costs): number[] => samples[variant].map((each) => each[work] / 1000);
   const ratio = (variant: Variant, work: keyof Costs): number =>
-    median(all(variant, work)) / median(all("plain", work));
+    median(all(variant, work).map((time, run) => time / all("plain", work)[run]!));
   const cell = (variant: Variant, work: keyof Costs): string => {
     const [middle, low, high] = [
       median(all(variant, work)),
@@ -38,8 +38,8 @@ export function costPage(samples: Record<Variant, Costs[]>, origin: string): str
     .map((work) => WORK[work]);
   return `# What TLS costs the members
 
-The table has the processor time of three members together, as the median and the range of ${samples.plain.length} runs. The bold figure is the ratio to the
-time without TLS. Keys are RSA 2048, which is the default, except in the last column.
+The table has the processor time of three members together, as the median and the range of ${samples.plain.length} runs. The bold figure is the median ratio to the
+time without TLS in the same run. Keys are RSA 2048, which is the default, except in the last column.
 
 ${[...tableHead(["work", ...Object.values(VARIANTS)]), ...rows].join("\n")}
 
@@ -50,7 +50,7 @@ ${missed.length > 0 ? `It is missed for ${new Intl.ListFormat("en").format(misse
 
 \`make bench PARTS=cost\` writes this page. ${origin}
 
-Pulumi deploys four clusters with \`defaults: 2\`, and those with TLS have \`tls.issuer\`, so their peers use mTLS too. The clusters take turns in
+Pulumi deploys four clusters with \`defaults: 2\`, and those with TLS have \`tls.issuer\`, so their peers use mTLS too. The clusters take ten turns in
 each run. One Go client sends 50 requests at a time, spread over the members, and its reads are linearizable. For the events, 100 watches follow
 300 changes of one key. Each new connection reads one key. The times come from the members' metric \`process_cpu_seconds_total\`. Everything
 shares one machine, with volumes in memory.

@@ -16,11 +16,12 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
+// A tenth of the work of one run.
 const (
-	costRequests    = 10_000
+	costRequests    = 1000
 	costWatches     = 100
-	costChanges     = 300
-	costConnections = 300
+	costChanges     = 30
+	costConnections = 30
 	costCallers     = 50
 )
 

@@ -2,8 +2,7 @@ import { isBesideMembers, withStandIns } from "../../../../components/arguments/
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
 import { summarizePlan, summaryLines } from "../../../../components/providers/plan-text";
 import { issuedFor } from "../../../../components/state/issued-for";
-import { NOT_KNOWN } from "../../../../components/state/not-known";
-import { isDeciding, parseSpec } from "../../../../config";
+import { isDeciding, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
 import { finalStage, renderWorkload } from "../../../../manifests";
 import { valueKeys } from "../../docs/effects/keys";

@@ -51,7 +51,7 @@ config:
     rules: {}
   etcd:settings:
     quota: 4Gi
-    # Port 2379 serves only gRPC, which halves the processor time. APISIX, Patroni and curl use this port.
+    # Port 2379 serves only gRPC, which saves processor time. APISIX, Patroni and curl use this port.
     httpPort: 2383
     defragmentAtStart: 500Mi
     # Members whose data differs from that of the others are found when they start, and after each compaction.

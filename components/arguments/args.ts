@@ -405,7 +405,7 @@ export interface ExtraEnvArgs {
 }
 
 export interface SettingsArgs {
-  /** A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes about half the processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
+  /** A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes notably less processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
   httpPort?: pulumi.Input<number> | undefined;
   /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;

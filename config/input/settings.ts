@@ -71,7 +71,7 @@ export const settings = section({
   httpPort: wholeNumber(PORT)
     .optional()
     .describe(
-      "A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes about half the processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
+      "A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes notably less processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
     ),
   defragmentAtStart: text(QUANTITY, atLeast("1Mi"))
     .optional()

@@ -43,7 +43,11 @@ export const WITH_PODS = "change the CA, without `stableEndpoints`";
 export const withPeers = (title: string): string => `${title}, with \`stablePeers\``;
 export const UNCACHED = `${withPeers(ADD.title)} and no DNS cache`;
 
-export const BUSY = { ours: withPeers("busy: rolling restart"), plain: "busy: ordinary rolling update" };
+export const BUSY = {
+  ours: withPeers("busy: rolling restart"),
+  starved: "busy: the same, with Pulumi at a low priority",
+  plain: "busy: ordinary rolling update",
+};
 
 export const SLOW_PROXY = {
   usual: "slow kube-proxy: the default shutdown delay",

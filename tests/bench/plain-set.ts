@@ -33,14 +33,20 @@ export async function applyPlainSet(scenario: Scenario, issuer: string | undefin
   for (const object of objects) await kube.apply(object as ObjectSpec);
 }
 
+/** Lets Kubernetes roll a StatefulSet that the product has deployed. */
+export async function makePlain(scenario: Scenario): Promise<void> {
+  await kubectl(scenario, "patch", "--patch", JSON.stringify({ spec: { updateStrategy: { type: "RollingUpdate" } } }));
+}
+
 /** One pass of `kubectl rollout restart`, until every new pod is ready. */
-export async function restartPlainSet({ environment, namespace }: Scenario): Promise<{ ms: number }> {
-  let ms = 0;
-  for (const verb of ["restart", "status"]) {
-    const command = ["kubectl", "--namespace", namespace, "rollout", verb, `statefulset/${CLUSTER}`];
-    const result = await runCommand(command, { env: environment.variables, timeoutMs: 180_000 });
-    if (result.code !== 0) throw new Error(`${command.join(" ")} failed: ${result.stderr}`);
-    ms += result.durationMs;
-  }
-  return { ms };
+export async function restartPlainSet(scenario: Scenario): Promise<{ ms: number }> {
+  return { ms: (await kubectl(scenario, "rollout", "restart")) + (await kubectl(scenario, "rollout", "status")) };
+}
+
+/** Runs a command on the StatefulSet, and returns its time in milliseconds. */
+async function kubectl({ environment, namespace }: Scenario, ...args: string[]): Promise<number> {
+  const command = ["kubectl", "--namespace", namespace, ...args, `statefulset/${CLUSTER}`];
+  const result = await runCommand(command, { env: environment.variables, timeoutMs: 180_000 });
+  if (result.code !== 0) throw new Error(`${command.join(" ")} failed: ${result.stderr}`);
+  return result.durationMs;
 }

@@ -5,6 +5,8 @@ import { type Load, underLoad } from "../e2e/harness/operations/under-load";
 import type { Scenario } from "../e2e/harness/scenario";
 import { failedApart, harmOf } from "./harm";
 import type { Lab } from "./lab";
+import { phasesOf } from "./phases";
+import { makePlain, restartPlainSet } from "./plain-set";
 import { type Args, clusterArgs, etcdProgram } from "./programs";
 import type { Loaded } from "./report/goals";
 import { DNS_CACHE_SECONDS, USERS_ROUND_TRIP_MS } from "./settings";
@@ -29,19 +31,26 @@ export class ServedCluster {
   }
 
   /** `changed` replaces arguments of the creation. */
-  measure(load: Load, changed: Args): Promise<Loaded> {
+  measure(load: Load, changed: Args, up: "up" | "upBesideClients" = "upBesideClients"): Promise<Loaded> {
     const { stack } = this;
     stack.program = etcdProgram({ ...this.args, ...changed });
     return loaded(stack.scenario, `update-${++this.#updates}`, load, async () => {
-      const sample = await stack.upBesideClients(USERS_ROUND_TRIP_MS);
+      const sample = await stack[up](USERS_ROUND_TRIP_MS);
       if (load.busy) await cacheExpiry();
       return sample;
     });
   }
+
+  /** Leaves the StatefulSet to Kubernetes, so no update may follow. */
+  async measurePlain(load: Load): Promise<Loaded> {
+    const { scenario } = this.stack;
+    await makePlain(scenario);
+    return loaded(scenario, `plain-${++this.#updates}`, load, () => restartPlainSet(scenario).finally(cacheExpiry));
+  }
 }
 
 /** Until then, members may not have dialled the one that restarted last. */
-export const cacheExpiry = (): Promise<void> => sleep(DNS_CACHE_SECONDS * 1000);
+const cacheExpiry = (): Promise<void> => sleep(DNS_CACHE_SECONDS * 1000);
 
 /** Creates the only cluster of the machine. The cache begins afterwards, so it has no answers from before the members. */
 export async function alone<T>(lab: Lab, name: string, create: (scenario: Scenario) => Promise<T>): Promise<T> {
@@ -62,8 +71,18 @@ export async function loaded(
   run: () => Promise<{ ms: number }>,
 ): Promise<Loaded> {
   const urls = [`https://${scenario.service.address}`];
-  const seen = await underLoad(scenario, name, { urls, keepsStreams: true, ...load }, run);
-  const { ms, gap, pods, lost } = seen;
+  const seen = await underLoad(scenario, name, { urls, keepsStreams: true, ...load }, async () => ({
+    startedAt: Date.now(),
+    ...(await run()),
+  }));
+  const { ms, gap, pods, lost, startedAt } = seen;
   if (gap) throw new Error(`events of pods may be missing: ${gap}`);
-  return { ms, restarts: restarts(pods).length, lost: lost.length, failedApart: failedApart(seen), ...harmOf(seen) };
+  return {
+    ms,
+    phases: phasesOf(restarts(pods), startedAt, ms),
+    restarts: restarts(pods).length,
+    lost: lost.length,
+    failedApart: failedApart(seen),
+    ...harmOf(seen),
+  };
 }

@@ -1,37 +1,40 @@
 import { OVER_TLS } from "../../e2e/harness/operations/change";
-import { BUSY, FIRST_ISSUER, PLAIN_RESTART, SLOW_PROXY } from "../changes";
+import { BUSY, PLAIN_RESTART, SLOW_PROXY } from "../changes";
 import type { Lab } from "../lab";
-import { applyPlainSet, restartPlainSet } from "../plain-set";
 import { ownIssuer } from "../programs";
 import { busyRow, changeRow, type Loaded, loadedRow } from "../report/goals";
-import { alone, cacheExpiry, loaded, ServedCluster, STABLE_PEERS } from "../served";
+import { ServedCluster, STABLE_PEERS } from "../served";
 import { LONG_SHUTDOWN_SECONDS } from "../settings";
 import { behindSlowProxy } from "../slow-proxy";
 
 const ARGS = { ...STABLE_PEERS, tls: ownIssuer(1) };
 
-/** What the other parts are compared with: Kubernetes restarts the same pods, under the usual load and the busy one. */
+/** What the changes of TLS are compared with: Kubernetes restarts the same pods. */
 export async function restart(lab: Lab): Promise<void> {
-  const scenario = await alone(lab, "restart", async (scenario) => {
-    await applyPlainSet(scenario, FIRST_ISSUER);
-    await scenario.membersUp();
-    return scenario;
-  });
-  const roll = (): Promise<{ ms: number }> => restartPlainSet(scenario).finally(cacheExpiry);
-  for (const busy of [false, true]) {
-    await lab.series(
-      (run) => loaded(scenario, `${busy ? "busy" : "usual"}-${run}`, { ...OVER_TLS, busy }, roll),
-      (samples) => [loadedRow(busy ? BUSY.plain : PLAIN_RESTART, samples)],
-    );
-  }
+  const cluster = await ServedCluster.create(lab, "restart", { tls: ARGS.tls });
+  await lab.series(
+    () => cluster.measurePlain(OVER_TLS),
+    (samples) => [loadedRow(PLAIN_RESTART, samples)],
+  );
   await lab.clear();
 }
 
+/** Each restart gets a new cluster, because members start more slowly with the writes of an earlier one. */
 export async function busy(lab: Lab): Promise<void> {
-  const cluster = await ServedCluster.create(lab, "busy", ARGS);
+  const load = { ...OVER_TLS, busy: true };
+  const changed = { rollout: { restart: "once" } };
+  const create = (way: string, run: number) => ServedCluster.create(lab, `busy-${way}-${run}`, ARGS);
   await lab.series(
-    (run) => cluster.measure({ ...OVER_TLS, busy: true }, { rollout: { restart: `run-${run}` } }),
-    (samples) => [busyRow(BUSY.ours, samples)],
+    async (run) => ({
+      plain: await (await create("plain", run)).measurePlain(load),
+      ours: await (await create("ours", run)).measure(load, changed, "up"),
+      starved: await (await create("starved", run)).measure(load, changed),
+    }),
+    (turns) => {
+      const of = (way: keyof typeof BUSY): Loaded[] => turns.map((turn) => turn[way]);
+      const ours = (["ours", "starved"] as const).map((way) => busyRow(BUSY[way], of(way), of("plain")));
+      return [loadedRow(BUSY.plain, of("plain")), ...ours];
+    },
   );
   await lab.clear();
 }

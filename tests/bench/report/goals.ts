@@ -51,10 +51,10 @@ function unharmed(load: Required<LoadFigures>): Count[] {
 }
 
 /** One run while clients write. */
-export type Loaded = Required<LoadFigures> & { ms: number };
+export type Loaded = Required<LoadFigures> & { ms: number; phases?: number[] };
 
 export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: Required<LoadFigures> } {
-  const all = (key: keyof Loaded): number[] => samples.map((sample) => sample[key]);
+  const all = (key: keyof LoadFigures): number[] => samples.map((sample) => sample[key]);
   const load = {
     restarts: Math.max(...all("restarts")),
     writes: sum(all("writes")),
@@ -65,7 +65,8 @@ export function loadedRow(title: string, samples: Loaded[]): TimeRow & { load: R
     failedApart: sum(all("failedApart")),
     ...totalLosses(samples),
   };
-  return { ...measured(title, samples), load };
+  const phases = samples[0]?.phases?.map((_, index) => median(samples.map((sample) => sample.phases![index]!)));
+  return { ...measured(title, samples), load, phases };
 }
 
 export function changeRow(title: string, samples: Loaded[]): TimeRow {
@@ -78,10 +79,10 @@ export function cachedChangeRow(title: string, samples: Loaded[], uncached: Load
   return { ...changeRow(title, samples), ...within(1.1, "no cache", uncached) };
 }
 
-export function busyRow(title: string, samples: Loaded[]): TimeRow {
+export function busyRow(title: string, samples: Loaded[], plain: Loaded[]): TimeRow {
   const row = loadedRow(title, samples);
   row.counts.push(...unharmed(row.load), ["failed writes apart from a handover", row.load.failedApart, 0]);
-  return row;
+  return { ...row, ...within(1.3, "the ordinary rolling update", plain) };
 }
 
 export function nearChangeRow(

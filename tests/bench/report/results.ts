@@ -11,6 +11,8 @@ export interface TimeRow {
   limitMs?: number;
   counts: Count[];
   load?: LoadFigures;
+  /** The median of each of `PHASES`, in milliseconds. */
+  phases?: number[] | undefined;
 }
 
 export interface Losses {

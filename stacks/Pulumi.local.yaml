@@ -13,5 +13,7 @@ config:
     size: 1Gi
   etcd:tls:
     issuer: {}
+  # Updates print only the short outputs. `pulumi stack output __details` has the others.
+  outputs:short: "true"
 # For the passphrase of the local stack, which contains no secrets.
 encryptionsalt: v1:eQupUz1L31c=:v1:Q/8rtu229/GyTw4F:8CHvQ+wxgKyU4KHVjcCan7w157E8Vw==

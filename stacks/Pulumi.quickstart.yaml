@@ -7,3 +7,5 @@ config:
   etcd:replicas: 3
   etcd:storage:
     size: 1Gi
+  # Updates print only the short outputs. `pulumi stack output __details` has the others.
+  outputs:short: true

@@ -3,7 +3,6 @@ import { quote } from "../../manifests";
 import {
   accountStep,
   Cluster,
-  displayText,
   droppedUsers,
   expected,
   type KubeCluster,
@@ -14,6 +13,7 @@ import {
   type SecretVersions,
   settleAccounts,
   signInStep,
+  stepLines,
   stepsAfter,
   stillUsedProblems,
   type TokenWork,
@@ -55,11 +55,12 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     const problems = await stillUsedProblems(cluster, olds.spec, deleted, news.dryRun === true);
     if (problems.length > 0) throw new Refusal(problems);
     const unlisted = steps.filter((step) => !earlier.some((each) => same(each, step)));
-    const own = [...unlisted, ...restarts].map((step) => displayText(step));
-    if (news.dryRun) ports.report.plan([...own, ...(found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [])]);
+    const own = [...unlisted, ...restarts];
+    const notes = found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [];
+    if (news.dryRun) ports.report.plan([...stepLines(own), ...notes], own);
     if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
     const isTold = session.whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
-    if (lockout?.warning && !isTold) ports.report.warn(lockout.warning);
+    if (lockout?.warning && !isTold) ports.report.warn(lockout.warning, news.dryRun ? undefined : lockout.summary);
     for (const user of found.passwordless) ports.report.warn(takesNoPassword(user));
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
@@ -68,6 +69,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
   unforeseen: () => ({ plan: [UNKNOWN_STEPS] }),
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
+
+  isLast: () => true,
 
   async apply(ports, olds, { spec, plan = [], secrets = {}, dropped = [] }) {
     // The outputs have older versions if a Secret has changed and its password has not.

@@ -76,6 +76,8 @@ export interface Methods<I extends CommonInputs, P> {
   apply?(ports: P, olds: Partial<I>, news: I, session: Session): Promise<object>;
   /** Whether `apply` is called. Default: always. */
   needsApply?(news: I): boolean;
+  /** Whether this resource ends the update of its cluster, and so its summary. */
+  isLast?(news: I): boolean;
   /** The outputs after a refresh, or undefined if the resource is gone. Default: the old outputs. */
   read?(ports: P, outputs: I): Promise<object | undefined>;
   /** Whether a refresh shows the resource as changed. `outputs`: those before it. Default: no. */
@@ -108,6 +110,13 @@ export function provider<I extends CommonInputs, P>(
         methods.needsApply?.(news) !== false &&
         (await methods.apply(await open(news), olds, news, command.sessionOf(news)))),
     });
+  const finish = async (news: I): Promise<void> => {
+    if (!isUnknown(news.spec) && methods.isLast?.(news)) command.logOf(news.resourceUrn)?.finish();
+    await logged();
+  };
+  /** The CLI may end this process as soon as it has the result, so the messages come first. */
+  const logging = <T>({ resourceUrn }: I, work: () => Promise<T>): Promise<T> =>
+    (command.logOf(resourceUrn)?.during(work) ?? work()).finally(logged).catch(failWithCode);
   // Pulumi also asks for a diff after a read. It then passes the inputs of the last update, with the work that was due then.
   const refreshed = new Map<string, boolean>();
   const checked = new Set<string>();
@@ -147,12 +156,16 @@ export function provider<I extends CommonInputs, P>(
       // An unknown name is most likely the same. The update asks again.
       const replaces = fields.filter((field) => !isUnknown(after[field])).map(wireName);
       if (fields.length > 0) return { changes: true, ...(replaces.length > 0 && { replaces }) };
-      return { changes: methods.diff(before, after) || isOldForm(olds) || isReconnected(before, after) };
+      const hasWork = methods.diff(before, after);
+      if (!hasWork) await finish(after);
+      return { changes: hasWork || isOldForm(olds) || isReconnected(before, after) };
     },
 
     async create(inputs: object) {
       const news = parse(inputs);
-      return { id: methods.id(news), outs: await apply({}, news).catch(failWithCode) };
+      const outs = await logging(news, () => apply({}, news));
+      await finish(news);
+      return { id: methods.id(news), outs };
     },
 
     async read(id: string, outputs: object) {
@@ -169,11 +182,11 @@ export function provider<I extends CommonInputs, P>(
 
     async update(_id: string, olds: object, news: object) {
       const [before, after] = [parse(olds), parse(news)];
-      return {
-        outs: methods.diff(before, after)
-          ? await apply(before, after).catch(failWithCode)
-          : write(isOldForm(olds) ? { ...before, ...after } : { ...before, connection: after.connection }),
-      };
+      if (!methods.diff(before, after))
+        return { outs: write(isOldForm(olds) ? { ...before, ...after } : { ...before, connection: after.connection }) };
+      const outs = await logging(after, () => apply(before, after));
+      await finish(after);
+      return { outs };
     },
 
     async delete(_id: string, outputs: object) {
@@ -182,7 +195,7 @@ export function provider<I extends CommonInputs, P>(
         // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
         if (!(await isGivenUp(last, () => open(last)))) await methods.delete?.(await open(last), last);
       };
-      await remove().catch(failWithCode);
+      await logging(last, remove);
     },
   };
 }

@@ -6,6 +6,7 @@ import {
   costOf,
   demandSamePlace,
   destroyHosts,
+  dueOnHosts,
   type EarlierHosts,
   type HandedLeaf,
   type HostsPorts,
@@ -75,8 +76,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     );
     const page = summarizePlan(found, olds.spec, news.spec);
     if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
-    printWarnings(ports.report, page);
-    if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec));
+    printWarnings(ports.report, page, news.dryRun);
+    if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
     return {
       ...version,
       operation,
@@ -98,6 +99,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   diff: (olds, news) => changesHosts(olds, news) || !same(olds.access, news.access) || news.drift !== undefined,
 
+  isLast: () => true,
+
   async apply(own, olds, news, session) {
     const ports = withFormer(own, olds, news, session);
     // New settings must reach the state even if members are down: a destroy has no others.
@@ -111,6 +114,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const cluster = new Cluster(ports, news.spec);
     const { endpoints, members } = await verifyMembership(cluster);
     const caBundle = news.spec.tls?.pauseCAChange ? await readBundle(cluster) : undefined;
+    const certificates = [news.ca ?? "", ...Object.values(news.leaves ?? {}).map(({ certificate }) => certificate)];
+    session.command.logOf(news.resourceUrn)?.setDue(dueOnHosts(certificates));
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
     return { ...last, endpoints, members, caBundle };
   },
@@ -188,5 +193,5 @@ function portsOf({ spec, access, resourceUrn, dryRun }: HostsInputs, session: Se
   const ports = opened.get(key)?.ports ?? openHosts(spec, access, memory);
   opened.set(key, { ports, memory });
   memory?.forget();
-  return { ...ports, report: new EngineReport(resourceUrn) };
+  return { ...ports, report: new EngineReport(resourceUrn, session.command.logOf(resourceUrn)) };
 }

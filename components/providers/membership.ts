@@ -1,4 +1,4 @@
-import { CodedError, codedProblem, type EtcdSpec, type LeafAlias } from "../../config";
+import { CodedError, codedProblem, type EtcdSpec, type LeafAlias, maintainsUsers } from "../../config";
 import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupAccountDrift,
@@ -8,12 +8,14 @@ import {
   claimDrift,
   closeBootstrap,
   deletedObjects,
+  dueSentence,
   early,
   guardBootstrap,
   inspectMembership,
   isMigrating,
   issuerWarnings,
   type KubeCluster,
+  type LeafTerm,
   lastBackup,
   leaveMigration,
   markVolumes,
@@ -27,6 +29,7 @@ import {
   trustOutputs,
   verifyFirstStart,
   verifyMembership,
+  withCopies,
 } from "../../rollout";
 import type { NearOutages } from "../state/outputs";
 import { same } from "../state/same";
@@ -69,7 +72,8 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     if (verifies) return { ...(await foreseen), drift: [] };
     if (ports.isReadOnly) return { ...(await foreseen), drift: deleted };
     const issuers = early(failingIssuers(cluster));
-    const { outages, horizon } = await reportTrustExpiry(ports, news, issuers);
+    const { outages, horizon, due } = await reportTrustExpiry(ports, news, issuers);
+    session.command.logOf(news.resourceUrn)?.setDue(due);
     const reasons = await findDrift(cluster);
     // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -95,7 +99,9 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     olds.outages !== undefined ||
     isStale(olds.trustHoldsUntil, news.horizon),
 
-  async apply(ports, olds, { spec }, { whole }) {
+  isLast: ({ spec }) => !maintainsUsers(spec),
+
+  async apply(ports, olds, { spec, copied, resourceUrn }, { whole, command }) {
     const cluster = new Cluster(ports, spec);
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
@@ -107,7 +113,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
         timeDependentOutputs(new Cluster(viewOf(ports), spec)),
       ),
     );
-    const outages = early(findOutages(ports, olds.spec, spec, !whole?.steps.length));
+    const outlook = early(findOutages(ports, olds.spec, spec, !whole?.steps.length));
     const deleted = early(
       cluster.retry("the Services to be read", () => deletedObjects(ports, supportingObjectsOf(spec))),
     );
@@ -119,7 +125,9 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
     const verified = (await reconcilePeerServices(cluster, facts.members, olds.spec, holder))
       ? await verifyMembership(cluster, false)
       : facts;
-    const outputs = { drift: [], ...verified, ...(await dated), ...(await outages) };
+    const { lifetimes, ...outages } = await outlook;
+    command.logOf(resourceUrn)?.setDue(lifetimes && dueSentence(withCopies(lifetimes, copied), ports.clock.now()));
+    const outputs = { drift: [], ...verified, ...(await dated), ...outages };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;
@@ -209,7 +217,7 @@ async function findOutages(
   last: EtcdSpec | undefined,
   spec: EtcdSpec,
   isIdle: boolean,
-): Promise<{ outages?: NearOutages }> {
+): Promise<{ lifetimes: LeafTerm[] | undefined; outages?: NearOutages }> {
   const [lifetimes, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
     const cluster = new Cluster(viewOf(ports), spec);
     const asksIssuers = isIdle && same(last, spec);
@@ -219,7 +227,7 @@ async function findOutages(
     ]);
   });
   const lines = [...issuers, ...nearOutages(spec, lifetimes ?? [], ports.clock.now())];
-  if (lines.length > 0 && same(last, spec)) return { outages: { at: ports.clock.machine(), lines } };
+  if (lines.length > 0 && same(last, spec)) return { lifetimes, outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
-  return {};
+  return { lifetimes };
 }

@@ -153,17 +153,18 @@ function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
   return path.startsWith("service.annotations") && !(service?.type === "LoadBalancer" && path.includes("/"));
 }
 
-/** Prints the warnings, loss of data and of access first. */
+/** Prints the warnings, loss of data and of access first. An update ends with who has lost access, and not with that warning. */
 export function printWarnings(
   report: Pick<EngineReport, "warn">,
   { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
+  isPreview: boolean | undefined,
 ): void {
   for (const line of new Set([
     ...lossWarnings(steps),
     ...lockouts.flatMap(({ warning }) => warning ?? []),
     ...warnings,
   ]))
-    report.warn(line);
+    report.warn(line, isPreview ? undefined : lockouts.find(({ warning }) => warning === line)?.summary);
 }
 
 /** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */

@@ -60,7 +60,7 @@ export async function portsFor(resource: Resource, session: Session): Promise<Pr
   const { live, viewing, previewed } = await ports;
   // Only checks know `dryRun`. Those of a preview share one picture; in an update, the cluster changes between them.
   const own = dryRun === undefined ? live : viewing(dryRun ? previewed : new Memory());
-  const report = new EngineReport(resourceUrn);
+  const report = new EngineReport(resourceUrn, session.command.logOf(resourceUrn));
   const all = { ...own, report, view: () => ({ ...viewing(new Memory()), report }) };
   const isFirst = dryRun ? !session.hasReadAhead : dryRun === false && READING.test(resourceUrn);
   if (!spec || !isFirst || isUnknown(spec)) return all;

@@ -1,31 +1,55 @@
+import { channel } from "node:diagnostics_channel";
 import { wrap, wrapWarning } from "../../config";
-import type { ReportPort, StepReport } from "../../rollout";
+import { doneText, type PlanStep, type ReportPort, type StepReport } from "../../rollout";
 import { type LogLine, log } from "./engine-log";
+import type { UpdateLog } from "./update-log";
 
-/** Reports steps to the user, in the resource's row and in the log. */
+/** Pulumi gets only sentences. This has the steps that they were made of, for a listener in the same process. */
+const STEPS = channel("pulumi-etcd:steps");
+
+/** Reports to the user what one resource plans and does. `update`: the log that it shares with the others of its cluster. */
 export class EngineReport implements ReportPort {
-  constructor(private readonly urn: string) {}
-
-  step({ step, shown = step, detail }: StepReport): void {
-    this.log(wrap(detail ? `${shown}: ${detail}` : shown));
+  constructor(
+    private readonly urn: string,
+    private readonly update?: UpdateLog,
+  ) {
+    STEPS.publish({ opened: urn });
   }
 
-  /** Reports a plan in one message, so that no other lines appear in it. */
-  plan(lines: string[]): void {
+  begin(report: StepReport): void {
+    const line = this.update?.begin(report) ?? this.log(doneText(report), { ephemeral: true });
+    STEPS.publish({ progress: { ...report, isDone: false, line } });
+  }
+
+  step(report: StepReport): void {
+    const line = this.update?.step(report) ?? this.log(wrap(doneText(report)));
+    STEPS.publish({ progress: { ...report, isDone: true, line } });
+  }
+
+  /** Reports a plan in one message, so that no other lines appear in it. `steps`: those that the lines describe. */
+  plan(lines: string[], steps: PlanStep[] = []): void {
     if (lines.length > 0) this.log(lines.map((line) => wrap(line)).join("\n"));
+    if (steps.length > 0) STEPS.publish({ plan: { urn: this.urn, steps } });
   }
 
-  /** For lines that need an action of the user. The CLI repeats warnings at the end. */
-  warn(line: string): void {
-    this.log(wrapWarning(line), { severity: "warning" });
+  /**
+   * For lines that need an action of the user. The CLI repeats warnings at the end, which is too late for advice on how to keep
+   * clients. The summary then has `afterwards` instead.
+   */
+  warn(line: string, afterwards?: string): void {
+    const ephemeral = afterwards !== undefined && this.update !== undefined;
+    if (ephemeral) this.update!.clients.add(afterwards);
+    this.log(ephemeral ? line : wrapWarning(line), { severity: "warning", ephemeral });
   }
 
-  /** Shows a line only in the resource's row, until the next line. It is not wrapped: a row shows only one line. */
+  /** Shows a line only in a row, until the next line. */
   progress(line: string): void {
-    this.log(line, { ephemeral: true });
+    if (this.update) this.update.progress(line);
+    else this.log(line, { ephemeral: true });
   }
 
-  private log(message: string, { ephemeral = false, severity = "info" }: Partial<LogLine> = {}): void {
+  private log(message: string, { ephemeral = false, severity = "info" }: Partial<LogLine> = {}): string {
     log({ urn: this.urn, message, severity, ephemeral });
+    return message;
   }
 }

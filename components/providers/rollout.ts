@@ -94,9 +94,9 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
     session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
     // In an update, TrustBundle has warned of its own steps before it did them.
     const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
-    printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own });
+    printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own }, news.dryRun);
     // An update reports its steps one by one, so only a preview prints the plan.
-    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch));
+    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
     session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
     const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
     const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);

@@ -3,6 +3,7 @@ import type { Findings, HostsPorts, KubePorts, Named, RecordedObjects, TokenWork
 import type { Memory } from "../../rollout/adapters";
 import type { Connection } from "./connection";
 import type { Foresight } from "./foresight";
+import { componentOf, UpdateLog } from "./update-log";
 
 /** The inputs that tell one cluster of a program from the others. */
 export interface Placed {
@@ -73,6 +74,15 @@ export class Command {
   /** The connections that the program has now. Those of two namespaces may have different rights. */
   private readonly connections = new Map<string, Connection>();
   private readonly sessions = new Map<string, Session>();
+  private readonly logs = new Map<string, UpdateLog>();
+
+  /** Undefined for a resource that does no steps of an update. */
+  logOf(resourceUrn: string): UpdateLog | undefined {
+    const component = componentOf(resourceUrn);
+    if (component === undefined) return undefined;
+    if (!this.logs.has(component)) this.logs.set(component, new UpdateLog(component));
+    return this.logs.get(component);
+  }
 
   sessionOf({ connection, spec, place = spec }: Placed): Session {
     const key = `${connection?.kubeSystem} ${place?.namespace}/${place?.name}`;

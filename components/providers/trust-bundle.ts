@@ -72,7 +72,7 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
     const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
-    if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts });
+    if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts }, false);
     return {
       plan: isDue ? plan : [],
       ...found,

@@ -1,6 +1,7 @@
 import type { EtcdSpec, LeafAlias } from "../../config";
 import {
   Cluster,
+  dueSentence,
   formerCertificateNotes,
   holdsUntil,
   nearOutages,
@@ -27,11 +28,15 @@ export async function reportTrustExpiry(
   ports: ProviderPorts,
   { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
   dead: Promise<string[]>,
-): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
+): Promise<{ outages: string[]; horizon: FoundHorizon | undefined; due: string | undefined }> {
   const terms = await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
   const lifetimes = withCopies(terms ?? [], copied);
   const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
-  const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
+  const found = {
+    outages: nearOutages(spec, lifetimes, now),
+    horizon: end && { at: end.at, now },
+    due: terms && dueSentence(lifetimes, now),
+  };
   if (!dryRun) return found;
   for (const line of found.outages) ports.report.warn(line);
   if (found.outages.length > 0) return found;

@@ -122,9 +122,9 @@ async function untilUnmounted(
     if (members.length > 0)
       return `${named(members)} still mounts it, so it was not deleted. Run the update again when no member mounts it`;
     if (users.length > 0)
-      ports.report.step({
-        step: `delete ${what}, although ${named(users)} still mounts it: pods that mount it cannot be restarted`,
-      });
+      ports.report.warn?.(
+        `the update deletes ${what}, although ${named(users)} still mounts it: pods that mount it cannot be restarted`,
+      );
     return { done: undefined };
   });
 }

@@ -93,9 +93,12 @@ export const TOO_SHORT_MS = DAY_MS;
 
 /**
  * The note of a preview. `urgent`: an update is needed within two weeks. For short-lived leaves, it is a third of the
- * time between renewals.
+ * time between renewals. `needsMore`: an update alone does not help.
  */
-export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string; urgent: boolean } | undefined {
+export function trustExpiryNote(
+  leaves: LeafTerm[],
+  now: number,
+): { text: string; urgent: boolean; needsMore?: boolean } | undefined {
   const horizon = holdsUntil(leaves);
   const leaf = leaves.find((each) => horizonsOf(each).some(({ at }) => at === horizon?.at));
   if (!horizon || !leaf) return undefined;
@@ -106,16 +109,18 @@ export function trustExpiryNote(leaves: LeafTerm[], now: number): { text: string
   const { at, from } = horizon;
   const holds = `the members' certificates stay trusted ${horizon.cause === "unseen" ? "at least " : ""}until ${moment(at)} without an update`;
   if (Math.min(at, from ?? at) - now > FAR_MS) return { text: holds, urgent: false };
-  if (leaf.loaded?.isUndeclared) return { text: undeclaredText(leaf, leaf.loaded, now), urgent: at - now < warnMs };
+  if (leaf.loaded?.isUndeclared)
+    return { text: undeclaredText(leaf, leaf.loaded, now), urgent: at - now < warnMs, needsMore: true };
   if (horizon.cause === "caEnds" && leaf.intermediate) {
     const { subject, fix } = leaf.intermediate;
     const text = `${holds}: the intermediate CA ${subject} of the ${leaf.alias} certificate expires then. ${fix}, and run an update before that`;
-    return { text, urgent: at - now < WARN_MS };
+    return { text, urgent: at - now < WARN_MS, needsMore: true };
   }
   const tooShort = horizon.cause === "rekeyed" && from !== undefined && from > now && at - from < TOO_SHORT_MS;
   return {
     text: `${holds}: ${reason(horizon, leaf)}. ${advice(horizon, now, tooShort)}`,
     urgent: at - now < warnMs || tooShort,
+    ...(tooShort && { needsMore: true }),
   };
 }
 

@@ -4,6 +4,7 @@ export { copyProblems, lowerQuotaProblems } from "./capacity";
 export { clockSkew, lateClockProblem } from "./clock-skew";
 export { comingHorizon } from "./coming-horizon";
 export { deletedObjects, supportingObjectsOf } from "./deleted-objects";
+export { dueOnHosts, dueSentence } from "./due";
 export {
   type ExistingObject,
   type ExistingObjects,
@@ -14,6 +15,7 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
+export type { LeafTerm } from "./horizon";
 export { formerCertificateNotes, holdsUntil, trustExpiryNote, unrenewedNote, WARN_MS, withCopies } from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";

@@ -1,13 +1,5 @@
 import type { OperationKind } from "../../config";
-import {
-  displayText,
-  type PlanStep,
-  type RollingRestart,
-  recordedPass,
-  recordedText,
-  restartingText,
-  rollingLabel,
-} from "../plan";
+import { type PlanStep, type RollingRestart, recordedPass, recordedText, rollingLabel } from "../plan";
 import type { Condition, ConditionType, Ports, WorkloadEvent, WorkloadPlace } from "../ports";
 
 /** The restart of one member. */
@@ -86,15 +78,14 @@ export class Journal {
     if (restart) this.restarts.push(restart);
     this.time(step, { ...(pass && { pass }), ...(restart && { restart }), ...(result && { result }) });
     const isCounted = done.during === "rolling-restart" && done.rolling === this.begun.at(-1);
-    const shown = displayText(done, isCounted ? this.rollingRestarts : undefined);
-    this.ports.report.step({ step, shown, detail, condition });
+    this.ports.report.step({ step: done, count: isCounted ? this.rollingRestarts : undefined, detail });
     this.condition(condition, step);
     if (restart || result) this.tell(restart ? "MemberRestarted" : "MemberDefragmented", `${step}: ${detail}`);
   }
 
   /** Shows the user that a step has begun. That is not recorded. */
   begin(step: PlanStep): void {
-    this.ports.report.progress?.(displayText(step));
+    this.ports.report.begin?.({ step });
   }
 
   beginRollingRestart(rolling: RollingRestart, members: string[], pace = ", one at a time"): void {
@@ -104,8 +95,8 @@ export class Journal {
     this.tell("RollingRestartStarted", `${rollingLabel(rolling)}: restart ${members.join(", ")}${order}`);
   }
 
-  beginRestart(member: string, turn: number, of: number): void {
-    this.ports.report.progress?.(restartingText(member, turn, of, Math.max(1, this.rollingRestarts)));
+  beginRestart(step: PlanStep, turn: number, of: number): void {
+    this.ports.report.begin?.({ step, count: Math.max(1, this.rollingRestarts), place: { turn, of } });
   }
 
   private get rollingRestarts(): number {

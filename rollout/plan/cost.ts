@@ -1,6 +1,6 @@
+import type { PlanStep, RestoreStep } from "../ports";
 import { displayText } from "./display";
 import { recordedPass, volumeWords } from "./recorded";
-import type { PlanStep, RestoreStep } from "./step";
 
 /** The effects of an update on the running cluster. */
 export interface Cost {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type PlaneStage, peerScheme, type Stage } from "../../manifests";
+import type { PlanStep, Purpose, RollingStep } from "../ports";
 import { labelOf, recordedWords } from "./recorded";
-import type { PlanStep, Purpose, RollingStep } from "./step";
 
 /*
  * The steps in the words of the guides, for previews, progress and errors. These may change with any release.
@@ -13,7 +13,7 @@ export function displayText(step: PlanStep, count?: number): string {
   return label ? `${label}: ${displayWords(step)}` : displayWords(step);
 }
 
-function displayLabel(step: PlanStep, count: number | undefined): string | undefined {
+export function displayLabel(step: PlanStep, count?: number): string | undefined {
   if (step.during === "rolling-restart") return count ? `rolling restart ${count}` : undefined;
   if (step.during === "scale-up") return "scale up";
   return step.during === "scale-down" ? "scale down" : labelOf(step);
@@ -33,11 +33,6 @@ function displayWords(step: PlanStep): string {
     default:
       return recordedWords(step);
   }
-}
-
-/** A member's restart has begun. */
-export function restartingText(member: string, turn: number, of: number, count: number): string {
-  return `rolling restart ${count}: restarting ${member} (${turn} of ${of})`;
 }
 
 /** The steps of a preview. A rolling restart takes a title, and a line for the order of its members. */
@@ -90,7 +85,7 @@ function stagePurpose({ peer, client }: Stage): string {
   return `members accept ${ACCEPTED[peer]}${peer === client ? "" : ` from peers, and ${ACCEPTED[client]} from clients`}`;
 }
 
-function purposeText(purpose: Purpose): string {
+export function purposeText(purpose: Purpose): string {
   switch (purpose.kind) {
     case "stage":
       return stagePurpose(purpose.to);

@@ -1,16 +1,3 @@
-export {
-  type Cost,
-  costLine,
-  costOf,
-  effectOf,
-  type Lockout,
-  lossWarnings,
-  needsEveryVoter,
-  unforeseenCost,
-} from "./cost";
-export { displayText, restartingText, rollingRestartsIn, stepLines } from "./display";
-export { leaseRisks } from "./leases";
-export { recordedPass, recordedText, rollingLabel, type VolumeWords, volumeWords } from "./recorded";
 export type {
   MaintenanceStep,
   MoveLeader,
@@ -23,4 +10,19 @@ export type {
   RollingStep,
   SizeStep,
   VersionStep,
-} from "./step";
+} from "../ports";
+export {
+  type Cost,
+  costLine,
+  costOf,
+  effectOf,
+  type Lockout,
+  lossWarnings,
+  needsEveryVoter,
+  unforeseenCost,
+} from "./cost";
+export { displayText, rollingRestartsIn, stepLines } from "./display";
+export { leaseRisks } from "./leases";
+export { recordedPass, recordedText, rollingLabel, type VolumeWords, volumeWords } from "./recorded";
+export { Status } from "./status";
+export { doneLines, doneText, sequenceOf } from "./summary";

@@ -1,5 +1,5 @@
+import type { PlanStep } from "../ports";
 import { costOf, effectOf } from "./cost";
-import type { PlanStep } from "./step";
 
 /** Says where the steps cannot keep a lease alive although its holder renews it. */
 export function leaseRisks(steps: PlanStep[]): string[] {

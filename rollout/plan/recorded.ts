@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { type EtcdSpec, withoutToken } from "../../config";
 import { peerScheme } from "../../manifests";
-import { type AccountChange, type Permission, prefixRange } from "../ports";
 import type {
   MaintenanceStep,
   MembershipStep,
@@ -11,7 +10,8 @@ import type {
   RollingRestart,
   RollingStep,
   SingleStep,
-} from "./step";
+} from "../ports";
+import { type AccountChange, type Permission, prefixRange } from "../ports";
 
 /*
  * The strings of outputs and Events. Programs of earlier releases read them, so they never change, and a Jest snapshot has each one.

@@ -2,15 +2,17 @@ import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
 import type { EtcdPort } from "./etcd";
 import type { Objection } from "./failure";
-
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial, Unscaled } from "./platform";
+import type { ReportPort } from "./report";
 import type { TlsPort } from "./tls";
 
 export * from "./etcd";
 export * from "./failure";
 export type * from "./hosts";
 export type * from "./platform";
+export type * from "./report";
+export type * from "./step";
 export type * from "./tls";
 
 /** State of a cert-manager Issuer or ClusterIssuer, as far as decisions need it. */
@@ -150,25 +152,6 @@ export interface Condition {
   message: string;
   /** RFC 3339. */
   lastTransitionTime: string;
-}
-
-/** One line per step, for the user and for the record. */
-export interface StepReport {
-  /** As outputs have it: `pass 1/2: restart etcd-0`. */
-  step: string;
-  /** As people read it. Default: the same. */
-  shown?: string;
-  /** The result, such as `ready after 3.1 s`. */
-  detail?: string;
-  condition?: ConditionType;
-}
-
-export interface ReportPort {
-  step(report: StepReport): void;
-  /** Shows the present activity, such as `restarting etcd-1 (2 of 3)`, until the next call. It is not recorded. */
-  progress?(line: string): void;
-  /** For a line that the user must not miss. */
-  warn?(line: string): void;
 }
 
 /** An Event of the workload. */

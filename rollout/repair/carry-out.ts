@@ -172,13 +172,13 @@ class RepairRestarter {
     const before = await this.cluster.despiteOutage(() => this.cluster.vitals(pod).catch(tolerate("no-answer")));
     const wasLeader = before?.leads === true;
     if (wasLeader) this.journal.leads(pod.name);
-    this.journal.beginRestart(pod.name, members.length - left + 1, members.length);
+    const step = rollingStep(this.rolling, { kind: "restart", member: pod.name });
+    this.journal.beginRestart(step, members.length - left + 1, members.length);
     const started = clock.monotonic();
     await this.remove(pod, workload);
     await this.awaitBack(pod, workload.updateRevision, before?.id);
     const durationMs = Math.round(clock.monotonic() - started);
     const detail = `running again after ${(durationMs / 1000).toFixed(1)} s`;
-    const step = rollingStep(this.rolling, { kind: "restart", member: pod.name });
     this.journal.note(step, "RestartEtcdPods", detail, { member: pod.name, durationMs, wasLeader });
   }
 

@@ -224,7 +224,11 @@ export class RollingRestarter {
       throw new FatalError("ETCD_QUORUM_AT_RISK", `${member} leads, and no other ready voter can take over`);
     await awaitPeerResolvable(this.cluster, before, member);
     const updated = pods.filter(({ revision }) => revision === workload.updateRevision);
-    this.journal.beginRestart(member, updated.length + 1, spec.replicas);
+    this.journal.beginRestart(
+      rollingStep(this.plan.rolling, { kind: "restart", member }),
+      updated.length + 1,
+      spec.replicas,
+    );
     const startedAt = ports.clock.monotonic();
     const pod = pods.find(({ name }) => name === member);
     if (pod && !pod.terminating) {

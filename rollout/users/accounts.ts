@@ -19,7 +19,7 @@ import {
   readVersionedUser,
   refuse,
 } from "../cluster";
-import { displayText, type PlanStep, recordedText } from "../plan";
+import type { PlanStep } from "../plan";
 import type { AccountChange, Accounts, EtcdUser, KubePorts, Permission } from "../ports";
 import { prefixRange } from "../ports";
 import { changeLedger } from "../requests";
@@ -94,7 +94,7 @@ export async function planAccounts(
 export async function settleAccounts(ports: KubePorts, spec: EtcdSpec, last: LastAccounts): Promise<SecretVersions> {
   const { steps, secrets, tokenLoss, change } = await planAccounts(ports, spec, last);
   const cluster = new Cluster(ports, spec);
-  const report = (step: PlanStep): void => ports.report.step({ step: recordedText(step), shown: displayText(step) });
+  const report = (step: PlanStep): void => ports.report.step({ step });
   const planned = steps.map(accountStep);
   await noteStaleTokens(cluster, planned.flatMap((await tokenLoss(planned)).hitBy));
   await rememberDeleted(cluster, steps);

@@ -55,6 +55,7 @@ function describeTutorial(): void {
   const waiting = [...BLOCKS];
   // Reported at the end, so that one run finds all of them.
   const misquoted: string[] = [];
+  const endings: string[] = [];
   let clone: string;
   let terminal: Terminal;
   let lock: StoredKey[];
@@ -99,6 +100,8 @@ function describeTutorial(): void {
     const code = await command.end(BLOCK_MS);
     const failure = (what: string): Error => new Error(`${block.commands}\n${what}:\n${tail(terminal.output, 80)}`);
     if ((code !== 0) !== block.isInterrupted) throw failure(`ended with code ${code}`);
+    if (/^pulumi up/m.test(block.commands))
+      endings.push(terminal.output.slice(terminal.output.lastIndexOf("Diagnostics:")));
     const missing = firstMissing(block.shown, terminal.output);
     if (missing) misquoted.push(failure(`did not print "${missing}"`).message);
   }
@@ -127,7 +130,7 @@ function describeTutorial(): void {
       inTurn(async () => {
         await follow(/Start the application/);
         lock = await stored("http", "lock");
-        await follow(/Add TLS/);
+        expect(await follow(/Add TLS/)).toMatch(/EtcdCluster .* etcd-\d \(3 of 3\), round 2/);
         await expect(stored("http", "lock")).rejects.toThrow("deadline exceeded");
         await follow(/interrupt the update/);
         const revisions = await kubectl("get", "pods", "-o=jsonpath={..labels.controller-revision-hash}");
@@ -174,6 +177,16 @@ function describeTutorial(): void {
     await follow(/Clean up/);
     expect(waiting).toEqual([]);
     expect(readdirSync(join(clone, "stacks"))).toEqual(readdirSync(join(repository, "stacks")));
+  });
+
+  step("from its diagnostics on, every update fits the terminal", () => {
+    const rows = (text) =>
+      text
+        .trimEnd()
+        .split("\n")
+        .reduce((all, line) => all + Math.ceil(line.length / 120 || 1), 0);
+    expect(endings).toEqual(Array(5).fill(expect.stringMatching(/^Diagnostics:/)));
+    expect(endings.filter((text) => rows(text) > 50)).toEqual([]);
   });
 
   step("the commands have printed what the page shows", () => expect(misquoted).toEqual([]));

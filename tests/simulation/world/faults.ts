@@ -5,7 +5,7 @@ import {
   type KubePort,
   type Ports,
   type ReportPort,
-  type StepReport,
+  recordedText,
 } from "../../../rollout/ports";
 import { Disturbances, type FaultKind } from "./disturbances";
 import { SimulatedEtcd } from "./etcd-port";
@@ -134,8 +134,8 @@ export class Faults {
   }
 
   /** Runs an engine on ports of its own until it ends or is killed. */
-  async run<T>(engine: (ports: Ports, steps: StepReport[]) => Promise<T>): Promise<T> {
-    const steps: StepReport[] = [];
+  async run<T>(engine: (ports: Ports, steps: Noted[]) => Promise<T>): Promise<T> {
+    const steps: Noted[] = [];
     this.course.note(`update ${++this.updates}`);
     let kill: (error: Error) => void = () => {};
     const killed = new Promise<never>((_, reject) => {
@@ -150,18 +150,20 @@ export class Faults {
     return Promise.race([engine(this.ports(life, die, steps), steps), killed]);
   }
 
-  private ports(life: { over: boolean }, die: () => Promise<never>, steps: StepReport[]): Ports {
+  private ports(life: { over: boolean }, die: () => Promise<never>, steps: Noted[]): Ports {
     const kube: KubePort = new SimulatedKube(this.world, this.invariants);
     const etcd: EtcdPort = new SimulatedEtcd(
       this.world,
       (from, to) => this.invariants.moved(from, to),
       (name) => this.invariants.defragmenting(name),
     );
-    const report: ReportPort = {
-      step: (step) => {
-        steps.push(step);
-        this.course.note(step.step);
-      },
+    const note = (step: string): void => {
+      steps.push({ step });
+      this.course.note(step);
+    };
+    const report: ReportPort & { note: typeof note } = {
+      note,
+      step: ({ step }) => note(recordedText(step)),
       progress: () => {},
       warn: () => {},
     };
@@ -261,4 +263,9 @@ export class Faults {
     else if (kind === "api-server-away") this.unreachableUntil = world.now() + 1000 * choice;
     else new Disturbances(world, this.invariants).cause(kind, choice, args);
   }
+}
+
+/** A finished step in the words of the outputs, or another moment after which a fault can come. */
+interface Noted {
+  step: string;
 }

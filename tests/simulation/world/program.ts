@@ -220,7 +220,7 @@ async function declareCertificates(
     const known = certificates.get(name);
     // Pulumi does not look whether anybody has changed or deleted an object since.
     if (JSON.stringify(known) === JSON.stringify(certificate)) {
-      ports.report.step({ step: `Certificate ${name} is unchanged` });
+      ports.report.note?.(`Certificate ${name} is unchanged`);
       continue;
     }
     // If the update is killed now, Pulumi knows that the Certificate may exist.

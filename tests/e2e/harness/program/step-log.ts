@@ -1,8 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { wrap } from "../../../../config";
-import { type PlanStep, recordedText } from "../../../../rollout/plan";
+import { type PlanStep, recordedText, stepLines } from "../../../../rollout/plan";
 import type { CommandResult } from "./command";
 
 /** `count`: the number of its rolling restart within the update. */
@@ -11,7 +10,7 @@ export type CountedStep = PlanStep & { count?: number };
 /** A step that an update has begun or finished. */
 export type Progress = CountedStep & {
   isDone: boolean;
-  /** Of a restart that begins: the member's place in the order, from 1. Such a step has no `rolling`. */
+  /** Of a restart that begins: the member's place in the order, from 1. */
   turn?: number;
   /** The result, such as `serving again after 1.2 s`. */
   detail?: string;
@@ -19,10 +18,10 @@ export type Progress = CountedStep & {
   line: string;
 };
 
-/** One line that step-probe.js has written. */
+/** One line that step-listener.js has written. */
 interface Entry {
   isWatching?: true;
-  plan?: { urn: string; steps: CountedStep[]; lines: string[] };
+  plan?: { urn: string; steps: CountedStep[] };
   progress?: Progress;
 }
 
@@ -40,7 +39,7 @@ export class StepLog {
 
   /** The environment in which a command writes to this log. */
   variables(others: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-    const preload = `--require ${JSON.stringify(join(__dirname, "step-probe.js"))}`;
+    const preload = `--require ${JSON.stringify(join(__dirname, "step-listener.js"))}`;
     return {
       ...others,
       NODE_OPTIONS: `${preload} ${others.NODE_OPTIONS ?? ""}`.trim(),
@@ -73,14 +72,22 @@ export async function withStepLog(
 /** The steps of a preview. Throws unless Pulumi has printed all their lines, in their order. */
 export function plannedSteps({ stdout, entries }: Reported): CountedStep[] {
   if (!entries.some(({ isWatching }) => isWatching))
-    throw new Error("step-probe.js did not find the modules that it watches, so the plan is not known");
+    throw new Error("step-listener.js has heard nothing from the package, so the plan is not known");
   // Pulumi may check a resource twice.
   const plans = new Map(entries.flatMap(({ plan }) => (plan ? [[plan.urn, plan] as const] : [])));
   const withoutSpace = (text: string): string => text.replace(/\s/g, "");
-  return [...plans.values()].flatMap(({ steps, lines }) => {
+  return [...plans.values()].flatMap(({ steps }) => {
+    const lines = stepLines(sharingRestarts(steps));
     if (withoutSpace(stdout).includes(withoutSpace(lines.join("")))) return steps;
     throw new Error(`the preview did not print its plan:\n${lines.join("\n")}\n\nIt printed:\n${stdout}`);
   });
+}
+
+/** Gives the steps of each rolling restart one object again. */
+function sharingRestarts(steps: CountedStep[]): PlanStep[] {
+  const rolling = steps.filter((step) => step.during === "rolling-restart");
+  const sharedBy = (count: number) => rolling.find((step) => step.count === count)!.rolling;
+  return steps.map((step) => (step.count ? { ...step, rolling: sharedBy(step.count) } : step));
 }
 
 /** The same steps as the strings of `lastOperation`, which no release changes. */
@@ -92,5 +99,5 @@ export function plannedRecord(preview: Reported): string[] {
 export function shownProgress({ stdout, entries }: Reported): Progress[] {
   const [rows = ""] = stdout.split(/^Diagnostics:$/m);
   const reported = entries.flatMap(({ progress }) => progress ?? []);
-  return reported.filter(({ line }) => rows.includes(wrap(line).split("\n")[0]!));
+  return reported.filter(({ line }) => rows.includes(line.split("\n")[0]!));
 }

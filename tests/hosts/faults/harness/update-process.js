@@ -2,22 +2,23 @@
 // Reads an `UpdateJob` from standard input, and prints a line of JSON for each message.
 const { Cluster, carryOutHosts, previewHosts, verifyMembership } = require("../../../../dist/rollout");
 const { openHosts } = require("../../../../dist/rollout/adapters");
-const display = require("../../../../dist/rollout/plan/display");
+const { displayText, recordedText } = require("../../../../dist/rollout/plan");
 
 function say(message) {
   process.stdout.write(`${JSON.stringify(message)}\n`);
 }
 
-// The report gets only a sentence when a restart begins.
-const { restartingText } = display;
-display.restartingText = (member, turn, ...others) => {
-  say({ restarting: { member, turn } });
-  return restartingText(member, turn, ...others);
+const report = {
+  begin({ step, count, place }) {
+    if (place) say({ restarting: { member: step.member, turn: place.turn } });
+    say({ activity: displayText(step, count) });
+  },
+  step: ({ step }) => say({ done: recordedText(step) }),
+  progress: (activity) => say({ activity }),
 };
 
 async function update({ access, request, earlier }) {
   const { close, ...opened } = openHosts(request.spec, access);
-  const report = { step: ({ step }) => say({ done: step }), progress: (activity) => say({ activity }) };
   const ports = { ...opened, report };
   say({ planned: (await previewHosts(ports, request, earlier)).plan });
   await carryOutHosts(ports, { ...request, holder: `test/${process.pid}` }, earlier);

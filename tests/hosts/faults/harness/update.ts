@@ -15,7 +15,7 @@ interface Message {
   planned?: string[];
   /** A step that is complete. */
   done?: string;
-  /** What the update does now, such as `rolling restart 1: restarting etcd-2 (1 of 3)`. */
+  /** What the update does now, such as `rolling restart 1: restart etcd-2`. */
   activity?: string;
   /** A restart begins. `turn`: the member's place in the order. */
   restarting?: { member: string; turn: number };

@@ -1,10 +1,15 @@
-// Stands for Pulumi's provider process, which step-probe.js knows by this name. It reports a plan and its steps with the compiled
+// Stands for Pulumi's provider process. It reports a plan and its steps with the compiled
 // package, and prints the messages that Pulumi would get.
 const { Journal } = require("../../../../dist/rollout/cluster");
-const { displayText, stepLines } = require("../../../../dist/rollout/plan");
+const { stepLines } = require("../../../../dist/rollout/plan");
 const { EngineReport } = require("../../../../dist/components/providers/report");
 
-const reportOf = (urn) => Object.assign(new EngineReport(urn), { log: (message) => console.log(message) });
+function log(message) {
+  console.log(message);
+  return message;
+}
+
+const reportOf = (urn) => Object.assign(new EngineReport(urn), { log });
 const report = reportOf("Rollout");
 const members = ["etcd-2", "etcd-1"];
 const restarts = ["trust-new-ca", "drop-old-ca"].map((reason) => {
@@ -14,14 +19,16 @@ const restarts = ["trust-new-ca", "drop-old-ca"].map((reason) => {
 });
 const defragment = { during: "maintenance", kind: "defragment", member: "etcd-0" };
 
-report.plan(["Steps:", ...stepLines([...restarts.flat(), defragment]).map((line) => `  ${line}`)]);
-reportOf("Authentication").plan([displayText({ during: "users", kind: "add-user", user: "shop", password: "s3cret" })]);
+const planned = [...restarts.flat(), defragment];
+report.plan(["Steps:", ...stepLines(planned).map((line) => `  ${line}`)], planned);
+const users = [{ during: "users", kind: "add-user", user: "shop", password: "s3cret" }];
+reportOf("Authentication").plan(stepLines(users), users);
 
 const journal = new Journal({ report, clock: { now: Date.now, monotonic: Date.now } }, {});
 for (const steps of restarts) {
   journal.beginRollingRestart(steps[0].rolling, members);
   steps.forEach((step, index) => {
-    journal.beginRestart(step.member, index + 1, members.length);
+    journal.beginRestart(step, index + 1, members.length);
     report.progress("waiting for something that is no step");
     journal.note(step, "RestartEtcdPods", "serving again");
   });

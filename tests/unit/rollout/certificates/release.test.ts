@@ -106,7 +106,7 @@ describe("a Secret", () => {
     scenario.world.otherPods.push({ apiVersion: "v1", kind: "Pod", metadata, spec, status: { phase } });
     const steps: string[] = [];
     await scenario.faults.run((ports) =>
-      releaseSecret({ ...ports, report: { step: ({ step }) => steps.push(step) } }, secret),
+      releaseSecret({ ...ports, report: { warn: (line) => steps.push(line) } }, secret),
     );
     expect(steps).toEqual(reported);
     expect(scenario.world.certManager.secrets.has(secret.secretName)).toBe(false);
@@ -125,7 +125,7 @@ test("a pod without labels is not a member: it is reported, and the Secret is de
   });
   const steps: string[] = [];
   await scenario.faults.run((ports) =>
-    releaseSecret({ ...ports, report: { step: ({ step }) => steps.push(step) } }, secret),
+    releaseSecret({ ...ports, report: { warn: (line) => steps.push(line) } }, secret),
   );
   expect(steps).toEqual([expect.stringContaining("although debug still mounts it")]);
   expect(scenario.world.certManager.secrets.has(secret.secretName)).toBe(false);

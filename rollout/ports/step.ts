@@ -1,8 +1,8 @@
 import type { EtcdSpec, IssuerRef, Minor } from "../../config";
 import type { Stage } from "../../manifests";
-import type { AccountChange } from "../ports";
+import type { AccountChange } from "./etcd";
 
-/** One step of an update. It has no text: display.ts has the words for people, and recorded.ts those of outputs and Events. */
+/** One step of an update. It has no text: plan/display.ts has the words for people, and plan/recorded.ts those of outputs and Events. */
 export type PlanStep = Affects &
   (
     | RollingStep

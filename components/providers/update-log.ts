@@ -1,0 +1,115 @@
+import { wrap } from "../../config";
+import { doneLines, doneText, Status, type StepReport, sequenceOf } from "../../rollout";
+import { log } from "./engine-log";
+
+/** The resources that do steps. They have the name of their component. */
+const WORKER =
+  /^(.*etcd:index:Etcd(?:Cluster|Hosts))\$.*?etcd:(?:TrustBundle|(?:Host)?Rollout|Membership|Authentication)(::.*)$/s;
+
+/** The URN of the component for which a resource does steps; undefined for other resources. */
+export function componentOf(resourceUrn: string): string | undefined {
+  return WORKER.exec(resourceUrn)?.slice(1).join("");
+}
+
+/**
+ * The status and the summary of one cluster's update. Both go to the component: Pulumi keeps messages in order only within a
+ * resource, and the rows of changing resources begin with their diff. The summary grows line by line, so an interrupted update
+ * has one, too. The methods for steps return the line that they have shown.
+ */
+export class UpdateLog {
+  /** Who loses access. */
+  readonly clients = new Set<string>();
+  private status = new Status();
+  /** The finished steps that will share a line, and their time in milliseconds. */
+  private open = { reports: [] as StepReport[], ms: 0 };
+  private startedAt: number | undefined;
+  private steppedAt = 0;
+  private due: string | undefined;
+  private lines = 0;
+  private restarts = 0;
+
+  constructor(
+    private readonly urn: string,
+    private readonly now: () => number = () => performance.now(),
+  ) {}
+
+  /** Runs the update of one resource. */
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    this.steppedAt = this.now();
+    this.startedAt ??= this.steppedAt;
+    this.status = new Status();
+    try {
+      const result = await work();
+      this.close();
+      return result;
+    } catch (error) {
+      this.close(true);
+      if (this.lines > 0) this.end("The update failed after");
+      throw error;
+    }
+  }
+
+  begin(report: StepReport): string {
+    this.closeBefore(report);
+    return this.show(this.status.begun(report));
+  }
+
+  step(report: StepReport): string {
+    this.closeBefore(report);
+    const ms = this.now() - this.steppedAt;
+    this.steppedAt += ms;
+    if (report.step.kind === "restart") this.restarts++;
+    const status = this.status.done(report);
+    if (sequenceOf(report) === undefined) return this.list(doneText(report), ms);
+    this.open = { reports: [...this.open.reports, report], ms: this.open.ms + ms };
+    return this.show(status);
+  }
+
+  progress(activity: string): void {
+    this.show(this.status.during(activity));
+  }
+
+  /** `sentence` says when the next update is due. */
+  setDue(sentence: string | undefined): void {
+    this.due = sentence;
+  }
+
+  /** Ends the summary, unless no resource had anything to do. */
+  finish(): void {
+    if (this.startedAt !== undefined) this.end("Finished in", this.due);
+  }
+
+  private end(outcome: string, due?: string): void {
+    const restarts = this.restarts > 1 ? `${this.restarts} restarts of members` : "1 restart of a member";
+    const counted = this.restarts > 0 ? `, with ${restarts}` : "";
+    const took = `${outcome} ${Math.round((this.now() - this.startedAt!) / 1000)} s${counted}.`;
+    this.keep([took, ...[...this.clients].map((line) => `Clients: ${line}.`), ...(due ? [due] : [])]);
+    this.startedAt = undefined;
+  }
+
+  private closeBefore(report: StepReport): void {
+    if (this.open.reports.some((each) => sequenceOf(each) !== sequenceOf(report))) this.close();
+  }
+
+  private close(isCut = false): void {
+    const lines = doneLines(this.open.reports, isCut);
+    for (const line of lines) this.list(line, lines.length === 1 ? this.open.ms : 0);
+    this.open = { reports: [], ms: 0 };
+  }
+
+  private list(line: string, ms: number): string {
+    return this.keep([`${++this.lines}. ${line}${ms >= 2000 ? ` (${Math.round(ms / 1000)} s)` : ""}`]);
+  }
+
+  private keep(lines: string[]): string {
+    const message = lines.map((line) => wrap(line)).join("\n");
+    log({ urn: this.urn, message, severity: "info", ephemeral: false });
+    return message;
+  }
+
+  /** Not wrapped, because a row shows only one line. Without a terminal, Pulumi prints each row that changes. */
+  private show(message: string): string {
+    log({ urn: this.urn, message, severity: "info", ephemeral: true });
+    return message;
+  }
+}

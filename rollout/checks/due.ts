@@ -1,0 +1,24 @@
+import { certificatesOf, endOf } from "../x509";
+import { holdsUntil, type LeafTerm, moment, trustExpiryNote } from "./horizon";
+
+/* The last line of an update: when the next one is due. */
+
+const NEVER = "No further update is due, because the cluster has no certificates.";
+
+export function dueSentence(leaves: LeafTerm[], now: number): string {
+  const horizon = holdsUntil(leaves);
+  if (!horizon)
+    return leaves.length === 0 ? NEVER : "No further update is due, because cert-manager renews every certificate.";
+  const { at, from = 0 } = horizon;
+  const note = trustExpiryNote(leaves, now);
+  if (note?.needsMore) return `${note.text.replace(/^./, (first) => first.toUpperCase())}.`;
+  if (at <= now) return "The next update is due now, and its preview says why.";
+  return `The next update is due ${from > now ? `between ${moment(from)} and` : "before"} ${moment(at)}.`;
+}
+
+/** `installed`: the certificates and CAs on the hosts, PEM. Only updates replace them. */
+export function dueOnHosts(installed: string[]): string {
+  const ends = installed.flatMap((pem) => certificatesOf(pem)).map(endOf);
+  if (ends.length === 0) return NEVER;
+  return `The next update is due before ${moment(Math.min(...ends))}, when the first certificate expires.`;
+}

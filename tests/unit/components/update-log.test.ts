@@ -1,0 +1,145 @@
+import { provider } from "../../../components/providers/base";
+import { log } from "../../../components/providers/engine-log";
+import { printWarnings } from "../../../components/providers/plan-text";
+import { EngineReport } from "../../../components/providers/report";
+import { Command } from "../../../components/providers/session";
+import { componentOf, UpdateLog } from "../../../components/providers/update-log";
+import { toWire } from "../../../components/state/wire";
+import { dueSentence } from "../../../rollout";
+
+jest.mock("../../../components/providers/engine-log");
+beforeEach(() => log.mockClear());
+
+const STACK = "urn:pulumi:dev::shop::";
+const CLUSTER = `${STACK}etcd:index:EtcdCluster::db`;
+const urnOf = (type) => `${STACK}etcd:index:EtcdCluster$pulumi-nodejs:dynamic/etcd:${type}::db`;
+const lines = (ephemeral) =>
+  log.mock.calls.flatMap(([line]) => (line.ephemeral === ephemeral ? line.message.split("\n") : []));
+
+function start() {
+  let now = 0;
+  const update = new UpdateLog(CLUSTER, () => now);
+  const roll = (count, members) => {
+    const common = { during: "rolling-restart", rolling: { number: 1, of: 1, to: { peer: "tls", client: "tls" } } };
+    update.step({ step: { ...common, kind: "template" }, count });
+    members.forEach((member, index) => {
+      const step = { ...common, kind: "restart", member };
+      update.begin({ step, count, place: { turn: index + 1, of: 3 } });
+      update.progress("waiting for a pod");
+      now += 7000;
+      update.step({ step, count, detail: "serving again" });
+    });
+  };
+  return { update, roll };
+}
+
+test("the summary has the steps of all resources in their order, under the component", async () => {
+  const { update, roll } = start();
+  await update.during(async () => {
+    update.step({ step: { kind: "add-ca", subject: "CN=new" } });
+    roll(1, ["db-2", "db-1", "db-0"]);
+  });
+  await update.during(async () => {
+    for (const certificate of ["a", "b"]) update.step({ step: { kind: "reissue", certificate } });
+    roll(2, ["db-1", "db-0", "db-2"]);
+    for (const change of [
+      { kind: "add-role", role: "app" },
+      { kind: "add-user", user: "app", password: "s3cret" },
+    ])
+      update.step({ step: { during: "users", ...change } });
+  });
+  update.setDue("Due soon.");
+  update.finish();
+  expect(lines(false)).toEqual([
+    "1. trust bundle: add CN=new",
+    "2. rolling restart 1: db-2, db-1, db-0 (21 s)",
+    "3. reissue the Certificates a, b",
+    "4. rolling restart 2: db-1, db-0, db-2 (21 s)",
+    "5. users: change the rights of app; create the user app",
+    "Finished in 42 s, with 6 restarts of members.",
+    "Due soon.",
+  ]);
+  expect(new Set(log.mock.calls.map(([{ urn }]) => urn))).toEqual(new Set([CLUSTER]));
+});
+
+test("the status begins with the member and the progress, also while it waits, until the rolling restart ends", () => {
+  const { update, roll } = start();
+  roll(2, ["db-1"]);
+  update.progress("waiting for DNS");
+  update.step({ step: { kind: "await-serving" } });
+  update.progress("waiting for an application");
+  update.begin({ step: { during: "replace", kind: "delete-volume", member: "db-2" } });
+  expect(lines(true).slice(1)).toEqual([
+    "db-1 (1 of 3), round 2: restarting",
+    "db-1 (1 of 3), round 2: waiting for a pod",
+    "db-1 done (1 of 3), round 2: serving again",
+    "db-1 done (1 of 3), round 2: waiting for DNS",
+    "waiting for an application",
+    "db-2, replace: delete the volume of db-2",
+  ]);
+});
+
+test("after a failure, the summary says how far a replacement has come", async () => {
+  const { update } = start();
+  const failing = update.during(async () => {
+    for (const kind of ["remove", "add"]) update.step({ step: { during: "replace", kind, member: "db-1" } });
+    throw new Error("no node");
+  });
+  await expect(failing).rejects.toThrow("no node");
+  expect(lines(false)).toEqual([
+    "1. replace: remove db-1 from the cluster",
+    "2. replace: add db-1 as a learner",
+    "The update failed after 0 s.",
+  ]);
+});
+
+test.each([
+  [true, ["would lose access", "Finished in 0 s."], []],
+  [false, ["Finished in 0 s.", "Clients: old ones lose access."], ["would lose access"]],
+])("advice on clients lasts only in a preview (%s)", async (isPreview, kept, passing) => {
+  const { update } = start();
+  const lockouts = [{ warning: "would lose access", summary: "old ones lose access" }];
+  printWarnings(new EngineReport(urnOf("Rollout"), update), { steps: [], lockouts }, isPreview);
+  await update.during(async () => {});
+  update.finish();
+  expect([lines(false), lines(true)]).toEqual([kept, passing]);
+});
+
+test.each([
+  [false, false, 0],
+  [true, false, 1],
+  [false, true, 1],
+  [true, true, 1],
+])("with work for the first resource: %s, and for the last: %s, there are %d summaries", async (first, last, count) => {
+  const command = new Command();
+  for (const [type, hasWork] of [
+    ["Membership", first],
+    ["Authentication", last],
+  ]) {
+    expect(lines(false)).toEqual([]);
+    const resource = provider(() => ({}), { diff: () => hasWork, isLast: () => type === "Authentication" }, command);
+    const state = toWire({ resourceUrn: urnOf(type), spec: {} });
+    if ((await resource.diff("id", state, state)).changes) await resource.update("id", state, state);
+  }
+  expect(lines(false)).toEqual(Array(count).fill(expect.stringMatching(/^Finished in/)));
+});
+
+test.each([
+  ["my:Db$etcd:index:EtcdCluster", "$etcd:index:EtcdCertificates$pulumi-nodejs:dynamic/etcd:TrustBundle"],
+  ["etcd:index:EtcdCluster$etcd:index:EtcdHosts", "$pulumi-nodejs:dynamic/etcd:HostRollout"],
+])("%s is found from its resources", (component, rest) => {
+  expect(componentOf(`${STACK}${component}${rest}::a::b`)).toBe(`${STACK}${component}::a::b`);
+  expect(componentOf(urnOf("CertificateSecret"))).toBeUndefined();
+});
+
+const day = (number) => Date.UTC(2030, 0, number);
+
+test.each([
+  [[], /^No further update is due/],
+  [[{ alias: "peer", ends: day(20) }], /^The next update is due before 2030-01-20T00:00Z.$/],
+  [[{ alias: "client", ends: day(20), loaded: { by: "x", from: day(9) } }], /due between 2030-01-09\S+ and 2030-01-20/],
+  [[{ alias: "client", ends: day(20), loaded: { by: "x", isUndeclared: true } }], /no update restarts it/],
+  [[{ alias: "peer", ends: day(1) }], /due now/],
+])("the last line for %j", (leaves, sentence) => {
+  expect(dueSentence(leaves, day(2))).toMatch(sentence);
+});

@@ -12,13 +12,18 @@ import { podsMounting } from "./release";
  */
 export async function awaitServing(cluster: Cluster): Promise<void> {
   let refreshed = false;
-  await cluster.wait("ETCD_CERTIFICATE_UNUSABLE", "every member to serve its new certificates", async () => {
-    // Pods that are created later start with the new content.
-    if (!refreshed) await refreshMounts(cluster, await cluster.pods());
-    refreshed = true;
-    const stale = await notServing(cluster);
-    return stale.length === 0 ? { done: undefined } : stale.join("; ");
-  });
+  await cluster.wait(
+    "ETCD_CERTIFICATE_UNUSABLE",
+    "every member to serve its new certificates",
+    async () => {
+      // Pods that are created later start with the new content.
+      if (!refreshed) await refreshMounts(cluster, await cluster.pods());
+      refreshed = true;
+      const stale = await notServing(cluster);
+      return stale.length === 0 ? { done: undefined } : stale.join("; ");
+    },
+    { soon: true },
+  );
 }
 
 /** Makes the kubelets update the Secrets that the pods mount. */

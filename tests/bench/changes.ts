@@ -45,8 +45,9 @@ export const UNCACHED = `${withPeers(ADD.title)} and no DNS cache`;
 
 export const BUSY = {
   ours: withPeers("busy: rolling restart"),
-  starved: "busy: the same, with Pulumi at a low priority",
+
   plain: "busy: ordinary rolling update",
+  floor: "busy: an update of seven unchanged ConfigMaps, without this package",
 };
 
 export const SLOW_PROXY = {

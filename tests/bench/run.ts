@@ -16,6 +16,7 @@ import { rolling } from "./parts/rolling";
 import { rotate } from "./parts/rotate";
 import { far, tls } from "./parts/tls";
 import { publish } from "./report/page";
+import { missedGoals } from "./report/results";
 import { type Part, readSettings } from "./settings";
 
 const parts: Record<Part, (lab: Lab) => Promise<void>> = {
@@ -49,6 +50,7 @@ const say = (line: string): boolean => process.stderr.write(`${line}\n`);
 describeOnCluster("bench", () => {
   const lab = new Lab(readSettings(process.env), (row) => {
     say(`  ${JSON.stringify(row)}`);
+    for (const sentence of "samplesMs" in row ? missedGoals(row) : []) say(`  ${sentence}`);
     publish(repository, { ...row, commit, machine });
   });
   const measure = async (part: Part): Promise<void> => {

@@ -31,11 +31,12 @@ export class ServedCluster {
   }
 
   /** `changed` replaces arguments of the creation. */
-  measure(load: Load, changed: Args, up: "up" | "upBesideClients" = "upBesideClients"): Promise<Loaded> {
+  measure(load: Load, changed: Args): Promise<Loaded> {
     const { stack } = this;
     stack.program = etcdProgram({ ...this.args, ...changed });
     return loaded(stack.scenario, `update-${++this.#updates}`, load, async () => {
-      const sample = await stack[up](USERS_ROUND_TRIP_MS);
+      // Busy clients leave nothing to a process of low priority, and the ordinary rolling update does not yield to them.
+      const sample = await stack[load.busy ? "up" : "upBesideClients"](USERS_ROUND_TRIP_MS);
       if (load.busy) await cacheExpiry();
       return sample;
     });

@@ -111,6 +111,22 @@ describeOnCluster("the databases of three members are defragmented", () => {
     },
     15 * MINUTES,
   );
+
+  step(
+    "a full database whose history is compacted: the scheduled update ends the alarm",
+    async () => {
+      const scenario = current();
+      await scenario.stack.set({ "etcd:maintenance.defragmentAbove.freePercent": "50" });
+      await scenario.stack.up({ skipPreview: true });
+      expect(await overwrite(scenario, 60)).toBe(true);
+      const status = await etcdctl(scenario, "https", "endpoint", "status", "--write-out=fields");
+      await etcdctl(scenario, "https", "compact", "--physical", /^"Revision" : (\d+)$/m.exec(status)![1]!);
+      await scenario.stack.up();
+      expect(await etcdctl(scenario, "https", "alarm", "list")).toBe("");
+      expect(await overwrite(scenario, 1)).toBe(false);
+    },
+    15 * MINUTES,
+  );
 });
 
 /** Steps whose place does not depend on which member leads. */

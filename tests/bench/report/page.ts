@@ -13,8 +13,9 @@ import {
   WITH_PODS,
   withPeers,
 } from "../changes";
+import { PHASES } from "../phases";
 import { DNS_CACHE_SECONDS, HANDOVER_MS, PROXY_SYNC_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
-import { type Harm, median, merge, missedGoals, type Result, type TimeRow } from "./results";
+import { type Harm, median, merge, type Result, type TimeRow } from "./results";
 
 export const FILES = { data: "docs/reports/speed.json", page: "docs/reports/speed.md", readme: "README.md" };
 
@@ -40,43 +41,53 @@ export function withFigures(readme: string, results: Result[]): string {
 }
 
 export function page(results: Result[]): string {
-  const times = results.filter((row) => "samplesMs" in row);
-  const timeCells = times
-    .filter(({ load }) => !load)
-    .map(({ what, samplesMs, reference }) => [
-      what,
-      seconds(median(samplesMs)),
-      String(samplesMs.length),
-      reference ? `${reference.name}: ${seconds(reference.ms)}` : "-",
-    ]);
-  const missed = times.flatMap(missedGoals).map((sentence) => `- ${sentence}`);
+  const quiet = results.filter((row) => "samplesMs" in row).filter(({ load }) => !load);
+  const isRotation = ({ what }: Result): boolean => what.startsWith("rotat");
   const rolled = results
     .filter((row) => "outcome" in row)
     .map(({ what, outcome, harm }) => [what, outcome, ...harmCells(harm)]);
   return paragraphs(
     "# Speed",
-    origin(results),
+    "[The data](speed.json) has the commit and the runs of each row. Compare times only within a table.",
     tlsChanges(results),
     cacheCost(results),
     busyClients(results),
     slowProxy(results),
-    timeCells.length > 0 &&
-      "## Previews, and other times\n\nThe milliseconds in a row's name are Pulumi's distance from the cluster.",
-    table(["what", "median", "runs", "compared with"], timeCells),
-    missed.length > 0 && "## Missed goals",
-    missed.join("\n"),
+    timeSection("## A rotation", quiet.filter(isRotation)),
+    timeSection(
+      "## Previews, and other times",
+      quiet.filter((row) => !isRotation(row)),
+    ),
     rolled.length > 0 &&
       "## Changing TLS without this package\n\nHere Kubernetes rolls out the final manifests by itself. Each row is one run.",
     table(["what", "outcome", ...HARM], rolled),
+    origin(results.filter((row) => "outcome" in row)),
     readFileSync(join(__dirname, "method.txt"), "utf8"),
   );
 }
 
+function timeSection(heading: string, rows: (TimeRow & Result)[]): string | undefined {
+  if (rows.length === 0) return undefined;
+  const cells = rows.map(({ what, samplesMs, reference }) => [
+    what,
+    seconds(median(samplesMs)),
+    String(samplesMs.length),
+    reference ? `${reference.name}: ${seconds(reference.ms)}` : "-",
+  ]);
+  return paragraphs(
+    heading,
+    "The milliseconds in a row's name are Pulumi's distance from the cluster.",
+    table(["what", "median", "runs", "compared with"], cells),
+    origin(rows),
+  );
+}
+
+/** A line for each machine. */
 function origin(results: Result[]): string {
   return [...Map.groupBy(results, ({ machine }) => machine)]
     .map(([machine, rows]) => {
       const commits = new Intl.ListFormat("en-GB").format(new Set(rows.map(({ commit }) => commit)));
-      return `The code of ${commits} was measured on ${machine}. [The data](speed.json) has the commit and the runs of each row.`;
+      return `The code of ${commits} was measured on ${machine}.`;
     })
     .join("\n");
 }
@@ -90,7 +101,7 @@ and watch a key. They load new certificates and switch between http and https by
 
 /** What the README shows. */
 function headlines(results: Result[]): string {
-  const rows = named(results, ...TITLES, PLAIN_RESTART);
+  const rows = named(results, ...TITLES, withPeers(NEW_ISSUER.title), PLAIN_RESTART);
   if (rows.length === 0) return "This release has not been measured yet.";
   const cells = rows.map(({ what, samplesMs, load }) => [
     what === PLAIN_RESTART ? "for comparison: `kubectl rollout restart`" : what,
@@ -110,7 +121,7 @@ function headlines(results: Result[]): string {
 function tlsChanges(results: Result[]): string | undefined {
   const rows = named(results, ...ALL_CHANGES);
   if (rows.length === 0) return undefined;
-  return paragraphs("## Changes of TLS", conditions(rows), table(LOADED, rows.map(loadedCells)));
+  return paragraphs("## Changes of TLS", conditions(rows), table(LOADED, rows.map(loadedCells)), origin(rows));
 }
 
 function cacheCost(results: Result[]): string | undefined {
@@ -123,16 +134,27 @@ function cacheCost(results: Result[]): string | undefined {
     "## The cost of a DNS cache",
     `With \`service.stablePeers\`, adding TLS behind the cache takes ${factor} times as long as without one.`,
     table(LOADED, uncached.map(loadedCells)),
+    origin(rows),
   );
 }
 
 function busyClients(results: Result[]): string | undefined {
-  const cells = named(results, BUSY.ours, BUSY.plain).map((row) => [...loadedCells(row), count(row.load?.failedApart)]);
-  if (cells.length === 0) return undefined;
+  const rows = named(results, ...Object.values(BUSY));
+  if (rows.length === 0) return undefined;
+  const cells = rows.map((row) => [...loadedCells(row), count(row.load?.failedApart)]);
+  const phases = named(results, BUSY.ours, BUSY.plain).map(({ what, samplesMs, reference, phases = [] }) => [
+    what,
+    ...phases.map((ms) => wholeSeconds([ms])),
+    reference ? (median(samplesMs) / reference.ms).toFixed(2) : "1",
+  ]);
   return paragraphs(
     "## Busy clients",
     "Further clients without retries write 1,000 times a second, and in bursts of 200 twice a second.",
     table([...LOADED, `failed more than ${HANDOVER_MS} ms from a handover`], cells),
+    `These clients and the members fill both cores, so Pulumi needs several times as long as usual to start and to compile the program. Meanwhile the
+clients write more data, which the members then have to load. The next table shows where the time goes.`,
+    table(["change", ...PHASES, "ratio of the whole times"], phases),
+    origin(rows),
   );
 }
 
@@ -144,10 +166,11 @@ function slowProxy(results: Result[]): string | undefined {
     `With a \`minSyncPeriod\` of ${PROXY_SYNC_SECONDS} s, a Service may send clients to a terminating member for that long. On such a cluster,
 set \`pod.shutdownDelaySeconds\` to more than that period. Each row is a rolling restart with \`service.stablePeers\`.`,
     table(LOADED, rows.map(loadedCells)),
+    origin(rows),
   );
 }
 
-function named(results: Result[], ...names: string[]): TimeRow[] {
+function named(results: Result[], ...names: string[]): (TimeRow & Result)[] {
   const times = results.filter((row) => "samplesMs" in row);
   return names.flatMap((name) => times.filter(({ what }) => what === name));
 }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BUSY, SLOW_PROXY, UNCACHED, withPeers } from "../../bench/changes";
 import { failedApart, harmOf } from "../../bench/harm";
+import { phasesOf } from "../../bench/phases";
 import {
   busyRow,
   cachedChangeRow,
@@ -47,6 +48,7 @@ test.each([
   ["a near change", 2800, (ours) => nearChangeRow("add", [ours], { passes: 2, passMs: 1000, floorMs: 300 })],
   ["a far change", 1500, (ours) => farChangeRow("add", [ours], [second])],
   ["a change behind a cache", 1100, (ours) => cachedChangeRow("add", [{ ...quiet, ...ours }], [second])],
+  ["a busy restart", 1300, (ours) => busyRow("restart", [{ ...quiet, ...ours }], [second])],
   ["a rotation", 3000, (ours) => rotateRow([{ ours, idle: second }], 0)],
   ["ten clusters", 3000, (ours) => tenRow([{ ours, one: second }])],
   ["many nodes", 1500, (ours) => nodesRow([ours], [second])],
@@ -66,8 +68,8 @@ test.each([
   ["failed writes", changeRow("add", [quiet, { ...quiet, failedRetrying: 1 }, quiet])],
   ["lost leases", changeRow("add", [quiet, { ...quiet, lostLeases: 1 }])],
   ["lost leaderships", changeRow("add", [quiet, { ...quiet, lostLeaderships: 1 }])],
-  ["missed watch events", busyRow("restart", [quiet, { ...quiet, missedEvents: 1 }])],
-  ["failed writes apart", busyRow("restart", [{ ...quiet, failedOnce: 9, failedApart: 1, longestMs: 5000 }])],
+  ["missed watch events", busyRow("restart", [quiet, { ...quiet, missedEvents: 1 }], [quiet])],
+  ["failed writes apart", busyRow("restart", [{ ...quiet, failedOnce: 9, failedApart: 1, longestMs: 5000 }], [quiet])],
   ["memory in MiB", fiftyRow([second], [second], 1024)],
 ])("a fast run misses its goal by %s", (name, row) => {
   expect(missedGoals(row)).toEqual([expect.stringContaining(`goal for ${name}`)]);
@@ -87,10 +89,8 @@ test("a run replaces only its own rows, and the README gets the median time and 
   expect(speed.match(/^(\| preview|- The row).*/gm)).toEqual([
     expect.stringMatching(/, 0 ms \| 1.9 s /),
     expect.stringMatching(/, 100 ms \| 8.8 s /),
-    '- The row "add TLS" misses the goal for longest request in ms, with 5000 instead of at most 250.',
-    '- The row "preview, 100 ms" misses the goal for time, with 8.8 s instead of at most 3.0 s.',
   ]);
-  expect(speed).toContain("The code of old and new was measured on a laptop.");
+  expect(speed).toContain("The code of new and old was measured on a laptop.");
   expect(speed.match(/^\| add TLS.*/gm)).toEqual(["| add TLS | 62 s | 6 | 0 | 0 | 0 | 3,000 | 1 | 0 | 5,000 ms | 0 |"]);
   expect(readme).toContain("| add TLS | 62 s | 6 | 1 of 3,000 | 5,000 ms | 0 | 0 | 0 |");
   expect(readme).toContain("medians of 3 runs");
@@ -107,13 +107,13 @@ test("the report shows what every client has lost", () => {
   const harm = harmOf({ writers, application: { lostLeases: [{}, {}], lostLeaderships: [{}], watches } });
   const uncached = [{ ...quiet, ms: 50_000 }];
   const rows = [
-    busyRow(BUSY.ours, [{ ...quiet, ...harm, failedApart: 5 }]),
+    busyRow(BUSY.ours, [{ ...quiet, ...harm, failedApart: 5, phases: [5000, 40_000, 9000, 6000] }], uncached),
     changeRow(SLOW_PROXY.longer, [{ ...quiet, lostLeases: 7 }]),
     changeRow(UNCACHED, uncached),
     cachedChangeRow(withPeers("add TLS"), [quiet], uncached),
   ];
   const text = page(rows.map((row, index) => ({ ...row, commit: "abcc"[index], machine: "a laptop" })));
-  expect(text).toContain("The code of a, b and c was measured on a laptop.");
+  expect(text).toContain(`| ${BUSY.ours} | 5 s | 40 s | 9 s | 6 s | 1.20 |\n\nThe code of a was measured on a laptop.`);
   expect(text).toContain(`| ${BUSY.ours} | 60 s | 6 | 2 | 1 | 3 | 30 | 8 | 4 | 9 ms | 0 | 5 |`);
   expect(text).toContain(`| ${SLOW_PROXY.longer} | 60 s | 6 | 7 |`);
   expect(text).toContain("takes 1.20 times as long");
@@ -125,8 +125,17 @@ test("the README and the report show the recorded results", () => {
   expect(read(FILES.readme)).toBe(withFigures(read(FILES.readme), results));
 });
 
-test("all recorded results are from one machine", () => {
-  expect(new Set(JSON.parse(read(FILES.data)).map(({ machine }) => machine)).size).toBe(1);
+test("the results of a table are from one machine", () => {
+  const sections = read(FILES.page).split("## Method")[0].split(/^## /m).slice(1);
+  expect(new Set(sections.map((text) => text.match(/ was measured on /g)?.length))).toEqual(new Set([1]));
+});
+
+test("the phases add up to the time of the command", () => {
+  const restarts = [
+    { downAt: 105, readyAt: 115 },
+    { downAt: 117, readyAt: 130 },
+  ];
+  expect(phasesOf(restarts, 100, 34)).toEqual([5, 23, 2, 4]);
 });
 
 test("parts are selected by name, and there is a default", () => {

@@ -1,0 +1,10 @@
+import { VOLUME_PATH } from "../../../../manifests";
+import { remedyFor } from "../../../../rollout/members/causes";
+
+test.each([
+  [`mkdir ${VOLUME_PATH}/data: permission denied`, true],
+  [`write ${VOLUME_PATH}/data: no space left on device`, false],
+  ["open /etc/other: permission denied", false],
+])("the remedy for %j names fsGroup: %s", (cause, isNamed) => {
+  expect(remedyFor({ spec: {} }, { kind: "crash", cause }).includes("fsGroup")).toBe(isNamed);
+});

@@ -1,4 +1,4 @@
-import { type Label, placed } from "./labels";
+import { type Label, placed, textWidth } from "./labels";
 import type { Member, Model, Span } from "./model";
 import { round, Scale } from "./scale";
 import { clock, duration, escaped, whole } from "./text";
@@ -22,21 +22,26 @@ const PURPOSES: Record<string, string> = {
 
 /** Members as rows, time from left to right. */
 export function chart(model: Model, writes: Write[] | undefined): string {
-  const longest = Math.max("slowest write".length, ...model.members.map(({ name }) => shortName(name).length));
-  const scale = new Scale(model, Math.round(longest * 7.6) + 14, WIDTH - 12);
-  const below = AXIS + model.members.length * ROW;
+  const names = ["slowest write", ...model.members.map(({ name }) => shortName(name))];
+  const scale = new Scale(model, Math.ceil(Math.max(...names.map((name) => textWidth(name, 13)))) + 14, WIDTH - 12);
+  const { rows, below } = memberRows(model, scale);
   const lane = writes ? writesLane(writes, scale, below + STEPS_LANE) : { svg: "", height: 0 };
   const height = below + STEPS_LANE + lane.height;
   return [
     `<svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="Timeline of the members">`,
     ...passes(model, scale, below),
     ...axis(scale, height),
-    ...model.members.flatMap((member, row) => memberRow(member, scale, middle(row))),
-    ...moves(model, scale),
+    ...rows,
     ...otherSteps(model, scale, below),
     lane.svg,
     "</svg>",
   ].join("\n");
+}
+
+/** The bars of the members and the arrows between them, and where they end. */
+export function memberRows(model: Model, scale: Scale): { rows: string[]; below: number } {
+  const bars = model.members.flatMap((member, row) => memberRow(member, scale, middle(row)));
+  return { rows: [...bars, ...moves(model, scale)], below: AXIS + model.members.length * ROW };
 }
 
 const middle = (row: number) => AXIS + row * ROW + ROW / 2;
@@ -62,7 +67,7 @@ function axis(scale: Scale, height: number): string[] {
 function passes({ passes }: Model, scale: Scale, below: number): string[] {
   return passes.flatMap(({ label, from, to }) => {
     const [x, width] = extent(scale, { from, to });
-    const text = [PURPOSES[label], label].find((each) => each !== undefined && each.length * 6.6 < width);
+    const text = [PURPOSES[label], label].find((each) => each !== undefined && textWidth(each) < width);
     return [
       `<rect class="pass" x="${x}" y="38" width="${round(width - 2)}" height="${below - 38}"/>`,
       text ? `<text class="pass-label" x="${round(x + width / 2)}" y="53">${escaped(text)}</text>` : "",
@@ -84,7 +89,7 @@ function memberRow({ name, leads, restarts }: Member, scale: Scale, y: number): 
       leaderLabel(span, restarts, scale, y),
     ]),
     ...restarts.map((span) => bar("restart", span, `${name} restarts at ${clock(span.from)}: ${took(span)}`)),
-    ...restarts.map((span, index) => restartLabel(span, restarts[index + 1], scale, y)),
+    ...restarts.map((span) => restartLabel(span, [...restarts, ...leads], scale, y)),
   ];
 }
 
@@ -92,16 +97,19 @@ function memberRow({ name, leads, restarts }: Member, scale: Scale, y: number): 
 function leaderLabel(span: Span, restarts: Span[], scale: Scale, y: number): string {
   const restart = restarts.find(({ from, to }) => to > span.from && from < span.to);
   const [x, width] = extent(scale, { from: span.from, to: restart?.from ?? span.to });
-  return width < 48 ? "" : `<text class="in-leader" x="${round(x + 8)}" y="${y + 4}">leader</text>`;
+  return width < textWidth("leader") + 8
+    ? ""
+    : `<text class="in-leader" x="${round(x + 8)}" y="${y + 4}">leader</text>`;
 }
 
-/** In the bar if it is wide enough, else next to it if the next restart leaves room. */
-function restartLabel(span: Span, next: Span | undefined, scale: Scale, y: number): string {
+/** In the bar if it is wide enough, else next to it if the next bar leaves room. */
+function restartLabel(span: Span, bars: Span[], scale: Scale, y: number): string {
   const [x, width] = extent(scale, span);
   const text = took(span);
-  const needed = text.length * 6.6 + 6;
+  const needed = textWidth(text) + 4;
   if (width >= needed) return `<text class="in-restart" x="${round(x + width / 2)}" y="${y + 4}">${text}</text>`;
-  const room = (next ? scale.x(next.from) : scale.right) - (x + width);
+  const later = bars.filter(({ from }) => from > span.from).map(({ from }) => scale.x(from));
+  const room = Math.min(scale.right, ...later) - (x + width);
   if (room >= needed) return `<text class="beside" x="${round(x + width + 4)}" y="${y + 4}">${text}</text>`;
   return "";
 }

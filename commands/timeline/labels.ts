@@ -1,6 +1,20 @@
-/** Average width of a character at the size of these labels, and the gap between two labels. */
-const CHARACTER = 6.2;
+/** The gap between two labels. */
 const GAP = 14;
+
+/** Upper limits for the widths of characters in DejaVu Sans, in em. It is the widest of the usual fallback fonts. */
+const WIDTHS: [RegExp, number][] = [
+  [/[ ijlIJ.,:;'/]/, 0.34],
+  [/[frt()-]/, 0.42],
+  [/[mwMW]/, 1],
+  [/[a-z\d]/, 0.64],
+  [/[A-Z]/, 0.79],
+];
+
+/** The room that a label needs. The viewer chooses the font, so it cannot be measured. */
+export function textWidth(text: string, fontSize = 12): number {
+  const widths = [...text].map((character) => WIDTHS.find(([kind]) => kind.test(character))?.[1] ?? 1);
+  return fontSize * widths.reduce((sum, width) => sum + width, 0);
+}
 
 export interface Label {
   text: string;
@@ -11,7 +25,7 @@ export interface Label {
 export function placed(labels: Label[], left: number, right: number): Label[] {
   const taken: { from: number; to: number }[] = [];
   return labels.flatMap(({ text, x }) => {
-    const width = text.length * CHARACTER;
+    const width = textWidth(text);
     const from = Math.max(Math.min(x, right - width), left);
     const to = from + width + GAP;
     if (from + width > right || taken.some((other) => from < other.to && to > other.from)) return [];

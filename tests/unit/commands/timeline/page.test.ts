@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { placed } from "../../../../commands/timeline/labels";
+import { placed, textWidth } from "../../../../commands/timeline/labels";
 import { modelOf } from "../../../../commands/timeline/model";
 import { page } from "../../../../commands/timeline/page";
 import { type Outputs, recorded, untimed } from "./fixtures";
@@ -37,10 +37,21 @@ test("labels do not overlap, and stay within the picture", () => {
   const label = fc.record({ text: fc.string({ maxLength: 60 }), x: fc.integer({ min: 100, max: 1100 }) });
   fc.assert(
     fc.property(fc.array(label), (labels) => {
-      const shown = placed(labels, 100, 1100).map(({ text, x }) => ({ from: x, to: x + text.length * 6.2 }));
+      const shown = placed(labels, 100, 1100).map(({ text, x }) => ({ from: x, to: x + textWidth(text) }));
       for (const { from, to } of shown) expect(from >= 100 && to <= 1100.1).toBe(true);
       for (const one of shown)
         for (const other of shown) if (one !== other) expect(one.to <= other.from || other.to <= one.from).toBe(true);
     }),
   );
+});
+
+// The widths are the sums of the font's advances at 12px.
+test.each([
+  ["widen: trust the new CA, too", 171.4],
+  ["move: mount other Secrets", 164.8],
+  ["3 min 20 s", 63.3],
+  ["defragment member-0: database 2.1 GiB -> 310 MiB", 318.8],
+])("%s gets the room that it needs in DejaVu Sans, and little more", (text, width) => {
+  expect(placed([{ text, x: 0 }], 0, width)).toEqual([]);
+  expect(placed([{ text, x: 0 }], 0, width * 1.1)).toHaveLength(1);
 });

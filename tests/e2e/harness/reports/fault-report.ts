@@ -61,7 +61,7 @@ export function mergeFaults(document: string, rows: FaultRow[], introduction = I
 const INTRODUCTION = `# Faults
 
 Each row is one run of an end-to-end test in which something goes wrong during an update of three members. \`make docs\` updates the
-sample that \`make test\` runs, and \`make docs SUITE=faults\` adds the long tests. Each table names its commit. A row that fails a check
+rows of the suite \`main\`, and \`make docs SUITE=faults\` adds the long tests. Each table names its commit. A row that fails a check
 says so, and a test that breaks off earlier has no row.
 
 Two clients write 40 times a second each, and a write is lost if it was acknowledged and cannot be read back. The failed and the

@@ -31,10 +31,10 @@ export async function buildGoAndNodeDrivers(folder: string): Promise<Record<"Go"
   const file = (name: string): string => join(folder, name);
   cpSync(join(__dirname, "drivers"), folder, { recursive: true });
   writeFileSync(file("guide.go"), `package main\n${guideBlock("Go")}`);
-  writeFileSync(file("leader.go"), `package main\n${guideBlock("Go", 1)}`);
   writeFileSync(file("guide.mjs"), guideBlock("Node"));
   symlinkSync(join(repository, "node_modules"), file("node_modules"));
-  for (const name of ["go.mod", "go.sum"]) cpSync(join(repository, "examples/application/go", name), file(name));
+  for (const name of ["go.mod", "go.sum", "leader.go"])
+    cpSync(join(repository, "examples/application/go", name), file(name));
   await buildGo(folder, "driver");
   return { Go: [file("driver")], Node: [process.execPath, file("main.mjs")] };
 }

@@ -14,9 +14,8 @@ function configsOf(page: string): Record<string, unknown>[] {
     .map((block) => block.config ?? block);
 }
 
-const CONFIGS = ["README.md", ...globSync("docs/**/*.md", { cwd: ROOT })].flatMap((page) =>
-  configsOf(page).map((config) => [page, config] as const),
-);
+const PAGES = ["README.md", ...globSync("docs/**/*.md", { cwd: ROOT })];
+const CONFIGS = PAGES.flatMap((page) => configsOf(page).map((config) => [page, config] as const));
 
 test("the docs have stack configs", () => expect(CONFIGS).not.toEqual([]));
 
@@ -31,4 +30,16 @@ test("the configs beside KubeDB's four requests are the operations that docs/kub
   const specs = [{}, ...rows.map(([, tls]) => (tls ? { tls: parse(tls) } : {}))].map((keys) => parseSpec(keys).spec);
   expect(rows).toHaveLength(4);
   expect(rows.map((_, index) => classify(specs[index], specs[index + 1]!).kind)).toEqual(rows.map((row) => row[2]));
+});
+
+describe("what a reader copies as a whole has the recommended defaults", () => {
+  // A block that names no cluster or namespace only adds keys to a config.
+  const complete = CONFIGS.filter(([, config]) => "etcd:name" in config || "etcd:namespace" in config);
+  const programs = PAGES.flatMap((page) => {
+    const calls = readFileSync(join(ROOT, page), "utf8").match(/new Etcd(Cluster|Hosts)\([^,]+, \{.*?\);$/gms) ?? [];
+    return calls.map((call) => [page, call]);
+  });
+
+  test.each(complete)("the config in %s", (_, config) => expect(config["etcd:defaults"]).toBe(2));
+  test.each(programs)("the program in %s", (_, call) => expect(call).toContain("defaults: 2"));
 });

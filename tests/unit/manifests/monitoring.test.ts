@@ -121,10 +121,10 @@ describe("alerts", () => {
     expect(names(own(secure))).not.toContain("etcdUpdateDue");
   });
 
-  test("are all in docs/monitoring.md, with severity and delay", () => {
-    const rows = page("monitoring.md").split("\n");
+  test("are all in docs/reference/alerts.md, with severity and delay", () => {
+    const rows = page("reference/alerts.md").split("\n");
     for (const { alert, labels, for: delay } of all) {
-      const row = rows.find((line) => line.startsWith(`| [\`${alert}\`](recovery.md#${alert.toLowerCase()})`));
+      const row = rows.find((line) => line.startsWith(`| [\`${alert}\`](../recovery.md#${alert.toLowerCase()})`));
       expect(row).toMatch(new RegExp(`${labels.severity}(, critical)? after ${delay.replace(/\D/, " $&")}`));
     }
   });

@@ -13,6 +13,6 @@ const hosts = ["etcd-0", "etcd-1", "etcd-2"].map((name) => {
 });
 
 // `sha256`: what `sha256sum etcd` prints.
-const etcd = new EtcdHosts("etcd", { hosts, binary: { file: "./etcd", sha256: "..." }, tls: { ca: {} } });
+const etcd = new EtcdHosts("etcd", { defaults: 2, hosts, binary: { file: "./etcd", sha256: "..." }, tls: { ca: {} } });
 
 export const { endpoints } = etcd;

@@ -4,6 +4,7 @@ import { EtcdHosts } from "pulumi-etcd";
 const file = (name: string) => readFileSync(`pki/${name}`, "utf8");
 
 const etcd = new EtcdHosts("etcd", {
+  defaults: 2, // keeps an hour of history; omit it if a kube-apiserver compacts
   adopt: true,
   version: "3.6.17", // what `etcd --version` prints on the hosts
   hosts: [

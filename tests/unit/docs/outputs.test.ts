@@ -48,7 +48,7 @@ test("outputs.md has the outputs of the stack", () => {
     ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)
       ? [node.name.getText()]
       : node.getChildren().flatMap(keysIn);
-  const exported = keysIn(parse("index.ts").statements.find(ts.isExportAssignment));
+  const exported = parse("index.ts").statements.flatMap(keysIn);
   expect(Object.keys(table("outputs.md", "The stack")).sort()).toEqual(exported.sort());
 });
 

@@ -12,6 +12,11 @@ export interface Action<In = void, Out = void, P extends Ports = Ports> {
   needsKubernetes?: true;
   /** The same for what only hosts have. */
   needsHosts?: true;
+  /**
+   * How it is planned for an account that may only read, which can ask no member and may see no Secret: with `plan`, with
+   * `assume`, or with a function of its own. `skip`: it has no steps, and its result is undefined. `problems` is never asked.
+   */
+  readOnly: "plan" | "assume" | "skip" | Action<In, Out, P>["plan"];
   /** The reasons to refuse it. */
   problems?(planning: Planning<P>, input: In): Promise<CodedProblem[]>;
   /** Its steps, and the state after them. Changes nothing. */

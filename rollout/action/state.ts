@@ -39,8 +39,10 @@ export interface UpdateRequest extends Claim {
   createsNoObjects?: boolean | undefined;
   /** Only in a preview: whether the program may create what the config names. */
   awaits?: boolean | undefined;
-  /** Only in a preview: whether the account may only read, so that a Secret may exist although it is not found. */
-  isReadOnly?: true;
+  /** Only in a preview: whether a Secret may exist although it is not found, because the account may only read. */
+  hidesSecrets?: true;
+  /** Only in the second half: what the trust bundle will hold in the end, PEM; absent as long as that is not known. */
+  settled?: string;
   /** While a change of the CA is paused: the settings before it. */
   formerTls?: TlsSpec | undefined;
   /** If these have `tls.ca`: a server certificate of that CA. `unknown` in a preview if the update creates it. */

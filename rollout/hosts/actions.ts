@@ -50,6 +50,7 @@ export const EARLY_STEP: PlanStep = { kind: "install-certificate", mayRestart: t
 
 /** Makes the stack the owner of the hosts. */
 export const takeOwnership: Action<HostsWork> = {
+  readOnly: "skip",
   plan: async (_, { request, standing }) => ({ steps: adoptionSteps(request, standing.facts), kind: "none" }),
 
   async run({ journal }, { cluster, request, standing: { facts } }) {
@@ -63,6 +64,8 @@ export const takeOwnership: Action<HostsWork> = {
  * result: what the update is called.
  */
 export const install: Action<HostsWork, OperationKind | undefined> = {
+  readOnly: "skip",
+
   async plan(_, { cluster, standing, isEarly }) {
     const steps = installPlan(standing);
     const notes = steps.some(({ mayRestart }) => mayRestart) ? [UNFINISHED] : [];
@@ -101,6 +104,8 @@ export const install: Action<HostsWork, OperationKind | undefined> = {
 
 /** Writes the certificates that have changed. The result: whether there are any. */
 export const handOverLeaves: Action<HostsWork, boolean> = {
+  readOnly: "plan",
+
   async plan(_, { cluster, request, equipped }) {
     const lost = await cluster.ports.hosts.lostFolders();
     const isRestored = (folder: string): boolean =>
@@ -114,6 +119,7 @@ export const handOverLeaves: Action<HostsWork, boolean> = {
 
 /** Removes unused files, and closes the bootstrap of the members that have started since, or are about to. */
 export const close: Action<HostsWork> = {
+  readOnly: "skip",
   plan: async ({ cluster }, { standing }) => ({ steps: closeSteps(cluster.spec, standing) }),
 
   async run({ journal }, { cluster, standing }) {

@@ -24,6 +24,7 @@ import { foldersOf, writeFirstTls } from "./tls";
  * restarts nothing.
  */
 export const installFiles: Action<HostsWork> = {
+  readOnly: "skip",
   problems: (planning, work) => equipProblems(planning, work),
   plan: async () => ({}),
 

@@ -11,6 +11,7 @@ import { namesOf } from "./health";
 
 /** Cleans up the machines that the config has dropped, after their members have left. A dead one holds nothing up. */
 export const uninstallDropped: Action<HostsWork> = {
+  readOnly: "skip",
   plan: async ({ previous }, { cluster }) => ({ steps: droppedHosts(previous, cluster.spec).map(releaseStep) }),
 
   async run({ previous, journal }, { cluster, request }) {
@@ -32,6 +33,7 @@ export const uninstallDropped: Action<HostsWork> = {
 /** Forgets the hosts on which cluster and state agree. Those of this update stay, because its state is not written yet. */
 export const settleHosts: Action = {
   keepsState: true,
+  readOnly: "skip",
   plan: async () => ({}),
 
   async run(running) {

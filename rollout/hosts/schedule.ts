@@ -9,6 +9,7 @@ import type { HostsWork } from "./actions";
 /** Installs, changes or removes the timer that takes snapshots. */
 export const schedule: Action<HostsWork> = {
   keepsState: true,
+  readOnly: "skip",
 
   plan: async (_, { cluster: { spec }, standing: { facts } }) => ({
     steps: stepsFor(spec, outdatedHosts(spec, facts)),

@@ -45,6 +45,7 @@ export const checkApplications: Check<Trust | undefined> = kubeCheck(async (plan
 export const restartApplications: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
 
   async plan(planning, settled) {
     const restarts = await foreseeRestarts(planning, settled);

@@ -24,11 +24,13 @@ import {
 } from "../sources";
 import type { Trust } from "../x509";
 import { casNotIn, subjectsIn, unionOfKnown, withoutExpired } from "../x509";
+import { assumedCas } from "./assumed-cas";
 import { foreseeCas } from "./foreseen-cas";
 
 /** Finds the CAs of a spec's certificates. Undefined if a preview cannot know them. */
 export const discoverCas: Action<EtcdSpec, Trust | undefined> = {
   keepsState: true,
+  readOnly: assumedCas,
 
   async plan(planning, spec) {
     const { cluster, request, previous } = planning;
@@ -82,6 +84,7 @@ async function despite(outages: IssuerOutage[], update: Update, trust: Trust): P
 }
 
 export const setBundle: Action<Trust> = {
+  readOnly: "plan",
   plan: async (planning, bundle) => ({
     steps: bundleSteps(await planning.look(), bundle),
     after: { bundle, lacksBundle: false },

@@ -21,6 +21,7 @@ const MANAGER = "pulumi-etcd-trust";
 export const repairCaFiles: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async () => ({}),
 
   async plan(planning) {
@@ -43,6 +44,7 @@ export const repairCaFiles: KubeAction = {
 export const syncCaFiles: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "plan",
   plan: async () => ({ result: false }),
 
   async run(running) {

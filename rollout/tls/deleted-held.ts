@@ -11,6 +11,7 @@ import { formerIssuer, formerLeaves, heldRequest } from "./pause";
 export const restoreOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async () => ({}),
 
   async plan(planning) {

@@ -22,7 +22,7 @@ export async function replacesServerCa(update: Update, settled: Trust): Promise<
   const { observation, bundle } = await update.live();
   const { cluster, liveTls } = observation;
   const served = liveTls && (await serverLeaf(cluster, liveTls));
-  if (!served && !(liveTls && update.request.isReadOnly)) return false;
+  if (!served && !(liveTls && update.request.hidesSecrets)) return false;
   if (settled.coming) return !settled.coming.keepsKey;
   if (!served) return casNotIn(bundle, settled).length > 0;
   if (!chainsTo(served.certificate, settled.server || settled.pem!)) return true;
@@ -34,6 +34,8 @@ export async function replacesServerCa(update: Update, settled: Trust): Promise<
 export const mustHold: KubeAction<Trust, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  // The plan for GitOps ignores `tls.pauseCAChange`.
+  readOnly: "plan",
   plan: async (planning, settled) => ({ result: await hasWaitingClients(planning, settled) }),
 
   async assume(planning, settled) {
@@ -59,6 +61,7 @@ async function hasWaitingClients(update: Update<KubePorts>, settled: Trust): Pro
 export const copyOldServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async ({ cluster }) => ({ steps: [heldStep("hold-server", cluster.spec)] }),
 
   async plan({ cluster }) {
@@ -77,6 +80,7 @@ export const copyOldServerCert: KubeAction = {
 export const switchServerCert: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "plan",
   plan: async ({ cluster }) => ({ steps: [heldStep("release-server", cluster.spec)] }),
 
   async run({ cluster, journal }) {

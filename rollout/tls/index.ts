@@ -1,13 +1,12 @@
 export { checkApplications, restartApplications } from "./applications";
+export { unlessHidden } from "./assumed-cas";
 export { discoverCas, restoreBundle, setBundle } from "./bundle";
 export { repairCaFiles, syncCaFiles, withCaFiles } from "./ca-files";
 export { restoreOldServerCert } from "./deleted-held";
-export { foreseeCas } from "./foreseen-cas";
 export {
   copyOldServerCert,
   heldStep,
   keepsOldServerCert,
-  mustHold,
   replacesServerCa,
   servesOldServerCert,
   switchServerCert,

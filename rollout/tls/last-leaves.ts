@@ -1,5 +1,6 @@
 import { certificateName, certificateOf, certificateSource, type EtcdSpec, ownCertificates } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
+import type { Action, Update } from "../action";
 import { demandSecretRights } from "../checks";
 import { hasKubernetes, isOnKubernetes, type Journal, type KubeCluster, type Observation } from "../cluster";
 import type { PlanStep } from "../plan";
@@ -18,19 +19,24 @@ export interface LastLeaves {
   ca?: TemporaryCa;
 }
 
+export const findLastLeaves: Action<void, LastLeaves | undefined> = {
+  keepsState: true,
+  // Hidden Secrets would count as missing.
+  readOnly: "skip",
+  plan: async (planning) => ({ result: await lastLeaves(planning) }),
+  run: lastLeaves,
+};
+
 /**
  * Returns `undefined` if members can use their leaf certificates, or if nobody can issue others: the former settings are
  * not known, or somebody has deleted a Certificate or Secret.
  */
-export async function lastLeaves(
-  observation: Observation,
-  previous: EtcdSpec | undefined,
-  bundle: string | undefined,
-): Promise<LastLeaves | undefined> {
+async function lastLeaves(update: Update): Promise<LastLeaves | undefined> {
+  const { observation, bundle } = await update.look();
   const { cluster } = observation;
-  const tls = previous?.tls;
-  if (cluster.spec.tls || !tls || bundle === undefined) return undefined;
-  if ((await findRepair(observation, bundle))?.blocked === undefined) return undefined;
+  const tls = update.previous?.tls;
+  if (cluster.spec.tls || !tls || bundle?.pem === undefined) return undefined;
+  if ((await findRepair(observation, bundle.pem))?.blocked === undefined) return undefined;
   const spec = { ...cluster.spec, tls };
   if (certificateSource(tls) === "issuer" && isOnKubernetes(cluster)) {
     if (!(await haveCertificates(cluster, spec))) return undefined;

@@ -24,6 +24,7 @@ export const deleteTestCertificates: KubeAction = {
   needsKubernetes: true,
   isPlannedOnce: true,
   keepsState: true,
+  readOnly: "assume",
   plan: async ({ cluster }) => ({ steps: (await hasProbes(cluster)) ? [{ kind: "delete-probes" }] : [] }),
   assume: async () => ({}),
 
@@ -35,6 +36,7 @@ export const deleteTestCertificates: KubeAction = {
 /** Deletes the copy of the old server certificate, and the Secrets that a killed update made for another source. */
 export const dropSecrets: KubeAction = {
   needsKubernetes: true,
+  readOnly: "plan",
 
   async plan(planning) {
     const { spec } = planning.cluster;
@@ -67,6 +69,8 @@ function dropSteps(spec: EtcdSpec, names: string[]): PlanStep[] {
 /** Restores and reissues Certificates if the spec or their state asks for it. The result: whether any leaf is new. */
 export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefined> = {
   needsKubernetes: true,
+  readOnly: "assume",
+
   async plan({ cluster, previous }, settled) {
     const steps = await sourceOf(cluster.spec).preview(cluster, { previous, settled: settled?.pem });
     return { steps, result: steps.length > 0 };
@@ -90,6 +94,7 @@ export const reissueCertificates: KubeAction<Trust | undefined, boolean | undefi
 export const copyLeaves: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
 
   async plan({ cluster }) {
     await demandSecretRights(cluster);
@@ -109,6 +114,7 @@ export const copyLeaves: KubeAction = {
 
 /** Waits until every member serves the certificates that are in its Secrets. */
 export const awaitNewCertificates: Action = {
+  readOnly: "plan",
   plan: async () => ({ steps: [{ kind: "await-serving" }], after: { answers: true } }),
 
   async run(running) {
@@ -124,6 +130,7 @@ export const awaitNewCertificates: Action = {
 /** Whether they do so already. */
 const checkServing: Action<void, boolean> = {
   keepsState: true,
+  readOnly: "assume",
   plan: async (planning) => ({ result: await isServing(planning) }),
   assume: async () => ({ result: true }),
   run: isServing,

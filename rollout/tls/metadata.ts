@@ -15,6 +15,7 @@ interface Target {
 export const syncMetadata: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "plan",
 
   plan: async (planning) => ({
     steps: (await readTargets(planning)).filter(({ hasDrifted }) => hasDrifted).map(restoreStep),

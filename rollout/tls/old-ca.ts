@@ -18,6 +18,7 @@ import { foreseeCas } from "./foreseen-cas";
 export const warnOfOldCa: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async () => ({}),
   plan: async (planning, settled) => ({ warnings: await findWarnings(planning, settled) }),
 

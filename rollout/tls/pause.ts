@@ -48,6 +48,7 @@ async function mentionPause(planning: Planning, settled: Trust | undefined): Pro
 export const renewOldServerCert: KubeAction<void, boolean | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async () => ({ result: false }),
 
   async plan(planning) {

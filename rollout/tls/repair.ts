@@ -17,12 +17,13 @@ import {
 import { sourceOf } from "../sources";
 import { mergeTrust, type Trust } from "../x509";
 import { discoverCas, setBundle } from "./bundle";
-import { issueTemporary, type LastLeaves, lastLeaves, temporarySteps } from "./last-leaves";
+import { findLastLeaves, issueTemporary, type LastLeaves, temporarySteps } from "./last-leaves";
 
 /** Replaces expired leaf certificates in Secrets that members mount and nobody renews. */
 export const renewExpired: KubeAction<RenewalPhase> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
 
   async plan(planning, when) {
     const { found, steps } = await previewMounts((await planning.live()).observation, when);
@@ -40,6 +41,7 @@ export const renewExpired: KubeAction<RenewalPhase> = {
 /** Looks for members that do not trust the certificates in their own Secrets. `wanted`: the CAs of those to come. */
 export const findBrokenTrust: Action<{ wanted: Trust | undefined; phase: RenewalPhase }, Finding> = {
   keepsState: true,
+  readOnly: "assume",
 
   async plan(planning, { wanted, phase }) {
     if (planning.did(repairTrust)) return { result: undefined };
@@ -85,6 +87,8 @@ async function leftOf(planning: Planning, found: Finding, phase: RenewalPhase): 
 
 /** Restarts these members onto the trust bundle, without the health check, which could not succeed. */
 export const repairTrust: Action<Repair> = {
+  readOnly: "plan",
+
   async plan(planning, repair) {
     const { after, ...part } = await planRepair(planning.request.owner, (await planning.live()).observation, repair);
     return { ...part, after: { observation: after, answers: true } };
@@ -103,6 +107,7 @@ export const repairTrust: Action<Repair> = {
 /** Has cert-manager reissue the leaves of a former spec, for members that lose TLS but cannot use their present ones. */
 const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> = {
   needsKubernetes: true,
+  readOnly: "skip",
 
   plan: async ({ cluster }, { spec, settled }) => ({
     steps: await sourceOf(spec).preview(cluster.withSpec(spec), { previous: spec, settled }),
@@ -117,6 +122,7 @@ const reissueLast: KubeAction<{ spec: EtcdSpec; settled: string | undefined }> =
 
 /** The same with a CA that exists only for this update. */
 const issueLast: Action<Required<LastLeaves>> = {
+  readOnly: "skip",
   plan: async (planning) => ({ steps: await temporarySteps((await planning.live()).observation) }),
 
   async run(running, { spec, ca }) {
@@ -131,10 +137,9 @@ const issueLast: Action<Required<LastLeaves>> = {
  * without TLS. Returns the CAs of these certificates if they had to be reissued.
  */
 export async function renewForRemoval(update: Update): Promise<Trust | undefined> {
-  if (update.request.isReadOnly) return undefined;
-  const { observation, bundle } = await update.look();
-  const last = await lastLeaves(observation, update.previous, bundle?.pem);
+  const last = await update.do(findLastLeaves);
   if (!last) return undefined;
+  const { bundle } = await update.look();
   const { spec, ca } = last;
   // The issuer may have another CA now.
   const wide = mergeTrust(bundle, ca ? { pem: ca.certificate } : await update.do(discoverCas, spec))!;

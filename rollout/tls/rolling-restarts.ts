@@ -34,6 +34,8 @@ interface RestartWork {
 
 /** Restarts the members by a plan. */
 const restartMembers: Action<RestartWork> = {
+  readOnly: "plan",
+
   async plan(planning, { plan, rendering }) {
     const { observation, hasOtherLeader } = await planning.look();
     const { notes, leaderNote } = plan;

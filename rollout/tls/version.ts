@@ -25,6 +25,7 @@ const UNKNOWN_VERSION =
 /** Prepares the cluster for another etcd version, before the first member runs it. The result: the steps for afterwards. */
 export const beforeVersion: Action<Plan, VersionStep[]> = {
   keepsState: true,
+  readOnly: "assume",
   plan: (planning, plan) => planPreparation(planning, plan, reportedVersions),
   assume: (planning, plan) => planPreparation(planning, plan, assumedVersions),
   run: async (running, plan) =>
@@ -39,6 +40,7 @@ export const beforeVersion: Action<Plan, VersionStep[]> = {
 /** Does those steps, and waits until the cluster speaks the new version. */
 export const afterVersion: Action<VersionStep[]> = {
   keepsState: true,
+  readOnly: "plan",
   plan: async (_, left) => ({ steps: left }),
 
   async run(running, left) {

@@ -5,6 +5,7 @@ import { sharedManagers, shareFields } from "../checks";
 export const shareFieldOwnership: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "plan",
   plan: async () => ({}),
 
   async run(running) {

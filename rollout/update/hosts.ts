@@ -91,6 +91,8 @@ type Result = Pick<HostsPreview, "operation" | "drift">;
 
 /** An update reads the hosts again once members have come and gone. A preview cannot, and may end here. */
 const updateMembers: Action<HostsWork, Result> = {
+  readOnly: "plan",
+
   async plan(planning, work) {
     const { cluster, standing } = work;
     const ended = await endAfterGathering(planning, work);

@@ -1,21 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { classify, type EtcdSpec } from "../../config";
-import type { Action, AnyAction, Planned, State } from "../action";
+import type { Action, Planned, State } from "../action";
 import { checkOwnership, checkReplacement } from "../checks";
-import { Cluster, isMigrated, type KubeCluster, refuse } from "../cluster";
-import { defragment } from "../operations/defragment";
-import { joinOldCluster, removeOld } from "../operations/migrate";
-import { move } from "../operations/move";
-import { replace } from "../operations/replace";
-import { scaleBack } from "../operations/resize";
-import { restore } from "../operations/restore";
-import { revive, reviveLearner } from "../operations/revive";
+import { Cluster, isMigrated, refuse } from "../cluster";
 import type { Lockout } from "../plan";
 import { Failure, type KubePorts } from "../ports";
 import { NO_REQUESTS, type Review } from "../requests";
-import { discoverCas, keepsOldServerCert, mustHold } from "../tls";
-import type { Trust } from "../x509";
-import { assumedCas, unlessHidden } from "./assumed-cas";
+import { keepsOldServerCert, unlessHidden } from "../tls";
 import { comingRevision } from "./coming-revision";
 import { withPlan } from "./findings";
 import { findLockouts } from "./lockout";
@@ -32,19 +23,6 @@ const UNSEEN: Lockout = {
   workloads: [],
   summary: "this preview cannot tell whether every client keeps its access",
 };
-
-/** Actions that a read-only preview cannot plan, because it cannot connect to the members. */
-const NEED_MEMBERS: AnyAction[] = [
-  restore,
-  joinOldCluster,
-  removeOld,
-  revive,
-  reviveLearner,
-  scaleBack,
-  replace,
-  move,
-  defragment,
-];
 
 /**
  * For an account that may only read. Nothing is sent that would be refused: no member answers, no dry run is allowed, and no
@@ -85,7 +63,7 @@ export async function previewReadOnly(
 ): Promise<Preview> {
   const { spec } = request;
   const { kind } = classify(previous, spec);
-  const reading = new ReadOnlyRehearsal(new Cluster(ports, spec), { ...request, isReadOnly: true }, previous);
+  const reading = new ReadOnlyRehearsal(new Cluster(ports, spec), { ...request, hidesSecrets: true }, previous);
   const { workload } = (await reading.live()).observation;
   if (workload)
     refuse([...checkOwnership(spec, request, workload, previous), ...checkReplacement(spec, workload, previous)]);
@@ -147,20 +125,13 @@ class ReadOnlyRehearsal extends Rehearsal {
   }
 
   protected override async plan<In, Out>(action: Action<In, Out>, input: In): Promise<Planned<Out>> {
-    if (NEED_MEMBERS.includes(action as AnyAction)) return {} as Planned<Out>;
-    if ((action as AnyAction) === discoverCas) return (await this.cas()) as Planned<Out>;
-    // The plan for GitOps ignores `tls.pauseCAChange`.
-    const plan = (action as AnyAction) === mustHold ? action.plan : (action.assume ?? action.plan);
+    const { readOnly } = action;
+    if (readOnly === "skip") return {} as Planned<Out>;
+    const plan = typeof readOnly === "function" ? readOnly : (action[readOnly] ?? action.plan);
     const part = await plan(this, input);
     const observation = part.after?.observation;
     // An empty list would mean that no member is registered.
     if (observation?.members?.length === 0) delete observation.members;
     return part;
-  }
-
-  private async cas(): Promise<Planned<Trust | undefined>> {
-    const { settled } = this.request as RolloutRequest;
-    if (settled !== undefined) return { result: { pem: settled } };
-    return assumedCas(this.cluster as KubeCluster, this.request, this.previous!, (await this.live()).bundle);
   }
 }

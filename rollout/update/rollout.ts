@@ -18,8 +18,6 @@ import { comingUserSteps, planTokens, restartForTokens, type TokenWork } from ".
 import { wholeUpdate } from "./whole";
 
 export interface RolloutRequest extends UpdateRequest {
-  /** What the trust bundle will hold in the end, PEM, from TrustBundle; absent as long as that is not known. */
-  settled?: string;
   /** Whether certificates that cert-manager does not make differ from those of the last update. */
   renewed?: boolean;
   /** What TrustBundle has done in this update. The outcome includes it. */

@@ -69,6 +69,7 @@ export async function comingUserSteps(planning: Planning): Promise<PlanStep[]> {
 export const restartForTokens: KubeAction<TokenWork> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "skip",
 
   plan: async (_, { restart }) => ({ steps: restart.map(signInStep) }),
 

@@ -39,6 +39,8 @@ interface Halves {
 
 /** An update from its first check to its last. The result: what it is called. */
 export const wholeUpdate: Action<Halves, OperationKind> = {
+  readOnly: "plan",
+
   async plan(planning, { firstHalf, renewed }) {
     const { cluster, previous } = planning;
     // Problems of the config alone come first.
@@ -85,6 +87,7 @@ export const wholeUpdate: Action<Halves, OperationKind> = {
 const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "skip",
 
   async plan(planning) {
     const { cluster, request, previous } = planning;

@@ -35,6 +35,7 @@ export { startOver };
  */
 export const prepareNewCluster: KubeAction<Trust | undefined> = {
   needsKubernetes: true,
+  readOnly: "plan",
   plan: async () => ({}),
 
   async run(running, settled) {

@@ -14,6 +14,7 @@ import type { Attempt, Seed } from "./types";
 /** Clears a failed attempt away. The rest of the update then creates the cluster as if it were new. */
 export const startOver: KubeAction<Attempt> = {
   needsKubernetes: true,
+  readOnly: "skip",
 
   plan: async (_planning, attempt) => ({ steps: stepsOf(attempt) }),
 

@@ -9,6 +9,8 @@ import { readStorage } from "./storage";
 
 /** Ends the alarm NOSPACE once all members run with a larger quota. etcd never ends it by itself. */
 export const disarm: Operation<true> = {
+  readOnly: "assume",
+
   async due(update) {
     // Restored data comes without alarms.
     return raisesQuota(update.request.spec, update.previous) && !(await update.look()).hasOtherData ? true : undefined;

@@ -18,6 +18,8 @@ export const DEFRAGMENT: RequestRule = {
 
 /** Compacts the history and defragments the members, one at a time. */
 export const defragment: Operation<MaintenancePlan> = {
+  readOnly: "skip",
+
   async due(update) {
     const { request, review, previous } = update;
     const { observation } = await update.look();

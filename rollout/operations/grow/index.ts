@@ -6,6 +6,7 @@ import { growthProblems, growthStep, growVolumes, smallVolumes } from "./growth"
 export const grow: KubeOperation<number[]> = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "plan",
 
   async due(update) {
     const { newVolumes, grownVolumes = [] } = await update.look();

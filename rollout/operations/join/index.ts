@@ -13,6 +13,7 @@ import { TWO_MEMBERS } from "../resize";
  */
 export const join: HostsOperation<Replacement[]> = {
   needsHosts: true,
+  readOnly: "skip",
 
   async due(update) {
     const { hasOtherData, observation } = await update.look();

@@ -9,6 +9,7 @@ import { afterDeparture, Departure, healthOfStaying, nextDeparture, readDepartur
 /** Removes the members of hosts that have left the config, through the members that stay. The work: these hosts. */
 export const leave: HostsOperation<Place[]> = {
   needsHosts: true,
+  readOnly: "skip",
 
   async due(update) {
     const { cluster, previous } = update;

@@ -26,6 +26,7 @@ export { createStopped } from "./workload";
 /** Lets the first member join the etcd of another StatefulSet. The others join as in any change of size. */
 export const joinOldCluster: KubeOperation<true> = {
   needsKubernetes: true,
+  readOnly: "skip",
   due: async (update) => joinsOld((await update.look()).observation, update.request.spec) || undefined,
 
   async problems(planning) {
@@ -53,6 +54,7 @@ export const joinOldCluster: KubeOperation<true> = {
 /** Removes the members of that StatefulSet. */
 export const removeOld: KubeOperation<true> = {
   needsKubernetes: true,
+  readOnly: "skip",
   due: async ({ request }) => request.spec.migrate?.removeOld || undefined,
 
   async plan(planning) {

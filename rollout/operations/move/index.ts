@@ -9,6 +9,7 @@ import { planReplacements, replaceEach, replacementOf } from "../replace";
 export const move: KubeOperation<Replacement[]> = {
   needsKubernetes: true,
   risksData: true,
+  readOnly: "skip",
 
   async due(update) {
     const { spec } = update.request;

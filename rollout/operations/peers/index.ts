@@ -13,6 +13,7 @@ const DROP_PEER_SERVICES: PlanStep = { kind: "drop-peer-services" };
 /** Makes the members dial each other through their Services. Members start and join under the names of their pods alone. */
 export const addPeerServices: KubeOperation<true> = {
   needsKubernetes: true,
+  readOnly: "plan",
 
   async due(update) {
     if (!usesPeerServices(update.request.spec)) return undefined;
@@ -39,6 +40,7 @@ export const addPeerServices: KubeOperation<true> = {
 export const dropPeerServices: KubeOperation<true> = {
   needsKubernetes: true,
   isPlannedOnce: true,
+  readOnly: "plan",
 
   async due(update) {
     const { spec } = update.request;

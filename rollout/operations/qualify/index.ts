@@ -11,6 +11,7 @@ import { accountStep, addingSteps, changeAccount, neededAccounts, qualifiedSteps
 export const addUsersBeforeRestarts: KubeAction = {
   needsKubernetes: true,
   keepsState: true,
+  readOnly: "assume",
   assume: async () => ({}),
 
   plan: async (planning) => ({ steps: (await dueChanges(planning)).map(accountStep) }),

@@ -13,6 +13,7 @@ export { replacementPlanStep, replacementSteps } from "./replacement-steps";
 /** Replaces the member that the config names, because its data is lost, and finishes an interrupted replacement. */
 export const replace: Operation<{ asked: string | undefined }> = {
   isPlannedOnce: true,
+  readOnly: "skip",
 
   async due(update) {
     const { replace: asked } = update.review.due;

@@ -17,6 +17,8 @@ export { scaleBack } from "./scale-back";
 /** Adds and removes members, one at a time, until there are as many as the spec has. */
 export const resize: KubeOperation<SizePlan> = {
   needsKubernetes: true,
+  readOnly: "plan",
+
   async due(update) {
     const plan = planSize((await update.look()).observation, update.request.spec);
     return plan.steps.length > 0 ? plan : undefined;

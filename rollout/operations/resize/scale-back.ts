@@ -18,6 +18,7 @@ interface Shortfall {
  */
 export const scaleBack: KubeOperation<Shortfall> = {
   needsKubernetes: true,
+  readOnly: "skip",
 
   async due(update) {
     const { observation, hasOtherData } = await update.look();

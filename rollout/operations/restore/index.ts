@@ -17,6 +17,7 @@ export { scale } from "./restore-workload";
 /** Replaces the data of the cluster by that of a snapshot, or of one member. The work: which, if it is not an unfinished one. */
 export const restore: Operation<{ asked: string | undefined }> = {
   isPlannedOnce: true,
+  readOnly: "skip",
 
   async due({ review }) {
     const asked = dueSource(review);

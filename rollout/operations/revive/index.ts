@@ -11,6 +11,7 @@ export { reviveLearner } from "./learner";
 
 /** Gives the settings of the config to members that fail with others. They serve nothing, so the health check does not apply. */
 export const revive: Operation<Revival> = {
+  readOnly: "skip",
   due: findRevival,
 
   async plan(planning, { rolling, hash, isNew, failing, absent, spared }) {

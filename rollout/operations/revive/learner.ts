@@ -22,6 +22,7 @@ interface LearnerRepair {
  */
 export const reviveLearner: Operation<LearnerRepair> = {
   isPlannedOnce: true,
+  readOnly: "skip",
 
   async due(update) {
     const { observation, hasOtherData } = await update.look();

@@ -10,6 +10,7 @@ export { keepData } from "./take";
 const STEP: PlanStep = { kind: "take-snapshot" };
 
 const snapshot: Action = {
+  readOnly: "assume",
   plan: async ({ cluster }) => ({ steps: (await hasSnapshot(cluster, cluster.spec)) ? [] : [STEP] }),
 
   /** The CronJob's snapshots do not count: the newest data is not in them. */

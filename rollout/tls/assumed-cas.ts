@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { EtcdSpec } from "../../config";
-import type { Planned, UpdateRequest } from "../action";
-import { FatalError, type KubeCluster, Refusal } from "../cluster";
+import type { Planned, Planning } from "../action";
+import { FatalError, Refusal } from "../cluster";
 import type { PlanStep } from "../plan";
 import { expected } from "../ports";
 import { issuersOf } from "../sources";
-import { foreseeCas } from "../tls";
 import type { Trust } from "../x509";
+import { foreseeCas } from "./foreseen-cas";
 
 const ASSUMED = "this account cannot see the coming CA, so the plan assumes that it is new";
 
@@ -14,15 +14,13 @@ const ASSUMED = "this account cannot see the coming CA, so the plan assumes that
  * The CAs of the coming certificates, for an account that may not be able to read their Secrets. Then the config decides: the
  * same sources have the CAs of the trust bundle, and another source has a new one.
  */
-export async function assumedCas(
-  cluster: KubeCluster,
-  request: UpdateRequest,
-  previous: EtcdSpec,
-  bundle: Trust | undefined,
-): Promise<Planned<Trust | undefined>> {
+export async function assumedCas(planning: Planning): Promise<Planned<Trust | undefined>> {
+  const { cluster, request, previous } = planning;
+  if (request.settled !== undefined) return { result: { pem: request.settled } };
+  const { bundle } = await planning.live();
   const { spec } = cluster;
   const steps = issuersOf(spec).map((issuer): PlanStep => ({ kind: "ask-issuer", issuer }));
-  const isSame = isDeepStrictEqual(sourcesOf(previous), sourcesOf(spec));
+  const isSame = previous && isDeepStrictEqual(sourcesOf(previous), sourcesOf(spec));
   const seen = await unlessHidden(foreseeCas(cluster, request, previous));
   if (seen?.trust) return { steps, result: seen.trust };
   if (isSame && bundle) return { steps, result: bundle };

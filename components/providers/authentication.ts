@@ -19,8 +19,9 @@ import {
   type TokenWork,
 } from "../../rollout";
 import { same } from "../state/same";
-import type { AwaitingInputs, Methods } from "./base";
+import type { AwaitingInputs } from "./base";
 import type { ProviderPorts } from "./ports";
+import type { KubeMethods } from "./read-only";
 
 interface AuthenticationInputs extends AwaitingInputs {
   /** Found by `check`: the steps that are left. */
@@ -32,11 +33,10 @@ interface AuthenticationInputs extends AwaitingInputs {
 }
 
 /** etcd's users and roles, and whether authentication is on. Deleting the resource changes nothing in etcd. */
-export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
+export const authentication: KubeMethods<AuthenticationInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
-    if (ports.isReadOnly) return checkConfigOnly(ports, olds, news);
     if (hasUnknown(news.sketch?.auth)) return checkConfigOnly(ports, olds, { ...news, spec: news.sketch! });
     const planned = planAccounts(ports, news.spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
@@ -65,6 +65,8 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
   },
 
+  checkReadOnly: checkConfigOnly,
+
   unforeseen: () => ({ plan: [UNKNOWN_STEPS] }),
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
@@ -80,11 +82,11 @@ export const authentication: Methods<AuthenticationInputs, ProviderPorts> = {
 };
 
 /** If no member can be asked, or a value is unknown, only the config tells what changes. */
-function checkConfigOnly(
+async function checkConfigOnly(
   { report }: ProviderPorts,
   olds: Partial<AuthenticationInputs>,
   { spec }: AuthenticationInputs,
-): object {
+): Promise<object> {
   const dropped = droppedUsers(olds.spec?.auth, spec.auth);
   if (dropped.length > 0) report.warn(`this update deletes users of etcd: ${dropped.join(", ")}`);
   return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_STEPS], secrets: olds.secrets };

@@ -279,12 +279,11 @@ export interface AwaitingInputs extends CommonInputs {
  * one, unless a plan needs none of them. `tell` then gets the notes.
  */
 export async function pendingPrerequisites(
-  ports: Ports & { isReadOnly?: boolean },
+  ports: Ports,
   { spec, awaits, dryRun }: AwaitingInputs,
   tell?: (notes: string[]) => void,
 ): Promise<string[]> {
-  // An account that may only read cannot tell a missing Secret from a hidden one.
-  if (!awaits || ports.isReadOnly) return [];
+  if (!awaits) return [];
   const cluster = new Cluster(ports, spec);
   if (!dryRun) await awaitPrerequisites(cluster);
   const missing = dryRun ? await missingPrerequisites(cluster) : [];

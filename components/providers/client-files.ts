@@ -1,7 +1,9 @@
 import { applicationOf, certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
 import { Cluster, type PlanStep } from "../../rollout";
-import { type CommonInputs, type Methods, UNKNOWN } from "./base";
+import { type CommonInputs, UNKNOWN } from "./base";
 import type { ProviderPorts } from "./ports";
+import type { KubeMethods } from "./read-only";
+import type { Session } from "./session";
 
 interface Files {
   certificate: string;
@@ -17,28 +19,41 @@ interface FilesInputs extends CommonInputs, Files {
 const COMING: Files = { certificate: UNKNOWN, key: UNKNOWN };
 
 /** Reads the Secret of an application. It changes nothing in the cluster. */
-export const clientFiles: Methods<FilesInputs, ProviderPorts> = {
+export const clientFiles: KubeMethods<FilesInputs> = {
   id: ({ spec, alias }) => `${spec.namespace}/${spec.name}-${alias}`,
 
-  async check(ports, olds, { spec, alias, dryRun }, { foresight, whole }): Promise<Files> {
-    const cluster = new Cluster(ports, spec);
-    const { secretName } = certificateOf(spec.tls, alias)!;
-    const read = async (): Promise<Files | undefined> => filesOf(await cluster.secret(secretName));
-    if (!dryRun)
-      return cluster.wait("ETCD_PREREQUISITE_MISSING", `Secret ${secretName}`, async () => {
-        const done = await read();
-        return done ? { done } : "it has no certificate yet";
-      });
-    if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(alias));
-    if (!foresight || foresight.issued.includes(alias)) return COMING;
-    // An account that may only read does not see Secrets.
-    return (await read()) ?? (ports.isReadOnly ? filesOf(olds) : undefined) ?? COMING;
+  async check(ports, olds, news, session): Promise<Files> {
+    if (news.dryRun) return foreseeFiles(ports, olds, news, session);
+    const cluster = new Cluster(ports, news.spec);
+    return cluster.wait("ETCD_PREREQUISITE_MISSING", `Secret ${secretOf(news)}`, async () => {
+      const done = filesOf(await cluster.secret(secretOf(news)));
+      return done ? { done } : "it has no certificate yet";
+    });
   },
+
+  checkReadOnly: (ports, olds, news, session) => foreseeFiles(ports, olds, news, session, filesOf(olds)),
 
   unforeseen: (_olds, { dryRun }) => (dryRun ? COMING : {}),
 
   diff: (olds, news) => olds.certificate !== news.certificate || olds.key !== news.key,
 };
+
+/** `unseen`: what stands for a Secret that is not found. */
+async function foreseeFiles(
+  ports: ProviderPorts,
+  olds: Partial<FilesInputs>,
+  news: FilesInputs,
+  { foresight, whole }: Session,
+  unseen: Files = COMING,
+): Promise<Files> {
+  if (olds.certificate && changesCaAtOnce(whole?.steps ?? [])) ports.report.warn(lateCopy(news.alias));
+  if (!foresight || foresight.issued.includes(news.alias)) return COMING;
+  return filesOf(await new Cluster(ports, news.spec).secret(secretOf(news))) ?? unseen;
+}
+
+function secretOf({ spec, alias }: FilesInputs): string {
+  return certificateOf(spec.tls, alias)!.secretName;
+}
 
 function filesOf({ certificate, key }: Partial<Files> = {}): Files | undefined {
   return certificate && key ? { certificate, key } : undefined;

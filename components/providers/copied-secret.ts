@@ -16,11 +16,7 @@ interface CopyInputs extends HeldSecret, AwaitingInputs {
 
 /** Copies the user's Secrets. Their content never reaches Pulumi's state. */
 export const copiedSecret = secretMethods<CopyInputs>({
-  async check(ports, olds, news) {
-    if (ports.isReadOnly) {
-      const isSame = olds.spec !== undefined && same(olds.spec.tls?.secrets, news.spec.tls?.secrets);
-      return isSame ? { fingerprint: olds.fingerprint, current: true } : { current: false };
-    }
+  async check(ports, _olds, news) {
     if ((await pendingPrerequisites(ports, news)).length > 0) return { current: false };
     const cluster = new Cluster(ports, news.spec);
     const wanted = await wantedCopy(cluster, news.alias);
@@ -28,6 +24,11 @@ export const copiedSecret = secretMethods<CopyInputs>({
     // The state has the fingerprint of the copy's text, which may have empty lines.
     const kept = current ? await cluster.secret(wanted.secretName) : undefined;
     return { fingerprint: fingerprint((kept ?? wanted.material).certificate), current };
+  },
+
+  async checkReadOnly(_ports, olds, news) {
+    const isSame = olds.spec !== undefined && same(olds.spec.tls?.secrets, news.spec.tls?.secrets);
+    return isSame ? { fingerprint: olds.fingerprint, current: true } : { current: false };
   },
 
   diff: (olds, news) => olds.fingerprint !== news.fingerprint || news.current === false,

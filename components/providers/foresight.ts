@@ -1,6 +1,13 @@
 import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates } from "../../config";
 import { trustRevision } from "../../manifests";
-import { comingHorizon, type KubeCluster, type PlanStep, readBundle } from "../../rollout";
+import {
+  comingHorizon,
+  type KubeCluster,
+  type LeafTerm,
+  type PlanStep,
+  readableLifetimes,
+  readBundle,
+} from "../../rollout";
 import { same } from "../state/same";
 
 /*
@@ -44,12 +51,14 @@ export function foresee(
   return { revision, issued: issued.map(({ alias }) => alias), restarted };
 }
 
-/** The outputs of Membership that reach other resources, as far as they are known. */
+/** The outputs of Membership that reach other resources, as far as they are known. `lifetimes`: if they are read anyway. */
 export async function foreseenOutputs(
   cluster: KubeCluster,
   foresight: Foresight | undefined,
+  lifetimes?: Promise<LeafTerm[]>,
 ): Promise<{ caBundle?: string; comingHorizon?: string | undefined }> {
   const caBundle = foresight?.revision && (await readBundle(cluster));
   if (!caBundle || trustRevision(caBundle) !== foresight.revision) return {};
-  return { caBundle, comingHorizon: await comingHorizon(cluster, foresight) };
+  const terms = await (lifetimes ?? readableLifetimes(cluster));
+  return { caBundle, comingHorizon: comingHorizon(cluster, terms, foresight) };
 }

@@ -1,30 +1,23 @@
 import { type CertificateSecret, claimSecret, markInstance, releaseIssuedSecret, releaseSecret } from "../../rollout";
-import type { CommonInputs, Methods } from "./base";
+import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";
+import { aroundChecks, type KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
 /** Inputs of a resource that stands for a certificate's Secret. */
 export type HeldSecret = CommonInputs & CertificateSecret;
 
-type SecretMethods<I extends HeldSecret> = Partial<Methods<I, ProviderPorts>>;
+type SecretMethods<I extends HeldSecret> = Partial<KubeMethods<I>>;
 
 /** The methods for such a resource. It deletes the Secret only once no pod mounts it. */
-export function secretMethods<I extends HeldSecret>({
-  check,
-  apply,
-  ...methods
-}: SecretMethods<I>): Methods<I, ProviderPorts> {
-  return {
+export function secretMethods<I extends HeldSecret>({ apply, ...methods }: SecretMethods<I>): KubeMethods<I> {
+  const all: KubeMethods<I> = {
     id: ({ namespace, secretName }) => `${namespace}/${secretName}`,
     replacing: ["namespace", "secretName", "certificateName"],
+    check: async () => ({}),
     diff: () => false,
     delete: releaseSecret,
     ...methods,
-
-    async check(ports, olds, news, session) {
-      if (olds.secretName !== news.secretName) await claimSecret(ports, news);
-      return check ? check(ports, olds, news, session) : {};
-    },
 
     /** Marks the Secret with this instance of the resource, so that an older instance does not delete it. */
     ...(apply && {
@@ -35,6 +28,10 @@ export function secretMethods<I extends HeldSecret>({
       },
     }),
   };
+  return aroundChecks(all, (check) => async (ports, olds, news, session) => {
+    if (olds.secretName !== news.secretName) await claimSecret(ports, news);
+    return check(ports, olds, news, session);
+  });
 }
 
 /**

@@ -11,7 +11,7 @@ import {
   tolerate,
 } from "../../rollout";
 import { authentication } from "./authentication";
-import type { AwaitingInputs, Methods } from "./base";
+import type { AwaitingInputs } from "./base";
 import { type CommonInputs, provider } from "./base";
 import { clientFiles } from "./client-files";
 import { copiedSecret } from "./copied-secret";
@@ -23,7 +23,7 @@ import { membership } from "./membership";
 import { migration } from "./migration";
 import { warnOfOtherUpdate } from "./other-update";
 import type { ProviderPorts } from "./ports";
-import { forReaders } from "./read-only";
+import { aroundChecks, forReaders, type KubeMethods } from "./read-only";
 import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
 import { trustBundle } from "./trust-bundle";
@@ -64,18 +64,15 @@ function withLabelling(ports: ProviderPorts, inputs: CommonInputs): ProviderPort
 }
 
 /** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */
-function withSurroundings<I extends AwaitingInputs>(methods: Methods<I, ProviderPorts>): Methods<I, ProviderPorts> {
-  return {
-    ...methods,
-    async check(ports, olds, news, session) {
-      const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
-      const demanded = early(demandSurroundings(ports, olds, news));
-      const found = early(methods.check(ports, olds, news, session));
-      await warned;
-      await demanded;
-      return found;
-    },
-  };
+function withSurroundings<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
+  return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
+    const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
+    const demanded = early(demandSurroundings(ports, olds, news));
+    const found = early(check(ports, olds, news, session));
+    await warned;
+    await demanded;
+    return found;
+  });
 }
 
 /** The cluster of the state is here, and restarted members would find each other. */

@@ -18,9 +18,10 @@ interface LeafInputs extends HeldSecret {
 export const leafSecret = secretMethods<LeafInputs>({
   async check(ports, olds) {
     if (olds.certificate === undefined) return { intact: false };
-    if (ports.isReadOnly) return { intact: true };
     return { intact: !(await differs({ ports, spec: clusterOf(olds as LeafInputs) }, leafOf(olds as LeafInputs))) };
   },
+
+  checkReadOnly: async (_ports, olds) => ({ intact: olds.certificate !== undefined }),
 
   diff(olds, news) {
     const content = ["certificate", "key", "ca"] as const;

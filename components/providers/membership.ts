@@ -14,12 +14,13 @@ import {
   isMigrating,
   issuerWarnings,
   type KubeCluster,
+  type LeafTerm,
   lastBackup,
   leaveMigration,
   markVolumes,
   nearOutages,
   Refusal,
-  readCertificateLifetimes,
+  readableLifetimes,
   reconcilePeerServices,
   removeBackupAccount,
   supportingObjectsOf,
@@ -31,10 +32,12 @@ import {
 import type { NearOutages } from "../state/outputs";
 import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
-import { type CommonInputs, type Methods, viewOf } from "./base";
+import { type CommonInputs, viewOf } from "./base";
 import { foreseenOutputs } from "./foresight";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
+import type { KubeMethods } from "./read-only";
+import type { Session } from "./session";
 import { type FoundHorizon, isStale, reportTrustExpiry } from "./trust-expiry";
 
 interface MembershipInputs extends CommonInputs {
@@ -55,21 +58,16 @@ interface MembershipInputs extends CommonInputs {
 }
 
 /** Verifies the cluster through its client ports, and provides the component's outputs. */
-export const membership: Methods<MembershipInputs, ProviderPorts> = {
+export const membership: KubeMethods<MembershipInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
-    const verifies = !session.onlyReconnects && needsVerification(olds, news);
+    if (willVerify(olds, news, session)) return checkObjects(ports, olds, news, session);
     const cluster = new Cluster(ports, news.spec);
-    const foreseen = early(foreseenOutputs(cluster, session.foresight));
-    const [deleted] = await Promise.all([
-      verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
-      news.dryRun && reportBackup(ports, news.spec),
-    ]);
-    if (verifies) return { ...(await foreseen), drift: [] };
-    if (ports.isReadOnly) return { ...(await foreseen), drift: deleted };
+    const lifetimes = early(readableLifetimes(cluster));
+    const found = await checkObjects(ports, olds, news, session, lifetimes);
     const issuers = early(failingIssuers(cluster));
-    const { outages, horizon } = await reportTrustExpiry(ports, news, issuers);
+    const { outages, horizon } = await reportTrustExpiry(ports, news, await lifetimes, issuers);
     const reasons = await findDrift(cluster);
     // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -79,12 +77,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       backupAccountDrift(cluster),
       issuers,
     ]);
-    return {
-      ...(await foreseen),
-      horizon,
-      drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
-    };
+    return { ...found, horizon, drift: [...found.drift, ...reasons, ...outages, ...objects.flat()] };
   },
+
+  checkReadOnly: checkObjects,
 
   unforeseen: () => ({ drift: [] }),
 
@@ -147,6 +143,27 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */
   read: async (ports, outputs) => ({ ...outputs, ...(await timeDependentOutputs(new Cluster(ports, outputs.spec))) }),
 };
+
+/** The part of the check that asks no member. `lifetimes`: see `foreseenOutputs`. */
+async function checkObjects(
+  ports: ProviderPorts,
+  olds: Partial<MembershipInputs>,
+  news: MembershipInputs,
+  session: Session,
+  lifetimes?: Promise<LeafTerm[]>,
+): Promise<{ drift: string[] }> {
+  const verifies = willVerify(olds, news, session);
+  const foreseen = early(foreseenOutputs(new Cluster(ports, news.spec), session.foresight, lifetimes));
+  const [deleted] = await Promise.all([
+    verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
+    news.dryRun && reportBackup(ports, news.spec),
+  ]);
+  return { ...(await foreseen), drift: verifies ? [] : deleted };
+}
+
+function willVerify(olds: Partial<MembershipInputs>, news: MembershipInputs, session: Session): boolean {
+  return !session.onlyReconnects && needsVerification(olds, news);
+}
 
 /** Warns of objects that somebody has deleted. Those that are new in this config do not count, since a preview creates none. */
 async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, spec: EtcdSpec): Promise<string[]> {
@@ -213,12 +230,9 @@ async function findOutages(
   const [lifetimes, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
     const cluster = new Cluster(viewOf(ports), spec);
     const asksIssuers = isIdle && same(last, spec);
-    return Promise.all([
-      readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid")),
-      asksIssuers ? failingIssuers(cluster) : [],
-    ]);
+    return Promise.all([readableLifetimes(cluster), asksIssuers ? failingIssuers(cluster) : []]);
   });
-  const lines = [...issuers, ...nearOutages(spec, lifetimes ?? [], ports.clock.now())];
+  const lines = [...issuers, ...nearOutages(spec, lifetimes, ports.clock.now())];
   if (lines.length > 0 && same(last, spec)) return { outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
   return {};

@@ -28,8 +28,6 @@ const UNTIL_DIFF_MS = 30;
 export interface ProviderPorts extends KubePorts, Viewing {
   /** The address of the API server. Checks and refreshes know it. */
   server?: string;
-  /** Only in a preview: whether the account may only read. */
-  isReadOnly?: boolean;
   report: Pick<EngineReport, keyof EngineReport>;
 }
 

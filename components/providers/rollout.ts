@@ -22,11 +22,12 @@ import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites, UNKNOWN } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
 import { foresee } from "./foresight";
 import { type LastRun, lastRun, printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import type { ProviderPorts } from "./ports";
+import type { KubeMethods } from "./read-only";
 import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
 
@@ -65,61 +66,19 @@ interface RolloutInputs extends AwaitingInputs, LastRun {
 }
 
 /** Restarts the members one at a time until they match the spec. */
-export const rollout: Methods<RolloutInputs, ProviderPorts> = {
+export const rollout: KubeMethods<RolloutInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
-  async check(ports, olds, given, session) {
-    const { firstHalf } = session;
-    // A preview does not know the outputs of a TrustBundle that only stores new credentials.
-    const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
-    const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
-    const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
-    const missing = await pendingPrerequisites(ports, news, (notes) => ports.report.plan(notes));
-    if (missing.length > 0) {
-      ports.report.plan(missing);
-      return {};
-    }
-    const cluster = new Cluster(ports, news.spec);
-    const defaults = early(readPodDefaults(cluster));
-    const last = olds.spec && declaredSpec(olds.spec);
-    const previous = await previousOf(cluster, olds, session);
-    const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
-    const preview = ports.isReadOnly ? previewReadOnly : previewRollout;
-    const { operation, plan, holdsServer, tokens, startsOver, trustRevision, ...found } = await preview(
-      withoutMember(ports, session.formerLearner),
-      request,
-      previous,
-    );
-    const summary = summarizePlan(joinHalves(firstHalf, found), last, news.spec);
-    session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
-    // In an update, TrustBundle has warned of its own steps before it did them.
-    const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
-    printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own });
-    // An update reports its steps one by one, so only a preview prints the plan.
-    if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch));
-    session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
-    const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
-    const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
-    const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
-    const workloadUid = (await cluster.workload())?.uid;
-    // An interrupted update may have deleted the workload, and not created the next one.
-    const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
-    const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
-    const inputs = {
-      spec,
-      operation,
-      plan,
-      wholePlan: summary.steps.map(recordedText),
-      cost: summary.cost,
-      workloadUid,
-      replacedWorkload,
-      replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
-    };
-    if (!news.dryRun) return inputs;
-    session.foresight = foresee(olds, news, summary.steps, trustRevision);
-    session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
-    return { ...inputs, trustRevision };
+  async check(ports, olds, news, session) {
+    const declared = { ...news, spec: declaredSpec(news.spec) };
+    const missing = await pendingPrerequisites(ports, declared, (notes) => ports.report.plan(notes));
+    if (missing.length === 0) return checkPlan(previewRollout, ports, olds, news, session);
+    ports.report.plan(missing);
+    return {};
   },
+
+  // Without prerequisites, because a missing Secret cannot be told from a hidden one.
+  checkReadOnly: (...call) => checkPlan(previewReadOnly, ...call),
 
   // A saved plan allows the update only what the preview has either known or left unknown.
   unforeseen(olds, { adopt, spec, dryRun }) {
@@ -168,6 +127,60 @@ export const rollout: Methods<RolloutInputs, ProviderPorts> = {
 
   delete: (ports, { spec }) => forgetCluster(new Cluster(ports, spec)),
 };
+
+/** Plans the rollout, and tells the user and the later resources. Returns the inputs that follow from the plan. */
+async function checkPlan(
+  preview: typeof previewRollout,
+  ports: ProviderPorts,
+  olds: Partial<RolloutInputs>,
+  given: RolloutInputs,
+  session: Session,
+): Promise<object> {
+  const { firstHalf } = session;
+  // A preview does not know the outputs of a TrustBundle that only stores new credentials.
+  const isIdle = firstHalf?.isIdle ?? session.keepsTrust;
+  const isKept = isUnknown(given.settled) && isIdle && same(olds.spec?.tls, given.spec.tls);
+  const news = { ...given, spec: declaredSpec(given.spec), ...(isKept && { settled: olds.settled }) };
+  const cluster = new Cluster(ports, news.spec);
+  const defaults = early(readPodDefaults(cluster));
+  const last = olds.spec && declaredSpec(olds.spec);
+  const previous = await previousOf(cluster, olds, session);
+  const request = { ...requestOf(olds, news), previousOfFirstHalf: firstHalf?.previous };
+  const { operation, plan, holdsServer, tokens, startsOver, trustRevision, ...found } = await preview(
+    withoutMember(ports, session.formerLearner),
+    request,
+    previous,
+  );
+  const summary = summarizePlan(joinHalves(firstHalf, found), last, news.spec);
+  session.whole = { ...summary, tokens, startsOver: startsOver !== undefined };
+  // In an update, TrustBundle has warned of its own steps before it did them.
+  const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
+  printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own });
+  // An update reports its steps one by one, so only a preview prints the plan.
+  if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch));
+  session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
+  const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
+  const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);
+  const spec = { ...news.spec, pausedFrom, podDefaults: (await defaults)[getsNewTemplate ? "next" : "now"] };
+  const workloadUid = (await cluster.workload())?.uid;
+  // An interrupted update may have deleted the workload, and not created the next one.
+  const deleted = olds.replacedWorkload ?? (startsOver && session.recordedWorkload);
+  const replacedWorkload = startsOver?.replaced ?? (workloadUid === undefined ? deleted : undefined);
+  const inputs = {
+    spec,
+    operation,
+    plan,
+    wholePlan: summary.steps.map(recordedText),
+    cost: summary.cost,
+    workloadUid,
+    replacedWorkload,
+    replaces: replacedWorkload ? "the workload of a cluster that has never formed" : undefined,
+  };
+  if (!news.dryRun) return inputs;
+  session.foresight = foresee(olds, news, summary.steps, trustRevision);
+  session.onlyReconnects = isReconnected(olds, news) && !differs(olds, { ...news, ...inputs });
+  return { ...inputs, trustRevision };
+}
 
 async function previousOf(
   cluster: KubeCluster,

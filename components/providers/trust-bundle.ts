@@ -15,9 +15,10 @@ import {
 import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
 import { holder } from "./access";
-import { type AwaitingInputs, claimOf, ifKnown, isUnknown, type Methods, pendingPrerequisites } from "./base";
+import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";
 import { printWarnings } from "./plan-text";
 import type { ProviderPorts } from "./ports";
+import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
 
 interface TrustInputs extends AwaitingInputs {
@@ -44,20 +45,12 @@ interface TrustInputs extends AwaitingInputs {
 }
 
 /** Adds new CAs to the trust bundle of all members, before a certificate of such a CA is issued. */
-export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
+export const trustBundle: KubeMethods<TrustInputs> = {
   id: ({ spec }) => `${spec.namespace}/${trustBundleName(spec)}`,
 
   async check(ports, olds, news, session) {
     // The row of Rollout reports what is missing.
     if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
-    if (ports.isReadOnly) {
-      // Rollout plans both halves then.
-      const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
-      const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
-      const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
-      session.keepsTrust = !differs(olds, { ...news, ...found });
-      return found;
-    }
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
     const bundle = early(readBundle({ ports, spec: news.spec }));
     const { plan, settled, unfinished, isProvisional, ...part } = await previewTrust(
@@ -78,6 +71,15 @@ export const trustBundle: Methods<TrustInputs, ProviderPorts> = {
       ...found,
       ...(isProvisional && (isDue || olds.isProvisional) && { isProvisional }),
     };
+  },
+
+  async checkReadOnly(ports, olds, news, session) {
+    // Rollout plans both halves then.
+    const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
+    const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
+    const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
+    session.keepsTrust = !differs(olds, { ...news, ...found });
+    return found;
   },
 
   diff: differs,

@@ -1,11 +1,9 @@
 import type { EtcdSpec, LeafAlias } from "../../config";
 import {
-  Cluster,
   formerCertificateNotes,
   holdsUntil,
+  type LeafTerm,
   nearOutages,
-  readCertificateLifetimes,
-  tolerate,
   trustExpiryNote,
   unrenewedNote,
   WARN_MS,
@@ -26,10 +24,10 @@ export interface FoundHorizon {
 export async function reportTrustExpiry(
   ports: ProviderPorts,
   { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
+  terms: LeafTerm[],
   dead: Promise<string[]>,
 ): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
-  const terms = await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
-  const lifetimes = withCopies(terms ?? [], copied);
+  const lifetimes = withCopies(terms, copied);
   const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
   const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
   if (!dryRun) return found;

@@ -2,9 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { certificateOf, durationSeconds, type EtcdSpec, type LeafAlias } from "../../config";
 import { declaredWorkloads, readOnce } from "../applications";
 import type { KubeCluster } from "../cluster";
-import { tolerate } from "../ports";
 import { holdsUntil, type LeafTerm } from "./horizon";
-import { readCertificateLifetimes } from "./trust-horizon";
 
 interface Renewals {
   issued: LeafAlias[];
@@ -12,12 +10,11 @@ interface Renewals {
 }
 
 /** `trustHoldsUntil` after an update that keeps the CAs; undefined if that depends on a certificate that is yet to be issued. */
-export async function comingHorizon(
-  cluster: KubeCluster,
+export function comingHorizon(
+  { spec, ports }: KubeCluster,
+  terms: LeafTerm[],
   { issued, restarted }: Renewals,
-): Promise<string | undefined> {
-  const { spec, ports } = cluster;
-  const terms = (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
+): string | undefined {
   const present = holdsUntil(terms)?.at;
   const kept = terms.filter(
     ({ alias, loaded, isHeld }) => !issued.includes(alias) && !isHeld && !(loaded && restarted.includes(loaded.by)),

@@ -14,7 +14,15 @@ export {
 export { explainFailure } from "./explain";
 export { otherOwners, reclaimFields, sharedManagers, shareFields } from "./field-owners";
 export { keepForeignFields } from "./foreign-fields";
-export { formerCertificateNotes, holdsUntil, trustExpiryNote, unrenewedNote, WARN_MS, withCopies } from "./horizon";
+export {
+  formerCertificateNotes,
+  holdsUntil,
+  type LeafTerm,
+  trustExpiryNote,
+  unrenewedNote,
+  WARN_MS,
+  withCopies,
+} from "./horizon";
 export { nearOutages } from "./near-outages";
 export { deniedConnections } from "./network-policies";
 export {
@@ -52,4 +60,4 @@ export {
 export { checkRestoreSource } from "./snapshot-place";
 export { spreadNotes } from "./spread";
 export { deletedWorkloadNote, demandRightContext, findTraces, isGone, wrongContextProblem } from "./traces";
-export { readCertificateLifetimes, trustOutputs } from "./trust-horizon";
+export { readableLifetimes, readCertificateLifetimes, trustOutputs } from "./trust-horizon";

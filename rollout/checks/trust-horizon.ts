@@ -12,7 +12,7 @@ import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { createdAt, readLoaded, readUndeclared } from "../applications";
 import { ISSUED_FOR } from "../certificates";
 import { early, type KubeCluster, readBundle } from "../cluster";
-import { expected, Failure, type KubePorts } from "../ports";
+import { expected, Failure, type KubePorts, tolerate } from "../ports";
 import { caSecretOf, peekCa } from "../sources";
 import {
   certificatesOf,
@@ -50,6 +50,11 @@ function outputsOf(leaves: LeafTerm[]): TrustOutputs {
     trustHoldsUntil: horizon ? new Date(horizon.at).toISOString() : "",
     trust: trustLines(leaves),
   };
+}
+
+/** Empty if something is forbidden or damaged. */
+export async function readableLifetimes(cluster: KubeCluster): Promise<LeafTerm[]> {
+  return (await readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid"))) ?? [];
 }
 
 /** Reads the terms of every leaf, its present CA, and the CA that will sign the next leaf. */

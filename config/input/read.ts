@@ -37,7 +37,12 @@ export function readConfig<T extends z.ZodType>(schema: T, raw: Record<string, u
   throw new ConfigError(problems.map(withoutContents).map(withoutSecret));
 }
 
-const WITH_PATH = "Remove it, and set it with `pulumi config set --path`";
+/** Without `--path`, Pulumi stores a whole path as one key. */
+function forgottenPath(key: string, known: string[]): string | undefined {
+  const [, section = ""] = /^(\w+)[.[][^'`]*$/.exec(key) ?? [];
+  if (!known.includes(section)) return undefined;
+  return `Run \`pulumi config rm '${key}'\`, and then \`pulumi config set --path '${key}' VALUE\``;
+}
 
 function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProblem[] {
   if (issue.code === "invalid_key") {
@@ -51,8 +56,8 @@ function problemsOf(issue: Issue, raw: unknown, schema: z.ZodType): ConfigProble
     const known = keysAt(schemaOf(schema), issue.path);
     return issue.keys.map((key) => {
       const path = [...issue.path, key];
-      const isPath = issue.path.length === 0 && key.includes(".") && known.includes(key.split(".")[0]!);
-      const fix = MISPLACED.get(keyPath(path)) ?? (isPath ? WITH_PATH : suggestion(key, known));
+      const withPath = issue.path.length === 0 ? forgottenPath(key, known) : undefined;
+      const fix = MISPLACED.get(keyPath(path)) ?? withPath ?? suggestion(key, known);
       // Its value may be a credential, whatever its name is.
       return problem(keyPath(path), undefined, "is not a known config key", fix);
     });

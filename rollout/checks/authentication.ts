@@ -1,10 +1,12 @@
 import { type AuthSpec, type CodedProblem, certificateOf, type EtcdSpec } from "../../config";
+import { quote } from "../../manifests";
 import {
   AUTH_PATH,
   CALL_DEADLINE_MS,
   type Cluster,
   isOnKubernetes,
   makeSecret,
+  ROOT,
   readUser,
   refuse,
   showsCertificates,
@@ -26,19 +28,29 @@ export async function demandAuthentication(cluster: Cluster, pods: LivePod[]): P
   refuse(await denialProblems(cluster, pods));
 }
 
+/** `user`: who has asked. */
+type Answer = Authentication & { user: string | undefined };
+
 /** What the members in these pods have against the update's user. */
 export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise<CodedProblem[]> {
   if (!pods.some((pod) => pod.ready)) return [];
   const found = await cluster
-    .askAny(pods, (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS))
+    .askAny(
+      pods,
+      async (address): Promise<Answer> => ({
+        ...(await cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
+        user: address.user?.name,
+      }),
+    )
     .catch(tolerate("no-answer"));
   const problem = found?.on ? userProblem(cluster.spec, found) : undefined;
   return problem ? [problem] : [];
 }
 
-function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): CodedProblem | undefined {
+function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
+  const { denied } = answer;
   const { auth, namespace } = spec;
-  if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, denied, lacksRole);
+  if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, answer);
   const isNameless = !spec.hosts && spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
   if (denied === undefined && showsCertificates(spec) && !isNameless) return undefined;
   const why =
@@ -54,14 +66,18 @@ function userProblem(spec: EtcdSpec, { denied, lacksRole }: Authentication): Cod
   };
 }
 
-function wrongUser(namespace: string, { secretName }: AuthSpec, denied: string, lacksRole = false): CodedProblem {
+function wrongUser(
+  namespace: string,
+  { secretName }: AuthSpec,
+  { denied, lacksRole, user = ROOT }: Answer,
+): CodedProblem {
   return {
     code: "ETCD_AUTH_FAILED",
     path: AUTH_PATH,
     value: secretName,
     rule: `etcd refuses the user in Secret ${namespace}/${secretName}: ${denied}`,
     fix: lacksRole
-      ? "Grant it the role root (etcdctl user grant-role USER root), or name another user"
+      ? `Grant it the role root (\`etcdctl user grant-role ${quote(user)} root\`), or name another user`
       : "Correct username and password in the Secret",
   };
 }

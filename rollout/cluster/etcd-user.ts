@@ -1,5 +1,5 @@
 import type { AuthSpec, EtcdSpec } from "../../config";
-import { finalStage } from "../../manifests";
+import { finalStage, quote } from "../../manifests";
 import type { EtcdUser, KubePorts } from "../ports";
 import { Refusal } from "./refusal";
 
@@ -11,12 +11,12 @@ export const AUTH_PATH = "etcd:auth.secretName";
 
 /** Command that creates such a Secret. */
 export function makeSecret(namespace: string, name = "NAME", user = ROOT): string {
-  return `\`kubectl -n ${namespace} create secret generic ${name} --type=kubernetes.io/basic-auth --from-literal=username=${user} --from-literal=password=PASSWORD\``;
+  return `\`kubectl -n ${namespace} create secret generic ${name} --type=kubernetes.io/basic-auth --from-literal=username=${quote(user)} --from-literal=password=PASSWORD\``;
 }
 
 /** Reads the user for calls to the members; see `readVersionedUser`. */
-export async function readUser(ports: KubePorts, namespace: string, auth: AuthSpec): Promise<EtcdUser> {
-  const { version: _, ...user } = await readVersionedUser(ports, namespace, auth, AUTH_PATH);
+export async function readUser(ports: KubePorts, namespace: string, { secretName }: AuthSpec): Promise<EtcdUser> {
+  const { version: _, ...user } = await readVersionedUser(ports, namespace, { name: ROOT, secretName }, AUTH_PATH);
   return user;
 }
 
@@ -27,12 +27,11 @@ export async function readUser(ports: KubePorts, namespace: string, auth: AuthSp
 export async function readVersionedUser(
   { kube }: KubePorts,
   namespace: string,
-  { secretName }: Pick<AuthSpec, "secretName">,
+  { name: user, secretName }: { name: string; secretName: string },
   path: string,
 ): Promise<EtcdUser & { version: string | undefined }> {
   const secret = await kube.get("v1", "Secret", namespace, secretName);
   const found = { path, value: secretName };
-  const user = path === AUTH_PATH ? ROOT : "USER";
   if (!secret) {
     throw new Refusal([
       {

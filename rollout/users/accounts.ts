@@ -175,7 +175,7 @@ function otherRoot({ secretName: value }: AuthSpec, name: string): CodedProblem 
 async function readSecret(ports: KubePorts, namespace: string, { name, secretName }: UserSpec) {
   if (secretName === undefined) return undefined;
   const path = `etcd:auth.users[${name}].secretName`;
-  const user = await readVersionedUser(ports, namespace, { secretName }, path);
+  const user = await readVersionedUser(ports, namespace, { name, secretName }, path);
   if (user.name !== name) {
     const rule = `has the username ${user.name} instead of ${name}`;
     refuse([

@@ -37,6 +37,7 @@ async function change(from, to) {
 test.each([
   ["a timeout", issued(), issued({}, { rollout: { stepTimeout: "6m" } })],
   ["a setting", issued(), issued({}, { settings: { logLevel: "warn" } })],
+  ["a Service's annotation", issued(), issued({}, { service: { annotations: { team: "orders" } } })],
   ["scaling", issued(), issued({}, { replicas: 5 })],
   ["another application", issued(), issued(TWO)],
   ["a removed application", issued(TWO), issued()],

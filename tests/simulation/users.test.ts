@@ -176,8 +176,19 @@ test("the error for a missing Secret advises only what the config allows", async
   const spec = specWith({ enabled: true, users: [APP] });
   await expect(scenario.once(spec)).rejects.toThrow(/etcd-root does not exist.*or name a Secret that exists/s);
   putSecret(scenario, "root", "first");
-  await expect(scenario.once(spec)).rejects.toThrow(/etcd-app does not exist.*or name a Secret that exists/s);
+  await expect(scenario.once(spec)).rejects.toThrow(
+    /etcd-app does not exist.*username=app .*or name a Secret that exists/s,
+  );
   putSecret(scenario, "app", "second");
   await scenario.once(spec);
   await scenario.checkQuiet(spec);
+});
+
+test("the preview of new users knows all that the workload is made from", async () => {
+  const scenario = await settled();
+  const { trustRevision, spec } = scenario.state.dynamic.outputs("rollout");
+  for (const auth of [{ users: [APP] }, { users: [APP], enabled: true }]) {
+    const foreseen = (await scenario.once(specWith(auth))).preview.outputs.get("rollout");
+    expect([foreseen.trustRevision, foreseen.spec.podDefaults]).toEqual([trustRevision, spec.podDefaults]);
+  }
 });

@@ -98,7 +98,7 @@ describe("if etcd's authentication is on,", () => {
 
   test("a preview is refused if the user lacks the role root, and the error names the role", async () => {
     const scenario = await authenticated(plainSpec());
-    scenario.world.secrets.set("etcd-root", secret(USER));
+    scenario.world.secrets.set("etcd-root", secret({ ...USER, name: "deployer" }));
     const authentication = async () => ({
       on: true as const,
       denied: "etcdserver: permission denied",
@@ -111,7 +111,7 @@ describe("if etcd's authentication is on,", () => {
     const error = await scenario.faults
       .run((ports) => previewRollout(denying(ports), { spec: tlsSpec(3, auth), owner: OWNER }))
       .catch((caught: unknown) => caught);
-    expect((error as Refusal).message).toContain("Grant it the role root (etcdctl user grant-role USER root)");
+    expect((error as Refusal).message).toContain("Grant it the role root (`etcdctl user grant-role deployer root`)");
   });
 
   test("TLS can be added and removed with the right user", async () => {

@@ -1,14 +1,8 @@
 import { certificateOf, type EtcdSpec, type LeafAlias } from "../../config";
 import type { KubeCluster } from "../cluster";
-import { type Files, isOlder, type LeafFile, readFiles, stampOf } from "./loaded";
-import {
-  type Application,
-  type ApplicationPod,
-  declaredWorkloads,
-  notRolledOut,
-  readApplications,
-  whyNotRolling,
-} from "./workloads";
+import { earliestEnd } from "./former-end";
+import { type Files, isOlder, readFiles, stampOf } from "./loaded";
+import { type Application, declaredWorkloads, notRolledOut, readApplications, whyNotRolling } from "./workloads";
 
 /** Until when a declared workload can connect with the certificate that it has read. */
 export interface LoadedUntil {
@@ -61,15 +55,4 @@ function whyStuck(spec: EtcdSpec, application: Application, files: Files): strin
   const stamp = stampOf(spec, application.object.spec.template.metadata?.annotations);
   const isBegun = stamp?.certificates === files.stamp.certificates;
   return whyNotRolling(application) ?? (isBegun ? notRolledOut(application) : undefined);
-}
-
-/** The certificate that the pod has read is gone, so its expiry is counted back by whole periods of renewal. */
-export function earliestEnd(
-  { createdAt }: Pick<ApplicationPod, "createdAt">,
-  { leaf, writtenAt }: LeafFile,
-  known: number | undefined,
-): number {
-  const [from, to] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
-  const period = known ?? ((to - from) * 2) / 3;
-  return to - Math.max(1, Math.ceil((writtenAt - createdAt) / period)) * period;
 }

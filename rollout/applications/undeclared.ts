@@ -1,7 +1,7 @@
 import { applicationOf, certificateName, type EtcdSpec, type LeafAlias, type LeafSpec } from "../../config";
 import { CERT_MANAGER } from "../../manifests";
 import type { KubeCluster } from "../cluster";
-import { earliestEnd } from "./expiry";
+import { earliestEnd, lifetimeOf } from "./former-end";
 import { type Files, isOlder, type LeafFile, readFiles } from "./loaded";
 import { workloadOf } from "./references";
 import { applicationPod, declaredWorkloads, readPods } from "./workloads";
@@ -50,7 +50,7 @@ export async function readUndeclared(
     if (readers.length === 0 && !isRestarted) return [unseen(file, files.cas, periodOf(alias))];
     return [...new Set(readers.map(({ ref }) => ref))].sort().map((by) => {
       const older = readers.filter((pod) => pod.ref === by && isOlder(pod, file));
-      const ends = Math.min(file.ends, ...older.map((pod) => endOfOlder(pod.createdAt, file, periodOf(alias))));
+      const ends = Math.min(file.ends, ...older.map((pod) => earliestEnd(pod, file, periodOf(alias))));
       return { alias, by, ends, isOutdated: older.length > 0 };
     });
   });
@@ -67,7 +67,7 @@ async function isFirst(cluster: KubeCluster, { spec, createdAt, writtenAt }: Lea
 /** It counts with the present certificate, because no restart could end an alert about the former one. */
 function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): UndeclaredUntil {
   const { spec, ends, createdAt, writtenAt } = file;
-  const formerEnds = endOfOlder(writtenAt, file, period);
+  const formerEnds = earliestEnd({ createdAt: writtenAt, starts: [] }, file, period);
   // A certificate that is older than every CA has stopped working already.
   const isTrusted = cas.some(({ validFrom }) => Date.parse(validFrom) <= formerEnds - lifetimeOf(file));
   const former = writtenAt > createdAt && isTrusted && { formerEnds };
@@ -79,13 +79,4 @@ function unseen(file: LeafFile, cas: Files["cas"], period: number | undefined): 
     isElsewhere: true,
     ...former,
   };
-}
-
-/** The earliest end of the certificate that the Secret had at that time. None is older than the Secret. */
-function endOfOlder(readAt: number, file: LeafFile, period: number | undefined): number {
-  return Math.max(earliestEnd({ createdAt: readAt }, file, period), file.createdAt + lifetimeOf(file));
-}
-
-function lifetimeOf({ leaf, writtenAt }: LeafFile): number {
-  return Date.parse(leaf.validTo) - writtenAt;
 }

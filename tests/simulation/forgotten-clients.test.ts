@@ -66,3 +66,14 @@ test("an early rotation does not bring the date forward", async () => {
   const spec = specWith();
   expect((await job({ ...spec, tls: { ...spec.tls, rotate: "1" } })).day).toBe(90);
 });
+
+test("a renewal by deleting the Secret does not postpone the date of pods that keep running", async () => {
+  const { world, state, job } = await begin(true);
+  const loadedEnds = world.now() + 90 * DAY_MS;
+  world.passTime(50);
+  world.certManager.loseSecret("db-client-app-cert");
+  world.timeline.advance(120_000);
+  await job(specWith({ labels: { team: "orders" } }));
+  const [, date] = /deployment\/app: \D*([\d:T-]+Z)/.exec(state.dynamic.outputs("membership").trust.join("\n"));
+  expect(Date.parse(date)).toBeLessThanOrEqual(loadedEnds);
+});

@@ -1,0 +1,20 @@
+import type { LeafFile } from "./loaded";
+import type { ApplicationPod } from "./workloads";
+
+/** The certificate that the pod has read is gone, so its expiry is counted back by whole periods of renewal. */
+export function earliestEnd(
+  { createdAt, starts }: Pick<ApplicationPod, "createdAt" | "starts">,
+  file: LeafFile,
+  known: number | undefined,
+): number {
+  const [from, to] = [Date.parse(file.leaf.validFrom), Date.parse(file.leaf.validTo)];
+  const period = known ?? ((to - from) * 2) / 3;
+  const counted = to - Math.max(1, Math.ceil((file.writtenAt - createdAt) / period)) * period;
+  // No certificate is older than its Secret, but a pod may have read a Secret that was deleted since.
+  const hasReadOther = starts.some((start) => start < file.createdAt);
+  return hasReadOther ? counted : Math.max(counted, file.createdAt + lifetimeOf(file));
+}
+
+export function lifetimeOf({ leaf, writtenAt }: LeafFile): number {
+  return Date.parse(leaf.validTo) - writtenAt;
+}

@@ -111,7 +111,6 @@ export {
   finalWorkload,
   inspectMembership,
   joinHalves,
-  keepingTransformations,
   type Labelling,
   labellingPort,
   type Outcome,

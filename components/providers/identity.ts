@@ -114,7 +114,7 @@ export const identity: Methods<IdentityInputs, ProviderPorts | undefined> = {
     session.isUnrecorded = news.recorded?.names.includes(workloadName) === false;
     if (session.isUnrecorded) demandOwner(place, { owner }, await live);
     session.recordedWorkload = news.recorded?.uids[news.recorded.names.indexOf(workloadName)];
-    session.sharedMetadata = news.recorded?.shared;
+    session.recorded = news.recorded;
     const adopts = step !== undefined;
     // Not in `apply`: Pulumi also writes objects in updates in which this resource has no difference.
     if (dryRun === false && news.coming) {

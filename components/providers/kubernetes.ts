@@ -5,7 +5,6 @@ import {
   deletedObjects,
   demandRightContext,
   early,
-  keepingTransformations,
   type Labelling,
   labellingPort,
   tolerate,
@@ -34,7 +33,7 @@ export function kubernetesProviders(
 ) {
   const command = new Command();
   const open = async (inputs: CommonInputs, session: Session): Promise<ProviderPorts> =>
-    withLabelling(withTransformations(await connect(inputs, session), session), inputs);
+    withLabelling(await connect(inputs, session), inputs, session);
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
@@ -51,16 +50,12 @@ export function kubernetesProviders(
   };
 }
 
-function withTransformations(ports: ProviderPorts, { sharedMetadata }: Session): ProviderPorts {
-  return sharedMetadata ? { ...ports, kube: keepingTransformations(ports.kube, sharedMetadata) } : ports;
-}
-
 /** A LeafSecret has no spec, but the name of its cluster and the `commonMetadata` for its Secret. */
-function withLabelling(ports: ProviderPorts, inputs: CommonInputs): ProviderPorts {
+function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Session): ProviderPorts {
   const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
-  if (!labelling.commonMetadata) return ports;
-  const view = ports.view && { view: () => withLabelling(ports.view!(), inputs) };
-  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling) };
+  if (!labelling.commonMetadata && !session.recorded) return ports;
+  const view = ports.view && { view: () => withLabelling(ports.view!(), inputs, session) };
+  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling, session.recorded) };
 }
 
 /** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */

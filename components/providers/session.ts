@@ -36,7 +36,8 @@ export interface Session {
   recordedWorkload?: string | undefined;
   /** Whether that state is known to lack it. */
   isUnrecorded?: boolean;
-  sharedMetadata?: RecordedObjects["shared"];
+  /** The objects in that state; absent if it cannot be read. */
+  recorded?: RecordedObjects | undefined;
   /** Whether the claim for snapshots, which never had a volume, gets another StorageClass. */
   remakesBackupClaim?: boolean;
   /** The config, if a restore or migration that has failed must first be removed from another place. */

@@ -10,8 +10,6 @@ interface ObjectOutputs {
   __inputs?: { metadata?: AddedMetadata };
 }
 
-const SHARED_KINDS = ["StatefulSet", "PetSet", "Certificate"];
-
 /** The Kubernetes objects that this package's components have in the state; undefined if that cannot be read. */
 export async function recordedObjects(): Promise<RecordedObjects | undefined> {
   const state = await stateIfReadable();
@@ -21,21 +19,12 @@ export async function recordedObjects(): Promise<RecordedObjects | undefined> {
       ([urn, { type, outputs }]) => type.startsWith("kubernetes:") && /\betcd:index:/.test(urn) && outputs.metadata,
     )
     .map(([, { outputs }]) => outputs as unknown as ObjectOutputs);
-  const names = objects.map(fullName);
-  // Two Kubernetes clusters may have objects of one name.
-  const isUnique = (name: string): boolean => names.indexOf(name) === names.lastIndexOf(name);
-  const shared = objects.filter((object) => SHARED_KINDS.includes(object.kind) && isUnique(fullName(object)));
   return {
-    names,
-    shared: Object.fromEntries(shared.map((object) => [fullName(object), object.__inputs?.metadata ?? {}])),
+    names: objects.map(fullName),
     uids: objects.map(({ metadata }) => metadata.uid ?? ""),
     isSpread: kubernetesClusters(state).size > 1,
-    written: Object.fromEntries(objects.map((object) => [fullName(object), writtenKeys(object)])),
+    written: Object.fromEntries(objects.map((object) => [fullName(object), object.__inputs?.metadata ?? {}])),
   };
-}
-
-function writtenKeys({ __inputs }: ObjectOutputs): string[] {
-  return Object.keys({ ...__inputs?.metadata?.labels, ...__inputs?.metadata?.annotations });
 }
 
 function kubernetesClusters(state: State): Set<string | undefined> {

@@ -46,10 +46,8 @@ export interface RecordedObjects {
   uids: string[];
   /** Whether the stack has components in several Kubernetes clusters, so that a name does not identify an object. */
   isSpread: boolean;
-  /** The keys of the labels and annotations that Pulumi wrote last, by `fullName`. */
-  written?: Record<string, string[]>;
-  /** The same with their values, for the objects that the engine applies as well. */
-  shared?: Record<string, AddedMetadata>;
+  /** The labels and annotations that Pulumi wrote last, by `fullName`. */
+  written?: Record<string, AddedMetadata>;
 }
 
 export interface Search {

@@ -1,3 +1,4 @@
+import type { AddedMetadata } from "../../config";
 import { fullName, type KubeObject } from "../../manifests";
 import { managersOf } from "../cluster";
 import { expected, type FieldSet, type KubePorts, type ManagedFields, tolerate } from "../ports";
@@ -33,7 +34,8 @@ export async function keepForeignFields(
   await Promise.all(wanted.map((object) => keep(object).catch(tolerate("forbidden"))));
 }
 
-async function keepOn({ kube, clock }: KubePorts, wanted: KubeObject, written: string[] | undefined): Promise<void> {
+async function keepOn({ kube, clock }: KubePorts, wanted: KubeObject, last: AddedMetadata | undefined): Promise<void> {
+  const written = Object.keys({ ...last?.labels, ...last?.annotations });
   const { apiVersion, kind, metadata } = wanted;
   for (let attempt = 1; ; attempt++) {
     const live = await kube.get(apiVersion, kind, metadata.namespace, metadata.name);

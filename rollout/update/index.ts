@@ -10,5 +10,4 @@ export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";
 export { type Outcome, type Preview, previewRollout, type RolloutRequest, runRollout } from "./rollout";
 export type { TokenWork } from "./tokens";
-export { keepingTransformations } from "./transformed-port";
 export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";

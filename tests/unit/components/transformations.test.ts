@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, EtcdIssuer } from "../../../components";
-import { keepingTransformations } from "../../../rollout";
+import { labellingPort } from "../../../rollout";
 
 jest.mock("../../../components/cluster/declared", () => ({ declareOnce: () => {} }));
 jest.setTimeout(30_000);
@@ -58,7 +58,10 @@ test("the engine's apply keeps what a transformation has added, but no mark of a
     labels: { ...TEAM, version: "old" },
     annotations: { ...TEAM, "pulumi-etcd/tls": "{}", "pulumi.com/skipAwait": "true" },
   };
-  const kube = keepingTransformations({ apply: async (object) => object }, { "StatefulSet shop/etcd": written });
+  const name = "StatefulSet shop/etcd";
+  const portFor = (names) =>
+    labellingPort({ apply: async (object) => object }, {}, { names, written: { [name]: written } });
+  const kube = portFor([name]);
   const object = { kind: "StatefulSet", metadata: { name: "etcd", namespace: "shop", labels: { version: "new" } } };
   expect((await kube.apply(object)).metadata).toEqual({
     ...object.metadata,
@@ -66,4 +69,5 @@ test("the engine's apply keeps what a transformation has added, but no mark of a
     annotations: TEAM,
   });
   expect(await kube.apply(object, { fieldManager: "other" })).toEqual(object);
+  expect(await portFor([name, name]).apply(object)).toEqual(object);
 });

@@ -106,7 +106,9 @@ describe("in the cluster", () => {
   test("the state tells which keys were ours", async () => {
     const write = jest.fn();
     const copy = live(service, entry("kubectl-create", labelled("app.kubernetes.io/managed-by", "dropped")));
-    await keepForeignFields(ports(write, copy), wanted, { written: { [fullName(service)]: ["dropped"] } });
+    await keepForeignFields(ports(write, copy), wanted, {
+      written: { [fullName(service)]: { labels: { dropped: "" } } },
+    });
     expect(write).not.toHaveBeenCalled();
   });
 });

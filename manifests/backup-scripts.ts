@@ -55,7 +55,7 @@ function inStorage({ folder, file }: Rclone): SnapshotStore {
   };
 }
 
-/** A NetworkPolicy may admit a new pod 30 s late, and rclone does not repeat its first request. */
+/** A NetworkPolicy may admit a new pod 30 s late. Every failure is tried again, so wrong credentials take as long to show. */
 function patiently(command: string): string[] {
   return [
     "last=$(($(date +%s) + 30))",

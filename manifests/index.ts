@@ -58,7 +58,7 @@ export { fullName, objectKey, pulumiId } from "./object-names";
 export { SERVER_PATH, TRUST_PATH } from "./place";
 export { POD_MONITOR } from "./pod-monitor";
 export { accountOf, dropsAccount, withResets } from "./resets";
-export { DATABASE, writeFlags } from "./restore";
+export { DATABASE, REVISION_BUMP, writeFlags } from "./restore";
 export { PROMETHEUS_RULE } from "./rules";
 export { DEFAULT_USER, podSecurity } from "./security";
 export { SNAPSHOT_IN_USE } from "./snapshot-retention";
@@ -67,7 +67,7 @@ export { TRIAL_HOST, type TrialPlace, type TrialSource, trialMember } from "./tr
 export { memberBundleKey, normalizeTrust, TRUST_BUNDLE_KEY, trustRevision } from "./trust-bundle";
 export * from "./types";
 export { isProbe, probeJob, probeMetadata } from "./volume-probe";
-export { DATA_VOLUME } from "./volumes";
+export { claimName, DATA_VOLUME } from "./volumes";
 export { WORKLOAD_API_VERSION } from "./workload";
 
 export function renderNamespace(spec: EtcdSpec): KubeObject {

@@ -15,9 +15,9 @@ import { fetchScript } from "./backup-scripts";
 import { backupSelector, memberSelector } from "./labels";
 import { DATA_PATH, SNAPSHOTS_PATH, VOLUME_PATH } from "./place";
 import { rcloneOf } from "./rclone";
-import { claimVolume, DATA_MOUNT, etcdContainer, memberPlacement } from "./restore";
+import { claimVolume, DATA_MOUNT, etcdContainer, memberPlacement, newClusterFlags, REVISION_BUMP } from "./restore";
 import { finalStage, peerScheme } from "./stages";
-import { backupMounts, DATA_VOLUME, SNAPSHOTS_VOLUME, volumeClaimTemplates } from "./volumes";
+import { backupMounts, claimName, DATA_VOLUME, SNAPSHOTS_VOLUME, volumeClaimTemplates } from "./volumes";
 
 /**
  * The objects of a restore without Pulumi: a pod that reads the snapshot, and for each member its claim and a pod that writes the
@@ -32,14 +32,13 @@ export interface RestoreByHand {
 
 const RECEIVED = "snapshot.db";
 const RESTORED = `${VOLUME_PATH}/restored`;
-const BUMP = 1_000_000_000;
 
 /** The spec must have `backup`. */
 export function addRestoreByHand(scope: Construct, spec: EtcdSpec, task: RestoreByHand): void {
   addPod(scope, spec, "source", sourcePod(spec, task.snapshot));
   const [template] = volumeClaimTemplates(spec, memberSelector(spec));
   for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
-    const name = `${DATA_VOLUME}-${memberName(spec, ordinal)}`;
+    const name = claimName(spec, ordinal);
     const metadata = { name, namespace: spec.namespace, labels: memberSelector(spec) };
     new ApiObject(scope, name, { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: template!.spec });
     addPod(scope, spec, String(ordinal), memberPod(spec, name, restoreFlags(spec, ordinal, task.id)));
@@ -118,8 +117,6 @@ function restoreFlags(spec: EtcdSpec, ordinal: number, id: string): string[] {
     `--name=${memberName(spec, ordinal)}`,
     `--initial-cluster=${members.flat().join(",")}`,
     `--initial-advertise-peer-urls=${urlsOf(ordinal).join(",")}`,
-    `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,
-    `--bump-revision=${BUMP}`,
-    "--mark-compacted",
+    ...newClusterFlags(spec, id, String(REVISION_BUMP)),
   ];
 }

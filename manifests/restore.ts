@@ -71,8 +71,15 @@ export function writeFlags(
   ordinal: number,
   { id, scheme, bump }: Omit<WriteTask, "from" | "into">,
 ): string[] {
+  return [...onlyMember(memberName(spec, ordinal), peerUrl(spec, ordinal, scheme)), ...newClusterFlags(spec, id, bump)];
+}
+
+/** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
+export const REVISION_BUMP = 1_000_000_000n;
+
+/** The flags that set restored data apart from that of the replaced cluster. */
+export function newClusterFlags(spec: MemberSpec, id: string, bump: string): string[] {
   return [
-    ...onlyMember(memberName(spec, ordinal), peerUrl(spec, ordinal, scheme)),
     // etcd derives its IDs from URLs and token. Members of the replaced cluster must be strangers to this one.
     `--initial-cluster-token=${spec.namespace}/${spec.name}/${id}`,
     // Watches and caches start again, such as those of a kube-apiserver.

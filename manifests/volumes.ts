@@ -4,7 +4,9 @@ import {
   backupClaimName,
   certificateOf,
   claimTemplateMetadata,
+  type EtcdSpec,
   JWT_KEY,
+  memberName,
   mergedMetadata,
   trustBundleName,
 } from "../config";
@@ -112,4 +114,9 @@ export function volumeClaimTemplates(
       },
     },
   ];
+}
+
+/** The claim of a member, as the workload's controller names it. */
+export function claimName(spec: EtcdSpec, ordinal: number): string {
+  return `${DATA_VOLUME}-${memberName(spec, ordinal)}`;
 }

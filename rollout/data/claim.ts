@@ -1,7 +1,9 @@
-import { type EtcdSpec, memberName, quantityValue, type RuleAndFix } from "../../config";
-import { DATA_VOLUME, type KubeObject } from "../../manifests";
+import { type EtcdSpec, quantityValue, type RuleAndFix } from "../../config";
+import { claimName, type KubeObject } from "../../manifests";
 import { type Cluster, isOnKubernetes, type KubeCluster, MOST_MEMBERS } from "../cluster";
 import type { LivePod } from "../ports";
+
+export { claimName };
 
 /** A PersistentVolumeClaim. */
 export interface Claim {
@@ -30,11 +32,6 @@ export interface ClaimCondition {
 
 export function claimNames(spec: EtcdSpec): string[] {
   return Array.from({ length: spec.replicas }, (_, ordinal) => claimName(spec, ordinal));
-}
-
-/** The claim of a member, as the workload's controller names it. */
-export function claimName(spec: EtcdSpec, ordinal: number): string {
-  return `${DATA_VOLUME}-${memberName(spec, ordinal)}`;
 }
 
 export function readClaim(cluster: KubeCluster, ordinal: number): Promise<(KubeObject & Claim) | undefined> {

@@ -46,10 +46,10 @@ export function isSelected({ metadata }: KubeObject, { nodeSelector = {}, affini
 }
 
 /** The first taint that keeps the pod away, or `cordon`. A node that is down has a taint. */
-export function closedBy({ spec }: KubeObject, { tolerations = [] }: Wishes): Taint | "cordon" | undefined {
-  const { taints = [], unschedulable } = (spec ?? {}) as { taints?: Taint[]; unschedulable?: boolean };
+export function closedBy(node: KubeObject, { tolerations = [] }: Wishes): Taint | "cordon" | undefined {
+  const { unschedulable } = (node.spec ?? {}) as { unschedulable?: boolean };
   // A cordon counts before a controller has added its taint.
-  const found = [...(unschedulable ? [CORDON] : []), ...taints].find(
+  const found = [...(unschedulable ? [CORDON] : []), ...taintsOf(node)].find(
     (taint) => taint.effect !== "PreferNoSchedule" && !tolerations.some((each) => tolerates(each, taint)),
   );
   return found?.key === CORDON.key ? "cordon" : found;

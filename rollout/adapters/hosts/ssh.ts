@@ -84,17 +84,12 @@ export class Ssh {
   async forward(address: string, port: number, target = `${address}:${port}`): Promise<Duplex> {
     const client = await this.#connected();
     const asked = performance.now();
-    return new Promise((resolve, reject) => {
-      try {
-        client.forwardOut("127.0.0.1", 0, address, port, (error, channel) => {
-          this.roundTrip.note(performance.now() - asked);
-          if (error) reject(this.#forwardError(error, target));
-          else resolve(channel);
-        });
-      } catch {
-        // ssh2 throws if the connection has ended a moment ago.
-        reject(this.#error("Unreachable", `${target}: the SSH connection broke`));
-      }
+    return this.#request(`${target}: the SSH connection broke`, (resolve, reject) => {
+      client.forwardOut("127.0.0.1", 0, address, port, (error, channel) => {
+        this.roundTrip.note(performance.now() - asked);
+        if (error) reject(this.#forwardError(error, target));
+        else resolve(channel);
+      });
     });
   }
 
@@ -127,19 +122,27 @@ export class Ssh {
     timeoutMs: number,
     tries = SESSION_TRIES,
   ): Promise<string> {
-    return new Promise((resolve, reject) => {
+    return this.#request("the SSH connection broke before a command ran", (resolve, reject) => {
       const again = () => this.#perform(client, command, input, timeoutMs, tries - 1).then(resolve, reject);
-      const begun: Parameters<Client["exec"]>[1] = (error, channel) => {
+      client.exec(command, (error, channel) => {
         if (error && isBusy(error) && tries > 1) setTimeout(again, SESSION_PAUSE_MS);
         else if (error) reject(this.#execError(client, error));
         // Listen immediately: the exit code of a short command may arrive together with its channel.
         else this.#await(channel, input, timeoutMs).then(resolve, reject);
-      };
+      });
+    });
+  }
+
+  /** ssh2 throws instead of calling back if the connection has ended a moment ago. `broken`: the error's text then. */
+  #request<T>(
+    broken: string,
+    send: (resolve: (value: T) => void, reject: (error: unknown) => void) => void,
+  ): Promise<T> {
+    return new Promise((resolve, reject) => {
       try {
-        client.exec(command, begun);
+        send(resolve, reject);
       } catch {
-        // ssh2 throws if the connection has ended a moment ago.
-        reject(this.#error("Unreachable", "the SSH connection broke before a command ran"));
+        reject(this.#error("Unreachable", broken));
       }
     });
   }

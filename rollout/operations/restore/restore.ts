@@ -1,4 +1,5 @@
 import { type EtcdSpec, isSnapshot, recoveryClaimNames, withoutToken } from "../../../config";
+import { REVISION_BUMP } from "../../../manifests";
 import {
   type Cluster,
   DeadlineError,
@@ -37,9 +38,6 @@ import type { Site } from "./site";
 import { siteOf } from "./site-of";
 import { firstOf } from "./survivors";
 import { revisionOn } from "./trial";
-
-/** More than a cluster writes after its revision was read last: clients must never see a revision twice. */
-const REVISIONS = 1_000_000_000n;
 
 /** For how long members are awaited that had no quorum when they stopped. */
 const START_MS = 60_000;
@@ -193,7 +191,7 @@ export class DataRestore {
 
   private async write(): Promise<void> {
     const own = this.staged!.revision;
-    const revision = highest(this.ledger.revision, own) + REVISIONS;
+    const revision = highest(this.ledger.revision, own) + REVISION_BUMP;
     // The controller may have made a volume after the steps were planned.
     await this.empty();
     await this.site.write(this.cluster, this.staged!, revision - BigInt(own));

@@ -7,12 +7,12 @@ import { describeWithMachines, Machine } from "../systemd/machine";
 import { ConfigMaps } from "./config-maps";
 import { ControlPlane } from "./control-plane";
 import { line, type Row, writeFigures } from "./figures";
-import { fellOnSwap, SWAP_TIMES } from "./key-swaps";
+import { FILES, fellOnSwap, SWAP_TIMES } from "./key-swaps";
 import { Program } from "./program";
 
 jest.setTimeout(900_000);
 
-const [FILES, OLD_FILES] = ["/etc/etcd/tls", "/tmp/old-tls"];
+const OLD_FILES = "/tmp/old-tls";
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -88,7 +88,7 @@ function describeRecipe(count: number): void {
   test("etcd is installed, and a kube-apiserver runs on it", async () => {
     await up("{ ca: {} }");
     const files = "--cacert=ca/ca.crt --cert=client/tls.crt --key=client/tls.key";
-    const list = `cd /etc/etcd/tls && etcdctl member list --endpoints=https://${hosts[0]!.address}:2379 ${files}`;
+    const list = `cd ${FILES} && etcdctl member list --endpoints=https://${hosts[0]!.address}:2379 ${files}`;
     const members = machines[0]!.inside(list).trim().split("\n");
     expect(members.filter((line) => /, started, controller-\d, https:/.test(line))).toHaveLength(count);
     const flags: string[] = JSON.parse(await program.pulumi("stack", "output", "apiserverFlags", "--json"));

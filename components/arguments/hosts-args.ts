@@ -33,7 +33,7 @@ export interface EtcdHostsKeys {
   configDir?: pulumi.Input<string> | undefined;
   /** Name of the systemd unit. It cannot be changed once the cluster runs. Default: `"etcd"`. */
   service?: string | undefined;
-  /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. The key has no effect afterwards. */
+  /** `true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`. */
   adopt?: boolean | string | undefined;
   /** Whether Pulumi refuses to delete the cluster. Before `pulumi destroy`, set this to false and run `pulumi up`. Default: false, or true with `defaults: 2`. */
   protect?: boolean | undefined;

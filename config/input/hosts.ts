@@ -252,7 +252,7 @@ export const hostsConfig = z.strictObject({
     .optional()
     .meta({
       description:
-        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. The key has no effect afterwards.",
+        "`true` takes over the etcd that runs on the hosts already, set up by hand or by a package: it keeps its data and its members. The ID of an owner, as the preview names it, takes a cluster from another stack or a lost state. Remove the key afterwards: while it is `true`, `defaults: 2` does not turn on `tls.peer.membersOnly`.",
       type: ["boolean", "string"],
     }),
   protect: flag()

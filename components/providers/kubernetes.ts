@@ -5,13 +5,12 @@ import {
   deletedObjects,
   demandRightContext,
   early,
-  keepingTransformations,
   type Labelling,
   labellingPort,
   tolerate,
 } from "../../rollout";
 import { authentication } from "./authentication";
-import type { AwaitingInputs, Methods } from "./base";
+import type { AwaitingInputs } from "./base";
 import { type CommonInputs, provider } from "./base";
 import { clientFiles } from "./client-files";
 import { copiedSecret } from "./copied-secret";
@@ -23,7 +22,7 @@ import { membership } from "./membership";
 import { migration } from "./migration";
 import { warnOfOtherUpdate } from "./other-update";
 import type { ProviderPorts } from "./ports";
-import { forReaders } from "./read-only";
+import { aroundChecks, forReaders, type KubeMethods } from "./read-only";
 import { rollout } from "./rollout";
 import { Command, type Session } from "./session";
 import { trustBundle } from "./trust-bundle";
@@ -34,7 +33,7 @@ export function kubernetesProviders(
 ) {
   const command = new Command();
   const open = async (inputs: CommonInputs, session: Session): Promise<ProviderPorts> =>
-    withLabelling(withTransformations(await connect(inputs, session), session), inputs);
+    withLabelling(await connect(inputs, session), inputs, session);
   return {
     // On hosts, the owner is only an ID in the state.
     identity: provider((inputs, session) => (inputs.place ? open(inputs, session) : undefined), identity, command),
@@ -51,31 +50,24 @@ export function kubernetesProviders(
   };
 }
 
-function withTransformations(ports: ProviderPorts, { sharedMetadata }: Session): ProviderPorts {
-  return sharedMetadata ? { ...ports, kube: keepingTransformations(ports.kube, sharedMetadata) } : ports;
-}
-
 /** A LeafSecret has no spec, but the name of its cluster and the `commonMetadata` for its Secret. */
-function withLabelling(ports: ProviderPorts, inputs: CommonInputs): ProviderPorts {
+function withLabelling(ports: ProviderPorts, inputs: CommonInputs, session: Session): ProviderPorts {
   const labelling = (inputs.spec ?? { name: inputs.cluster, commonMetadata: inputs.commonMetadata }) as Labelling;
-  if (!labelling.commonMetadata) return ports;
-  const view = ports.view && { view: () => withLabelling(ports.view!(), inputs) };
-  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling) };
+  if (!labelling.commonMetadata && !session.recorded) return ports;
+  const view = ports.view && { view: () => withLabelling(ports.view!(), inputs, session) };
+  return { ...ports, ...view, kube: labellingPort(ports.kube, labelling, session.recorded) };
 }
 
 /** The check of a resource that restarts members, side by side with that of its surroundings, whose refusal counts first. */
-function withSurroundings<I extends AwaitingInputs>(methods: Methods<I, ProviderPorts>): Methods<I, ProviderPorts> {
-  return {
-    ...methods,
-    async check(ports, olds, news, session) {
-      const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
-      const demanded = early(demandSurroundings(ports, olds, news));
-      const found = early(methods.check(ports, olds, news, session));
-      await warned;
-      await demanded;
-      return found;
-    },
-  };
+function withSurroundings<I extends AwaitingInputs>(methods: KubeMethods<I>): KubeMethods<I> {
+  return aroundChecks(methods, (check) => async (ports, olds, news, session) => {
+    const warned = news.dryRun && warnOfOtherUpdate(ports, news.spec, session);
+    const demanded = early(demandSurroundings(ports, olds, news));
+    const found = early(check(ports, olds, news, session));
+    await warned;
+    await demanded;
+    return found;
+  });
 }
 
 /** The cluster of the state is here, and restarted members would find each other. */

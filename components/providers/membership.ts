@@ -8,7 +8,6 @@ import {
   claimDrift,
   closeBootstrap,
   deletedObjects,
-  dueSentence,
   early,
   guardBootstrap,
   inspectMembership,
@@ -21,7 +20,7 @@ import {
   markVolumes,
   nearOutages,
   Refusal,
-  readCertificateLifetimes,
+  readableLifetimes,
   reconcilePeerServices,
   removeBackupAccount,
   supportingObjectsOf,
@@ -29,16 +28,17 @@ import {
   trustOutputs,
   verifyFirstStart,
   verifyMembership,
-  withCopies,
 } from "../../rollout";
 import type { NearOutages } from "../state/outputs";
 import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
-import { type CommonInputs, type Methods, viewOf } from "./base";
+import { type CommonInputs, viewOf } from "./base";
 import { foreseenOutputs } from "./foresight";
 import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
-import { type FoundHorizon, isStale, reportTrustExpiry } from "./trust-expiry";
+import type { KubeMethods } from "./read-only";
+import type { Session } from "./session";
+import { dueOf, type FoundHorizon, isStale, reportTrustExpiry } from "./trust-expiry";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;
@@ -58,22 +58,17 @@ interface MembershipInputs extends CommonInputs {
 }
 
 /** Verifies the cluster through its client ports, and provides the component's outputs. */
-export const membership: Methods<MembershipInputs, ProviderPorts> = {
+export const membership: KubeMethods<MembershipInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
-    const verifies = !session.onlyReconnects && needsVerification(olds, news);
+    if (willVerify(olds, news, session)) return checkObjects(ports, olds, news, session);
     const cluster = new Cluster(ports, news.spec);
-    const foreseen = early(foreseenOutputs(cluster, session.foresight));
-    const [deleted] = await Promise.all([
-      verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
-      news.dryRun && reportBackup(ports, news.spec),
-    ]);
-    if (verifies) return { ...(await foreseen), drift: [] };
-    if (ports.isReadOnly) return { ...(await foreseen), drift: deleted };
+    const lifetimes = early(readableLifetimes(cluster));
+    const found = await checkObjects(ports, olds, news, session, lifetimes);
     const issuers = early(failingIssuers(cluster));
-    const { outages, horizon, due } = await reportTrustExpiry(ports, news, issuers);
-    session.command.logOf(news.resourceUrn)?.setDue(due);
+    const { outages, horizon } = await reportTrustExpiry(ports, news, await lifetimes, issuers);
+    session.command.logOf(news.resourceUrn)?.setDue(dueOf(ports, news, await lifetimes));
     const reasons = await findDrift(cluster);
     // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -83,12 +78,10 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       backupAccountDrift(cluster),
       issuers,
     ]);
-    return {
-      ...(await foreseen),
-      horizon,
-      drift: [...deleted, ...reasons, ...outages, ...objects.flat()],
-    };
+    return { ...found, horizon, drift: [...found.drift, ...reasons, ...outages, ...objects.flat()] };
   },
+
+  checkReadOnly: checkObjects,
 
   unforeseen: () => ({ drift: [] }),
 
@@ -103,11 +96,14 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
 
   async apply(ports, olds, { spec, copied, resourceUrn }, { whole, command }) {
     const cluster = new Cluster(ports, spec);
+    const log = command.logOf(resourceUrn);
+    log?.progress(olds.spec ? "checking the members" : "starting the members");
     // Members without a bootstrap ConfigMap cannot start, so the verification would fail.
     await guardBootstrap(cluster, finalStage(spec).peer);
     const facts = olds.spec
       ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
       : await verifyFirstStart(cluster);
+    log?.done(`${olds.spec ? "check" : "start and check"} ${facts.members.map(({ name }) => name).join(", ")}`);
     const dated = early(
       cluster.retry("the dates of certificates and snapshots", () =>
         timeDependentOutputs(new Cluster(viewOf(ports), spec)),
@@ -126,7 +122,7 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
       ? await verifyMembership(cluster, false)
       : facts;
     const { lifetimes, ...outages } = await outlook;
-    command.logOf(resourceUrn)?.setDue(lifetimes && dueSentence(withCopies(lifetimes, copied), ports.clock.now()));
+    log?.setDue(dueOf(ports, { spec, copied }, lifetimes));
     const outputs = { drift: [], ...verified, ...(await dated), ...outages };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
@@ -155,6 +151,27 @@ export const membership: Methods<MembershipInputs, ProviderPorts> = {
   /** A refresh updates the dates: cert-manager renews certificates between updates, and snapshots are taken. */
   read: async (ports, outputs) => ({ ...outputs, ...(await timeDependentOutputs(new Cluster(ports, outputs.spec))) }),
 };
+
+/** The part of the check that asks no member. `lifetimes`: see `foreseenOutputs`. */
+async function checkObjects(
+  ports: ProviderPorts,
+  olds: Partial<MembershipInputs>,
+  news: MembershipInputs,
+  session: Session,
+  lifetimes?: Promise<LeafTerm[]>,
+): Promise<{ drift: string[] }> {
+  const verifies = willVerify(olds, news, session);
+  const foreseen = early(foreseenOutputs(new Cluster(ports, news.spec), session.foresight, lifetimes));
+  const [deleted] = await Promise.all([
+    verifies && !news.dryRun ? [] : reportDeleted(ports, olds.spec, news.spec),
+    news.dryRun && reportBackup(ports, news.spec),
+  ]);
+  return { ...(await foreseen), drift: verifies ? [] : deleted };
+}
+
+function willVerify(olds: Partial<MembershipInputs>, news: MembershipInputs, session: Session): boolean {
+  return !session.onlyReconnects && needsVerification(olds, news);
+}
 
 /** Warns of objects that somebody has deleted. Those that are new in this config do not count, since a preview creates none. */
 async function reportDeleted(ports: ProviderPorts, last: EtcdSpec | undefined, spec: EtcdSpec): Promise<string[]> {
@@ -217,16 +234,13 @@ async function findOutages(
   last: EtcdSpec | undefined,
   spec: EtcdSpec,
   isIdle: boolean,
-): Promise<{ lifetimes: LeafTerm[] | undefined; outages?: NearOutages }> {
+): Promise<{ lifetimes: LeafTerm[]; outages?: NearOutages }> {
   const [lifetimes, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
     const cluster = new Cluster(viewOf(ports), spec);
     const asksIssuers = isIdle && same(last, spec);
-    return Promise.all([
-      readCertificateLifetimes(cluster).catch(tolerate("forbidden", "invalid")),
-      asksIssuers ? failingIssuers(cluster) : [],
-    ]);
+    return Promise.all([readableLifetimes(cluster), asksIssuers ? failingIssuers(cluster) : []]);
   });
-  const lines = [...issuers, ...nearOutages(spec, lifetimes ?? [], ports.clock.now())];
+  const lines = [...issuers, ...nearOutages(spec, lifetimes, ports.clock.now())];
   if (lines.length > 0 && same(last, spec)) return { lifetimes, outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
   return { lifetimes };

@@ -1,12 +1,10 @@
 import type { EtcdSpec, LeafAlias } from "../../config";
 import {
-  Cluster,
   dueSentence,
   formerCertificateNotes,
   holdsUntil,
+  type LeafTerm,
   nearOutages,
-  readCertificateLifetimes,
-  tolerate,
   trustExpiryNote,
   unrenewedNote,
   WARN_MS,
@@ -27,16 +25,12 @@ export interface FoundHorizon {
 export async function reportTrustExpiry(
   ports: ProviderPorts,
   { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
+  terms: LeafTerm[],
   dead: Promise<string[]>,
-): Promise<{ outages: string[]; horizon: FoundHorizon | undefined; due: string | undefined }> {
-  const terms = await readCertificateLifetimes(new Cluster(ports, spec)).catch(tolerate("forbidden", "invalid"));
-  const lifetimes = withCopies(terms ?? [], copied);
+): Promise<{ outages: string[]; horizon: FoundHorizon | undefined }> {
+  const lifetimes = withCopies(terms, copied);
   const [now, end] = [ports.clock.now(), holdsUntil(lifetimes)];
-  const found = {
-    outages: nearOutages(spec, lifetimes, now),
-    horizon: end && { at: end.at, now },
-    due: terms && dueSentence(lifetimes, now),
-  };
+  const found = { outages: nearOutages(spec, lifetimes, now), horizon: end && { at: end.at, now } };
   if (!dryRun) return found;
   for (const line of found.outages) ports.report.warn(line);
   if (found.outages.length > 0) return found;
@@ -56,4 +50,13 @@ export function isStale(stored: string | undefined, found: FoundHorizon | undefi
   if (!stored || !found) return false;
   const at = Date.parse(stored);
   return found.at < at || (found.at > at && at - found.now < AHEAD_MS);
+}
+
+/** When the next update is due; undefined if the certificates cannot be read. */
+export function dueOf(
+  { clock }: ProviderPorts,
+  { spec, copied }: { spec: EtcdSpec; copied?: LeafAlias[] },
+  terms: LeafTerm[],
+): string | undefined {
+  return spec.tls && terms.length === 0 ? undefined : dueSentence(withCopies(terms, copied), clock.now());
 }

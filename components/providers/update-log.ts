@@ -56,13 +56,18 @@ export class UpdateLog {
 
   step(report: StepReport): string {
     this.closeBefore(report);
-    const ms = this.now() - this.steppedAt;
-    this.steppedAt += ms;
+    const ms = this.lap();
     if (report.step.kind === "restart") this.restarts++;
     const status = this.status.done(report);
     if (sequenceOf(report) === undefined) return this.list(doneText(report), ms);
     this.open = { reports: [...this.open.reports, report], ms: this.open.ms + ms };
     return this.show(status);
+  }
+
+  /** For work that is no step of a plan. */
+  done(line: string): void {
+    this.close();
+    this.list(line, this.lap());
   }
 
   progress(activity: string): void {
@@ -83,8 +88,15 @@ export class UpdateLog {
     const restarts = this.restarts > 1 ? `${this.restarts} restarts of members` : "1 restart of a member";
     const counted = this.restarts > 0 ? `, with ${restarts}` : "";
     const took = `${outcome} ${Math.round((this.now() - this.startedAt!) / 1000)} s${counted}.`;
-    this.keep([took, ...[...this.clients].map((line) => `Clients: ${line}.`), ...(due ? [due] : [])]);
+    this.keep([took, ...[...this.clients].map((line) => `Note that ${line}.`), ...(due ? [due] : [])]);
     this.startedAt = undefined;
+  }
+
+  /** The milliseconds since the last step. */
+  private lap(): number {
+    const ms = this.now() - this.steppedAt;
+    this.steppedAt += ms;
+    return ms;
   }
 
   private closeBefore(report: StepReport): void {

@@ -3,12 +3,11 @@ import { holdsUntil, type LeafTerm, moment, trustExpiryNote } from "./horizon";
 
 /* The last line of an update: when the next one is due. */
 
-const NEVER = "No further update is due, because the cluster has no certificates.";
+const NEVER = "The cluster has no certificates that would need another update.";
 
-export function dueSentence(leaves: LeafTerm[], now: number): string {
+export function dueSentence(leaves: LeafTerm[], now: number): string | undefined {
   const horizon = holdsUntil(leaves);
-  if (!horizon)
-    return leaves.length === 0 ? NEVER : "No further update is due, because cert-manager renews every certificate.";
+  if (!horizon) return leaves.length === 0 ? NEVER : undefined;
   const { at, from = 0 } = horizon;
   const note = trustExpiryNote(leaves, now);
   if (note?.needsMore) return `${note.text.replace(/^./, (first) => first.toUpperCase())}.`;

@@ -95,7 +95,7 @@ test("after a failure, the summary says how far a replacement has come", async (
 
 test.each([
   [true, ["would lose access", "Finished in 0 s."], []],
-  [false, ["Finished in 0 s.", "Clients: old ones lose access."], ["would lose access"]],
+  [false, ["Finished in 0 s.", "Note that old ones lose access."], ["would lose access"]],
 ])("advice on clients lasts only in a preview (%s)", async (isPreview, kept, passing) => {
   const { update } = start();
   const lockouts = [{ warning: "would lose access", summary: "old ones lose access" }];
@@ -135,7 +135,7 @@ test.each([
 const day = (number) => Date.UTC(2030, 0, number);
 
 test.each([
-  [[], /^No further update is due/],
+  [[], /has no certificates/],
   [[{ alias: "peer", ends: day(20) }], /^The next update is due before 2030-01-20T00:00Z.$/],
   [[{ alias: "client", ends: day(20), loaded: { by: "x", from: day(9) } }], /due between 2030-01-09\S+ and 2030-01-20/],
   [[{ alias: "client", ends: day(20), loaded: { by: "x", isUndeclared: true } }], /no update restarts it/],

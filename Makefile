@@ -15,7 +15,7 @@ ifdef DNS_CACHE
 export PULUMI_ETCD_DNS_CACHE := $(DNS_CACHE)
 endif
 
-.PHONY: help demo demo-down test-quick test test-e2e test-hosts test-release release-report docs lint format typecheck simulate mutate bench
+.PHONY: help demo demo-down test-quick test test-rest test-patch test-e2e test-hosts test-release release-report docs lint format typecheck simulate mutate bench
 .PHONY: cluster cluster-petsets cluster-zones cluster-vault cluster-down env build architecture schema record-states
 
 help: ## List the targets.
@@ -30,13 +30,23 @@ demo-down: ## Remove everything that the demo has created; takes the same KUBECO
 test-quick: build ## Lint, type check, unit tests and simulation: everything that needs no cluster.
 	@node tools/test.ts lint typecheck unit simulation
 
-test: build ## The same, and one case of each kind on Kubernetes and on hosts; the last line is the result.
-	@node tools/test.ts
+# .ci/run names a file for the result of each target, and adds them up.
+COUNTED = node tools/test.ts $(if $(TALLY),--tally="$(TALLY)")
+
+test: build ## Lint, type check, unit tests, a sample of the simulation, and the TLS changes on Kubernetes.
+	@$(COUNTED)
+
+test-rest: build ## What .ci/run adds: the rest of the simulation, the adapters, and one case of each kind on Kubernetes and on hosts.
+	@$(COUNTED) --rest
+
+test-patch: ## The gate for a patch release: test and test-rest on a commit, with nothing skipped; FILE=PATH adds a long test.
+	@changes=$$(git status --porcelain) && test -z "$$changes" || { echo "a release is a commit: commit your changes first" >&2; exit 1; }
+	@.ci/run --no-skips $(if $(FILE),"make test-e2e")
 
 export PULUMI_ETCD_E2E_ROWS := $(ROWS)
 
 test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, network, zones or large; or FILE=PATH.
-	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
+	@$(COUNTED) $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
 test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/hosts/faults/NAME.test.ts.
 	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,hosts)) $(FILE)

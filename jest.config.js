@@ -16,6 +16,12 @@ const PROJECTS = {
   install: ["integration/install/"],
   fetch: ["integration/fetch/"],
   programs: ["integration/"],
+  // The part of the simulation in `make test`. It should end within the waits of the end-to-end file beside it.
+  sample: [
+    "simulation/(faults|faults-reissue|faults-sources|regressions|checks-can-fail|memoized)\\.test",
+    "simulation/(applications|first-install|issuer-habits|leases|pause-hosts|paused-ca|users)\\.test",
+    "simulation/(data|data-checks-can-fail|recovery|restore)\\.test",
+  ],
   simulation: ["simulation/"],
   slow: [
     "unit/components/(engine-log|resource-options|outputs/every-key)",

@@ -40,13 +40,18 @@ export const shellImage = "localhost/busybox:1";
 /** An image with a shell and rclone, for snapshots in a bucket. Only one test needs it. */
 export const rcloneImage = "localhost/rclone:1";
 
+/** What a cluster of etcd needs. */
+export function baseImages(): Image[] {
+  return [pause(), etcd()];
+}
+
 /** The images of the local cluster, which cannot pull any. */
 export function images(): Image[] {
   const forTests = [
     ...(isBuilt("example-application") ? [application()] : []),
     ...(existsSync(testProgramsFolder()) ? [shell(), ...(isBuilt("rclone") ? [rclone()] : [])] : []),
   ];
-  return [pause(), etcd(), ...olderEtcds().map(({ tool }) => etcd(tool)), ...forTests];
+  return [...baseImages(), ...olderEtcds().map(({ tool }) => etcd(tool)), ...forTests];
 }
 
 /** The older releases of etcd that were built, for the tests. */

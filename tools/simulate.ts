@@ -9,7 +9,8 @@ import { measuredCommit } from "./commit.ts";
 import { elapsed, report } from "./progress.ts";
 import { SimulationResults } from "./simulation-results.ts";
 import { testEnvironment } from "./test-environment.ts";
-import { ensureTools } from "./tools.ts";
+import { byProcessorTime, jestOnNode, SIMULATION_HANGS_MS } from "./testing/jest.ts";
+import { ensureTools, hostTools } from "./tools.ts";
 
 /** Of the planner's and the engine's branches, how many the simulation and its unit tests must go through. */
 const LEAST_BRANCHES = 95;
@@ -64,18 +65,17 @@ if (failed.length > 0) {
  * it writes as YAML, and its walks over hosts. Its adapters have tests of their own.
  */
 async function runTests(): Promise<void> {
-  await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
+  await ensureTools(hostTools);
   // Members on hosts are processes, and times are looked at: nothing runs beside them. They come first, since they are short.
-  jest(HOSTS, "--runInBand");
-  jest(WORLD, "--maxWorkers=100%", "--env=./tests/processor-limit.js", "--testTimeout=1800000");
+  jest(HOSTS, jestOnNode({ esModules: true }), ["--runInBand"]);
+  jest(WORLD, jestOnNode({ esModules: false }), byProcessorTime(SIMULATION_HANGS_MS));
 }
 
-function jest(part: RegExp, ...options: string[]): void {
+function jest(part: RegExp, node: string[], options: string[]): void {
   const patterns = chosen.filter((file) => part.test(file)).map((file) => `--testPathPatterns=${file}`);
   if (patterns.length === 0) return;
   const args = [...options, ...patterns, "--json", `--outputFile=${join(results.next, "result.json")}`];
   const commit = measuredCommit(repository);
-  const node = ["--experimental-vm-modules", "--no-warnings=ExperimentalWarning", "node_modules/jest/bin/jest.js"];
   const coverage = [
     "--coverage",
     `--coverageDirectory=${results.next}`,

@@ -19,6 +19,13 @@ export function sum(...tallies: Tally[]): Tally {
   return { passed: total("passed"), skipped: total("skipped"), failures: tallies.flatMap(({ failures }) => failures) };
 }
 
+export const isSuccess = ({ passed, failures }: Tally): boolean => passed > 0 && failures.length === 0;
+
+/** Adds a failure if a test was skipped. */
+export function withoutSkips(tally: Tally): Tally {
+  return tally.skipped > 0 ? sum(tally, failure("in CI and for a release, no test may be skipped")) : tally;
+}
+
 /** What Jest writes with `--json`. */
 interface JestResult {
   numPassedTests: number;

@@ -1,15 +1,23 @@
+import { writeFileSync } from "node:fs";
+import { parseArgs } from "node:util";
 import { report } from "./progress.ts";
-import { failure, sum, summary } from "./tally.ts";
+import { isSuccess, summary, withoutSkips } from "./tally.ts";
+import { FIRST_HALF, SECOND_HALF } from "./testing/halves.ts";
 import { Stopped } from "./testing/jest.ts";
 import { runAll } from "./testing/schedule.ts";
 import { RECORDERS, SUITES, type Suite } from "./testing/suites.ts";
 
-/* `node tools/test.ts [--release] [SUITE...] [FILE...]` */
+/*
+ * `node tools/test.ts [--release | --rest] [--tally=JSON] [SUITE...] [FILE...]`
+ * Without suites and files, it runs the first half of CI, or with `--rest` the second.
+ */
 
-const USUAL = ["lint", "typecheck", "unit", "simulation", "hosts", "main"];
-
-const isRelease = process.argv[2] === "--release";
-const words = process.argv.slice(isRelease ? 3 : 2).flatMap((word) => word.split(","));
+const { values, positionals } = parseArgs({
+  options: { release: { type: "boolean" }, rest: { type: "boolean" }, tally: { type: "string" } },
+  allowPositionals: true,
+});
+const isRelease = values.release === true;
+const words = positionals.flatMap((word) => word.split(","));
 const files = words.filter((word) => word.includes("/"));
 const names = words.filter((word) => !word.includes("/"));
 const known = { ...SUITES, ...(!isRelease && RECORDERS) };
@@ -34,8 +42,9 @@ if (stray !== undefined) {
 function choose(): [string, Suite][] {
   const groups = Map.groupBy(files, (file) => (names.length === 1 ? names[0]! : suiteOf(file)!));
   if (groups.size > 0) return [...groups].map(([name, files]) => [name, { ...known[name]!, files }]);
-  const all = isRelease ? Object.keys(SUITES) : USUAL;
-  return (names.length > 0 ? names : all).map((name) => [name, known[name]!]);
+  if (names.length > 0) return names.map((name) => [name, known[name]!]);
+  if (isRelease) return Object.entries(SUITES);
+  return Object.entries(values.rest ? SECOND_HALF : FIRST_HALF);
 }
 
 const ran = await runAll(choose(), isRelease).catch((error: unknown): never => {
@@ -44,7 +53,7 @@ const ran = await runAll(choose(), isRelease).catch((error: unknown): never => {
   process.exit(1);
 });
 const mustNotSkip = isRelease || (process.env.CI && words.length === 0);
-const total =
-  mustNotSkip && ran.skipped > 0 ? sum(ran, failure("in CI and for a release, no test may be skipped")) : ran;
+const total = mustNotSkip ? withoutSkips(ran) : ran;
+if (values.tally) writeFileSync(values.tally, JSON.stringify(total));
 process.stdout.write(summary(total));
-process.exitCode = total.failures.length > 0 || total.passed === 0 ? 1 : 0;
+process.exitCode = isSuccess(total) ? 0 : 1;

@@ -118,7 +118,13 @@ export const pulumiTools = ["pulumi-language-nodejs", "pulumi", "pulumi-resource
 /** Tools for the local cluster. */
 export const clusterTools = ["debian", "cluster", "kubernetes", "cert-manager-webhook", "etcd"];
 
-/** Further tools for the tests. */
+/** Tools for the tests over SSH. */
+export const hostTools = ["etcd", "etcd-3.5", "test-programs", "foreign-programs"];
+
+/** Tools for the tests of programs and adapters. */
+export const integrationTools = [...hostTools, "etcd-3.6", "example-application"];
+
+/** Further tools for the end-to-end tests. */
 export const testTools = [
   "test-programs",
   "foreign-programs",

@@ -6,7 +6,7 @@ import { output } from "../command.ts";
 import { debianFolder } from "../debian.ts";
 import { UserError } from "../errors.ts";
 import { binary, goTool, goToolFolder } from "../go-tools.ts";
-import type { Image } from "../images.ts";
+import { baseImages, type Image, images } from "../images.ts";
 import { isRunning, type ProcessIdentity } from "../process-identity.ts";
 import { elapsed, report, step } from "../progress.ts";
 import { clusterTools, ensureTools, networkPolicyTools, petSetTools, vaultTools } from "../tools.ts";
@@ -42,13 +42,15 @@ export interface ClusterOptions {
   zones?: boolean;
   /** For more data than fits into memory. Only for a new cluster. */
   volumesOnDisk?: boolean;
+  /** Whether it gets the images of older releases, applications and a shell, as far as they are built. Default: true. */
+  testImages?: boolean;
   /** Further images for the first node, which are too large to import for every test. */
   images?: Image[];
 }
 
 /** Starts the cluster of this clone, whatever state it is in. */
 export async function up(options: ClusterOptions = {}): Promise<void> {
-  const { networkPolicies = false, petSets = false, zones = false } = options;
+  const { networkPolicies = false, petSets = false, zones = false, testImages = true } = options;
   // A wrong folder is refused before anything is built.
   if (petSets) kubeDbDefinition();
   const dnsCache = process.env.PULUMI_ETCD_DNS_CACHE ? parseDnsCache(process.env.PULUMI_ETCD_DNS_CACHE) : undefined;
@@ -65,7 +67,7 @@ export async function up(options: ClusterOptions = {}): Promise<void> {
       ...(zones ? ["test-programs"] : []),
     ]);
     const settings = await runningOrFresh(options);
-    await startEverything(settings, petSets);
+    await startEverything(settings, petSets, testImages ? images() : baseImages());
     if (dnsCache !== undefined) await setDnsCache(dnsCache);
     weighPods();
     const workers = (settings.workers ?? []).filter((worker) => isRunning(worker.keeper));
@@ -134,7 +136,7 @@ async function makeFoundation({ zones, volumesOnDisk = false }: ClusterOptions):
   return settings;
 }
 
-async function startEverything(settings: Settings, petSets: boolean): Promise<void> {
+async function startEverything(settings: Settings, petSets: boolean, wanted: Image[]): Promise<void> {
   const keeper = settings.keeper as ProcessIdentity;
   const run = (...list: components.Component[]) => start(settings, keeper, list);
   const foundation = [components.etcd(), components.kubeApiserver(settings), components.containerd(debianFolder())];
@@ -142,7 +144,7 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   const kubernetes = [...components.controlPlane(), ...components.node(node), components.dns()];
   if (settings.ready) {
     await run(...foundation, ...kubernetes, ...components.services());
-    await Promise.all([apiServerReady(settings), importImages(settings, keeper, node)]);
+    await Promise.all([apiServerReady(settings), importImages(settings, keeper, node, wanted)]);
     await registerWebhook(settings);
     if (petSets) await definePetSets();
     return;
@@ -151,7 +153,7 @@ async function startEverything(settings: Settings, petSets: boolean): Promise<vo
   await run(...foundation);
   await Promise.all([
     step("waiting for the API server", () => apiServerReady(settings)),
-    step("importing images", () => importImages(settings, keeper, node)),
+    step("importing images", () => importImages(settings, keeper, node, wanted)),
   ]);
   // kube-controller-manager looks only now and then for new kinds, and PodDisruptionBudgets do not know their pods before.
   if (petSets) await definePetSets();

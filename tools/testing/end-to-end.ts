@@ -22,28 +22,40 @@ function together(): string {
 
 const endToEndArgs = (paths: string[]) => ["--config", "tests/e2e/jest.config.js", ...paths];
 
+interface Needs extends ClusterOptions {
+  /** Besides those of the cluster and of Pulumi. Default: `testTools`. */
+  tools?: string[];
+  /** For the logs. Default: that of the harness. */
+  folder?: string;
+}
+
 /** Uses the cluster of PULUMI_ETCD_KUBECONFIG, or the local one. That is removed afterwards, unless it was running before. */
-export async function endToEnd(paths: string[], options: ClusterOptions = { petSets: true }): Promise<Tally> {
+export async function endToEnd(paths: string[], needs: Needs = { petSets: true }): Promise<Tally> {
+  const { tools = testTools, folder, ...options } = needs;
   const workers = together();
   if (givenKubeconfig()) {
-    await ensureTools([...pulumiTools, ...testTools]);
-    return onCluster(paths, workers);
+    await ensureTools([...pulumiTools, ...tools]);
+    return onCluster(paths, workers, folder);
   }
   const lacks = missingAbilities();
   if (lacks.length > 0) return withoutCluster(describeLacks(lacks), paths);
   const storage = paths.some((path) => USES_BUCKET.test(path)) ? ["rclone"] : [];
-  await ensureTools([...clusterTools, ...pulumiTools, ...testTools, ...storage]);
+  await ensureTools([...clusterTools, ...pulumiTools, ...tools, ...storage]);
   const found = runningCluster() !== undefined;
   await up(options);
   try {
-    return await onCluster(paths, workers);
+    return await onCluster(paths, workers, folder);
   } finally {
     if (!found) await down();
   }
 }
 
-async function onCluster(paths: string[], workers: string): Promise<Tally> {
-  const env = testEnvironment({ ...process.env, ...(await environment()) });
+async function onCluster(paths: string[], workers: string, folder?: string): Promise<Tally> {
+  const env = testEnvironment({
+    ...process.env,
+    ...(await environment()),
+    ...(folder && { PULUMI_ETCD_E2E_FOLDER: folder }),
+  });
   let tally = none;
   for (const isAlone of [false, true]) {
     const chosen = paths.filter((path) => ALONE.test(path) === isAlone);

@@ -19,7 +19,7 @@ export async function check(title: string, command: string[]): Promise<Tally> {
 export class Stopped extends Error {}
 
 /** Waits for the exit code. After Ctrl-C it throws, so that what the tests needed is removed before this process ends. */
-async function untilEnd(child: ChildProcess): Promise<number | null> {
+export async function untilEnd(child: ChildProcess): Promise<number | null> {
   let signal: NodeJS.Signals | undefined;
   const stop = (received: NodeJS.Signals) => {
     signal = received;
@@ -33,6 +33,11 @@ async function untilEnd(child: ChildProcess): Promise<number | null> {
 }
 
 const ES_MODULES = ["--experimental-vm-modules", "--no-warnings=ExperimentalWarning"];
+
+/** The arguments with which Node starts Jest. */
+export function jestOnNode({ esModules = true }: Pick<JestOptions, "esModules">): string[] {
+  return [...(esModules ? ES_MODULES : []), "node_modules/jest/bin/jest.js"];
+}
 
 interface JestOptions {
   /** A command that runs another one, such as `unshare --net`. */
@@ -53,8 +58,7 @@ export async function jest(
   const started = Date.now();
   const folder = mkdtempSync(join(tmpdir(), "pulumi-etcd-test-"));
   const result = join(folder, "result.json");
-  const node = [process.execPath, ...(esModules ? ES_MODULES : [])];
-  const [program = "", ...command] = [...within, ...node, "node_modules/jest/bin/jest.js"];
+  const [program = "", ...command] = [...within, process.execPath, ...jestOnNode({ esModules })];
   const output = behind ? "pipe" : "inherit";
   command.push("--json", `--outputFile=${result}`, ...args);
   const options: SpawnOptions = { cwd: repository, env, stdio: ["ignore", output, output] };
@@ -72,6 +76,15 @@ export async function jest(
 
 /** Arguments that select projects of jest.config.js. */
 export const projects = (...names: string[]): string[] => ["--selectProjects", ...names];
+
+export const allCores = "--maxWorkers=100%";
+
+export const SIMULATION_HANGS_MS = 1_800_000;
+
+/** Arguments with which Jest's default timeout counts processor time. A test that hangs ends after `hangsAfterMs`. */
+export function byProcessorTime(hangsAfterMs: number): string[] {
+  return [allCores, "--env=./tests/processor-limit.js", `--testTimeout=${hangsAfterMs}`];
+}
 
 /** At least two, because a test file on machines or on Kubernetes often waits. */
 export const filesAtOnce = `--maxWorkers=${Math.max(2, availableParallelism() >> 1)}`;

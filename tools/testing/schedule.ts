@@ -16,12 +16,21 @@ export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally
     for (const suite of some) tally = sum(tally, await run(suite));
     return tally;
   };
-  const place = suites.findIndex(([name]) => name === "simulation");
+  const place = suites.findIndex(([, { fillsWaits }]) => fillsWaits);
   const simulation = suites[place];
   if (!simulation || simulation === suites.at(-1)) return inTurn(suites);
   const before = await inTurn(suites.slice(0, place));
   const foreground = inTurn(suites.slice(place + 1));
   return sum(before, ...(await Promise.all([foreground, run(simulation, foreground)])));
+}
+
+/** For suites that mostly wait. One that cannot start does not leave the others running beside the next suite. */
+export function sideBySide(suites: Record<string, Suite>): Suite {
+  const named = Object.entries(suites);
+  return {
+    projects: named.flatMap(([, { projects = [] }]) => projects),
+    run: async () => sum(...(await Promise.all(named.map(([name, { run }]) => attempt(name, () => run([])))))),
+  };
 }
 
 /** A suite whose tools cannot be built, or whose cluster does not start, counts as a failure. */

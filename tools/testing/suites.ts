@@ -11,21 +11,23 @@ import { buildEtcd3Image } from "../etcd3-image.ts";
 import { kubernetesBinary } from "../kubernetes.ts";
 import { machineImageFolder } from "../machine-image.ts";
 import { selectRows } from "../pairs.ts";
-import { systemdAnalyze } from "../systemd-analyze.ts";
 import { sum, type Tally } from "../tally.ts";
 import { testEnvironment } from "../test-environment.ts";
-import { ensureTools, pulumiTools, testTools } from "../tools.ts";
+import { ensureTools, pulumiTools } from "../tools.ts";
 import { endToEnd } from "./end-to-end.ts";
 import { check, filesAtOnce, jest, projects } from "./jest.ts";
+import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
 
 export interface Suite {
   /** Present if its files can run, and be resumed, one by one. */
   files?: string[];
+  /** The projects of jest.config.js that it runs as a part of CI. */
+  projects?: string[];
+  /** Whether it runs beside the suites after it, in the processor time that they leave. */
+  fillsWaits?: boolean;
   /** `behind`: other suites, which get the processor first. */
   run(files: string[], behind?: Promise<unknown>): Promise<Tally>;
 }
-
-const parallel = "--maxWorkers=100%";
 
 const filesOf = (pattern: string): string[] => globSync(`tests/${pattern}.test.ts`, { cwd: repository }).sort();
 
@@ -38,7 +40,7 @@ export const SUITES: Record<string, Suite> = {
   lint: { run: () => check("lint", ["npm", "run", "--silent", "lint"]) },
   typecheck: { run: () => check("type check", ["npm", "run", "--silent", "typecheck"]) },
   unit: { run: unit },
-  simulation: { run: (_, behind) => simulation(behind) },
+  simulation: simulation("sample", "simulation"),
   main: onKubernetes("{,faults/}!(*-full)"),
   operations: onKubernetes("*-full"),
   faults: onKubernetes("faults/*-full"),
@@ -50,7 +52,7 @@ export const SUITES: Record<string, Suite> = {
   network: onKubernetes("network/*", { networkPolicies: true }),
   zones: onKubernetes("zones/*", { zones: true }),
   large: onKubernetes("large/*", { volumesOnDisk: true }),
-  hosts: { run: hosts },
+  hosts,
   systemd: { run: () => onMachines("systemd", ["--runInBand", ...projects("systemd")]) },
   "host-faults": {
     files: filesOf("hosts/faults/*"),
@@ -74,35 +76,10 @@ export const RECORDERS: Record<string, Suite> = {
 };
 
 async function unit(): Promise<Tally> {
-  await ensureTools(["etcd", ...testTools]);
-  const env = { ...testEnvironment(), PULUMI_ETCD_SYSTEMD_ANALYZE: await systemdAnalyze() };
-  const slow = await jest("slow unit tests and programs", [...projects("slow", "programs"), parallel, "--silent"], env);
+  const first = sum(await slowUnit.run([]), await programs.run([]));
   // The adapters run one by one and mostly wait, so the other unit tests get what they leave of the processor.
-  const adapters = jest("adapters", ["--runInBand", ...projects("adapters")], testEnvironment());
-  const quick = jest("unit tests", [...projects("unit"), ...inBackground(60_000)], env, {
-    behind: adapters,
-    esModules: false,
-  });
-  return sum(slow, await adapters, await quick);
-}
-
-/** Its time is virtual and it waits for nothing, so it can fill the moments in which other parts wait for members. */
-function simulation(behind?: Promise<unknown>): Promise<Tally> {
-  return jest("simulated world", [...projects("simulation"), ...inBackground(1_800_000)], process.env, {
-    behind,
-    esModules: false,
-  });
-}
-
-/** Jest's default timeout then counts processor time. A test that hangs ends after `hangsAfterMs`. */
-function inBackground(hangsAfterMs: number): string[] {
-  return [parallel, "--silent", "--env=./tests/processor-limit.js", `--testTimeout=${hangsAfterMs}`];
-}
-
-async function hosts(): Promise<Tally> {
-  await ensureTools(["etcd", "etcd-3.5", "test-programs", "foreign-programs"]);
-  const long = process.env.PULUMI_ETCD_E2E_FULL ? ["hosts-full"] : [];
-  return jest("hosts", [filesAtOnce, ...projects("hosts", ...long)], testEnvironment());
+  const waiting = adapters.run([]);
+  return sum(first, ...(await Promise.all([waiting, quickUnit.run([], waiting)])));
 }
 
 /** Uses the Pulumi CLI, but no cluster. */

@@ -1,0 +1,35 @@
+import { join } from "node:path";
+import { repository } from "../cluster/clone.ts";
+import { endToEnd } from "./end-to-end.ts";
+import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
+import { sideBySide } from "./schedule.ts";
+import { SUITES, type Suite } from "./suites.ts";
+
+/* CI runs the suites lint, typecheck, unit, simulation, hosts and main. These two halves divide them. */
+
+/** Removes and adds TLS, changes the CA and rotates, on three members under load. */
+const MAIN_JOB = "tests/e2e/three-members.test.ts";
+
+/** `make test` */
+export const FIRST_HALF: Record<string, Suite> = {
+  lint: SUITES.lint!,
+  typecheck: SUITES.typecheck!,
+  unit: quickUnit,
+  slow: slowUnit,
+  simulation: simulation("sample"),
+  main: { files: [MAIN_JOB], run: (files) => endToEnd(files, { tools: ["etcd-writer"], testImages: false }) },
+};
+
+/** Each run empties its folder, and the logs of a failure in the first half must outlast the second. */
+const folder = `${process.env.PULUMI_ETCD_E2E_FOLDER ?? join(repository, "node_modules/.cache/pulumi-etcd-e2e")}-rest`;
+
+/** `make test-rest` */
+export const SECOND_HALF: Record<string, Suite> = {
+  simulation: simulation("simulation"),
+  programs,
+  "adapters and hosts": sideBySide({ adapters, hosts }),
+  main: {
+    files: SUITES.main!.files!.filter((file) => file !== MAIN_JOB),
+    run: (files) => endToEnd(files, { petSets: true, folder }),
+  },
+};

@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { repository } from "../cluster/clone.ts";
 import { endToEnd } from "./end-to-end.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
-import { sideBySide } from "./schedule.ts";
 import { SUITES, type Suite } from "./suites.ts";
 
 /* CI runs the suites lint, typecheck, unit, simulation, hosts and main. These two halves divide them. */
@@ -27,7 +26,8 @@ const folder = `${process.env.PULUMI_ETCD_E2E_FOLDER ?? join(repository, "node_m
 export const SECOND_HALF: Record<string, Suite> = {
   simulation: simulation("simulation"),
   programs,
-  "adapters and hosts": sideBySide({ adapters, hosts }),
+  adapters,
+  hosts,
   main: {
     files: SUITES.main!.files!.filter((file) => file !== MAIN_JOB),
     run: (files) => endToEnd(files, { petSets: true, folder }),

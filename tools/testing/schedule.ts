@@ -24,15 +24,6 @@ export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally
   return sum(before, ...(await Promise.all([foreground, run(simulation, foreground)])));
 }
 
-/** For suites that mostly wait. One that cannot start does not leave the others running beside the next suite. */
-export function sideBySide(suites: Record<string, Suite>): Suite {
-  const named = Object.entries(suites);
-  return {
-    projects: named.flatMap(([, { projects = [] }]) => projects),
-    run: async () => sum(...(await Promise.all(named.map(([name, { run }]) => attempt(name, () => run([])))))),
-  };
-}
-
 /** A suite whose tools cannot be built, or whose cluster does not start, counts as a failure. */
 async function attempt(name: string, run: () => Promise<Tally>): Promise<Tally> {
   try {

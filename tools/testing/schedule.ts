@@ -16,7 +16,7 @@ export async function runAll(suites: Named[], isRelease: boolean): Promise<Tally
     for (const suite of some) tally = sum(tally, await run(suite));
     return tally;
   };
-  const place = suites.findIndex(([name]) => name === "simulation");
+  const place = suites.findIndex(([, { fillsWaits }]) => fillsWaits);
   const simulation = suites[place];
   if (!simulation || simulation === suites.at(-1)) return inTurn(suites);
   const before = await inTurn(suites.slice(0, place));

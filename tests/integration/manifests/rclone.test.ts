@@ -102,6 +102,15 @@ const SNAPSHOT = Buffer.concat([DATA, createHash("sha256").update(DATA).digest()
     });
   }, 60_000);
 
+  test("a snapshot is fetched from a server that can be reached only seconds later", async () => {
+    const [, name] = /^saved (\S+)\n$/.exec(upload({ remote }).stdout)!;
+    await kill(server);
+    server = spawn("sh", ["-c", 'sleep 8; exec "$@"', "sh", ...server.spawnargs]);
+    const { cwd, stderr } = fetch(name);
+    expect(stderr).toContain("connection refused");
+    expect(readFileSync(join(cwd, name))).toEqual(SNAPSHOT);
+  }, 60_000);
+
   test("without the CA, nothing is uploaded", () => {
     const { status, stderr } = upload({ remote: { ...remote, ca: undefined } });
     expect([status, stderr]).toEqual([1, expect.stringContaining("certificate signed by unknown authority")]);

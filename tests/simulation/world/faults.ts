@@ -1,12 +1,6 @@
 import type { KubeObject } from "../../../manifests";
-import {
-  type EtcdPort,
-  Failure,
-  type KubePort,
-  type Ports,
-  type ReportPort,
-  recordedText,
-} from "../../../rollout/ports";
+import { recordedText } from "../../../rollout/plan";
+import { type EtcdPort, Failure, type KubePort, type Ports, type ReportPort } from "../../../rollout/ports";
 import { Disturbances, type FaultKind } from "./disturbances";
 import { SimulatedEtcd } from "./etcd-port";
 import type { Invariants } from "./invariants";

@@ -72,6 +72,8 @@ new_ca=$(pulumi stack output caBundle)
 [[ $new_ca == *CERTIFICATE* && $new_ca != *"$old_ca"* ]] || fail "the new CA has not replaced the old one"
 [[ $(over_tls get before-tls --print-value-only) == kept ]] || fail "the key from before TLS cannot be read"
 [[ $(over_tls get greeting --print-value-only) == hello ]] || fail "the key from before the new CA cannot be read"
+# This dials the pods by name, and DNS may keep the former address of the last one to restart for 30 s.
+sleep 30
 over_tls endpoint health --cluster
 pulumi preview --expect-no-changes --non-interactive
 

@@ -102,7 +102,7 @@ function document({ pct }: Branches): string {
 
 \`make simulate\` runs the real providers and engine in virtual time, under random schedules of faults. Updates are killed, pods
 and volumes are lost, answers go missing, and issuers fail. Kubernetes, cert-manager, etcd, the hosts with their scripts, and
-Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/simulation/world\`. \`make test\` runs a smaller sample.
+Pulumi are [stand-ins](../reference/support.md#stand-ins): our own models in \`tests/simulation/world\`. \`.ci/run\` runs a smaller sample.
 
 These figures are from ${commits.length > 1 ? "the commits" : "commit"} ${commits.join(", ")}.
 

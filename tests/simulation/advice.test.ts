@@ -3,7 +3,7 @@ import { STORIES } from "./advice";
 import { Operator } from "./advice/operator";
 import { THINNING } from "./world/search";
 
-/** A release tries each story on both kinds of cluster. `make test` takes one, and mostly that which is quicker. */
+/** A release tries each story on both kinds of cluster. `.ci/run` takes one, and mostly that which is quicker. */
 const kindsOf = (index: number): boolean[] => (THINNING === 1 ? [false, true] : [index % THINNING === 0]);
 
 describe.each(Object.entries(STORIES))("%s", (heading, stories) => {

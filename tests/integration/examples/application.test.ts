@@ -8,7 +8,7 @@ import { describeWithEtcd, eventually, TestCluster, type TestMember, testMembers
 
 const APPLICATION = join(__dirname, "../../../examples/application");
 
-/** The clients of the example. `make test` builds the one in Go. */
+/** The clients of the example. `.ci/run` builds the one in Go. */
 const CLIENTS: Record<string, string[]> = {
   node: [process.execPath, join(APPLICATION, "node", "main.ts")],
   ...(process.env.PULUMI_ETCD_APPLICATION && { go: [process.env.PULUMI_ETCD_APPLICATION] }),

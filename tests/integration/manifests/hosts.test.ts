@@ -127,7 +127,7 @@ describe("the script for hosts without SSH", () => {
   });
 });
 
-// `make test` fetches the program if the machine has none.
+// `.ci/run` fetches the program if the machine has none.
 const analyze = process.env.PULUMI_ETCD_SYSTEMD_ANALYZE ?? "systemd-analyze";
 
 describe("systemd-analyze verify", () => {

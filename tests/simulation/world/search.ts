@@ -6,7 +6,7 @@ import { type Change, type Schedule, schedule } from "./schedule";
 import { SIZE_FAULTS } from "./sizes";
 import { Tally } from "./tally";
 
-/** `make test` takes a third of what a release tries. */
+/** `.ci/run` takes a third of what a release tries. */
 export const THINNING = process.env.PULUMI_ETCD_E2E_FULL || process.env.ROLLOUT_SCHEDULES ? 1 : 3;
 
 /** In each of the files that search. `make simulate` searches longer. */

@@ -50,5 +50,5 @@ export function notTried(reason: string): Error {
   return error;
 }
 
-/** Whether to run the cases that `make test` leaves out, because it has another of their kind. */
+/** Whether to run the cases that `.ci/run` leaves out, because it has another of their kind. */
 export const isRelease = Boolean(process.env.PULUMI_ETCD_E2E_FULL);

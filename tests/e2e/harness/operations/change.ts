@@ -74,7 +74,7 @@ export const CHANGE_OPTIONS: Known<Change> = {
 export const OVER_TLS = { from: "https", to: "https" } as const;
 
 /**
- * Idle updates after each change. `make test` runs none, because the preview before them already shows that nothing is
+ * Idle updates after each change. `.ci/run` runs none, because the preview before them already shows that nothing is
  * left to do.
  */
 const IDLE_UPDATES = process.env.PULUMI_ETCD_E2E_FULL ? 1 : 0;

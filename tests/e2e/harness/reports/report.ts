@@ -44,7 +44,7 @@ export function rowsOfOthers(report: string, rows: ReportRow[]): string[] {
 const INTRODUCTION = `# What clients notice of operations
 
 Each row is one run of an end-to-end test on the local Kubernetes, at the commit in its last column. \`make docs\` updates the rows
-of the tests that \`make test\` runs, and \`make docs SUITE=operations\` adds the long ones. Two test files usually run at once on one machine, so
+of the tests that \`.ci/run\` runs, and \`make docs SUITE=operations\` adds the long ones. Two test files usually run at once on one machine, so
 this page has no times: [Speed](speed.md) has them.
 
 Two clients write 40 times a second each. \`go\` is Go's clientv3 without retries, which may fail writes while the leadership moves,

@@ -9,7 +9,7 @@ import { freePort } from "./free-port";
 export type EtcdBinary = "etcd" | "etcd-3.6" | "etcd-3.5";
 
 /**
- * Path of the etcd to test with: `ETCD_BINARY`, which `make test` sets, or the one on PATH. The variables for older
+ * Path of the etcd to test with: `ETCD_BINARY`, which `.ci/run` sets, or the one on PATH. The variables for older
  * releases are `ETCD_BINARY_3_6` and `ETCD_BINARY_3_5`.
  */
 export function findEtcd(name: EtcdBinary = "etcd"): string | undefined {

@@ -59,7 +59,11 @@ export class UpdateLog {
     const ms = this.lap();
     if (report.step.kind === "restart") this.restarts++;
     const status = this.status.done(report);
-    if (sequenceOf(report) === undefined) return this.list(doneText(report), ms);
+    if (sequenceOf(report) === undefined) {
+      const listed = this.list(doneText(report), ms);
+      // A row has only the first line of a message.
+      return listed.includes("\n") ? this.show(status) : listed;
+    }
     this.open = { reports: [...this.open.reports, report], ms: this.open.ms + ms };
     return this.show(status);
   }

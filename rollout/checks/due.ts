@@ -1,16 +1,20 @@
 import { certificatesOf, endOf } from "../x509";
-import { holdsUntil, type LeafTerm, moment, trustExpiryNote } from "./horizon";
+import { type Horizon, holdsUntil, type LeafTerm, moment, trustExpiryNote } from "./horizon";
 
 /* The last line of an update: when the next one is due. */
 
 const NEVER = "The cluster has no certificates that would need another update.";
 
 export function dueSentence(leaves: LeafTerm[], now: number): string | undefined {
-  const horizon = holdsUntil(leaves);
-  if (!horizon) return leaves.length === 0 ? NEVER : undefined;
-  const { at, from = 0 } = horizon;
+  if (leaves.length === 0) return NEVER;
+  // No update helps an application that it does not restart.
+  const horizon = holdsUntil(leaves.filter(({ loaded }) => !loaded?.isUndeclared));
   const note = trustExpiryNote(leaves, now);
-  if (note?.needsMore) return `${note.text.replace(/^./, (first) => first.toUpperCase())}.`;
+  const more = note?.needsMore && `${note.text.replace(/^./, (first) => first.toUpperCase())}.`;
+  return [horizon && deadline(horizon, now), more].filter(Boolean).join(" ") || undefined;
+}
+
+function deadline({ at, from = 0 }: Horizon, now: number): string {
   if (at <= now) return "The next update is due now, and its preview says why.";
   return `The next update is due ${from > now ? `between ${moment(from)} and` : "before"} ${moment(at)}.`;
 }

@@ -15,7 +15,7 @@ export class Status {
   done(report: StepReport): string {
     const { step, count, detail } = report;
     if (count !== this.restart?.count) this.restart = undefined;
-    if (!this.restart) return withMember(report, doneText(report));
+    if (!this.restart) return withMember(report, doneText({ ...report, detail: detail || "done" }));
     if (step.kind !== "restart" || step.member !== this.restart.step.member)
       return this.during(doneText({ step, detail }));
     this.restart.isDone = true;

@@ -39,14 +39,14 @@ function joined(reports: StepReport[], isCut: boolean): string | undefined {
   if (step.during === "users") {
     const roles = [...new Set(steps.flatMap((each) => ("role" in each ? each.role : [])))].join(", ");
     const others = listOf((each) => !("role" in each) && recordedWords(each));
-    return `users: ${[roles && `change the rights of ${roles}`, others].filter(Boolean).join("; ")}`;
+    return `users: ${[roles && `update the roles of ${roles}`, others].filter(Boolean).join("; ")}`;
   }
   // After a failure, it matters how far each member has come.
   const main = !isCut && listOf((each) => MAIN_CHANGES.includes(each.kind) && recordedWords(each));
   return main ? `${displayLabel(step)}: ${main}` : undefined;
 }
 
-const MAIN_CHANGES: PlanStep["kind"][] = ["remove", "delete-volume", "promote"];
+const MAIN_CHANGES: PlanStep["kind"][] = ["remove", "delete-volume", "add", "promote"];
 
 function achieved({ reason, of, to }: RollingRestart): string {
   // The reasons `trust-new-ca` and `drop-old-ca` also cover restarts without another CA. The lines of the bundle tell these apart.

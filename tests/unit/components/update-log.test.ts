@@ -55,7 +55,7 @@ test("the summary has the steps of all resources in their order, under the compo
     "2. rolling restart 1: db-2, db-1, db-0 (21 s)",
     "3. reissue the Certificates a, b",
     "4. rolling restart 2: db-1, db-0, db-2 (21 s)",
-    "5. users: change the rights of app; create the user app",
+    "5. users: update the roles of app; create the user app",
     "Finished in 42 s, with 6 restarts of members.",
     "Due soon.",
   ]);
@@ -86,6 +86,7 @@ test("after a failure, the summary says how far a replacement has come", async (
     throw new Error("no node");
   });
   await expect(failing).rejects.toThrow("no node");
+  expect(lines(true).at(-1)).toBe("db-1, replace: add db-1 as a learner: done");
   expect(lines(false)).toEqual([
     "1. replace: remove db-1 from the cluster",
     "2. replace: add db-1 as a learner",
@@ -138,8 +139,20 @@ test.each([
   [[], /has no certificates/],
   [[{ alias: "peer", ends: day(20) }], /^The next update is due before 2030-01-20T00:00Z.$/],
   [[{ alias: "client", ends: day(20), loaded: { by: "x", from: day(9) } }], /due between 2030-01-09\S+ and 2030-01-20/],
-  [[{ alias: "client", ends: day(20), loaded: { by: "x", isUndeclared: true } }], /no update restarts it/],
+  [
+    [
+      { alias: "client", ends: day(20), loaded: { by: "x", isUndeclared: true } },
+      { alias: "peer", ends: day(30) },
+    ],
+    /^The next update is due before 2030-01-30.* 2030-01-20.*no update restarts it/,
+  ],
   [[{ alias: "peer", ends: day(1) }], /due now/],
 ])("the last line for %j", (leaves, sentence) => {
   expect(dueSentence(leaves, day(2))).toMatch(sentence);
+});
+
+test("a log gets the whole of a step that the summary wraps", () => {
+  const subject = "long ".repeat(30).trim();
+  start().update.step({ step: { kind: "add-ca", subject } });
+  expect(lines(true)).toEqual([`trust bundle: add ${subject}: done`]);
 });

@@ -158,6 +158,7 @@ export class Faults {
     const report: ReportPort & { note: typeof note } = {
       note,
       step: ({ step }) => note(recordedText(step)),
+      begin: () => {},
       progress: () => {},
       warn: () => {},
     };

@@ -47,7 +47,6 @@ export const BUSY = {
   ours: withPeers("busy: rolling restart"),
 
   plain: "busy: ordinary rolling update",
-  floor: "busy: an update of seven unchanged ConfigMaps, without this package",
 };
 
 export const SLOW_PROXY = {

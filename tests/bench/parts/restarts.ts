@@ -3,8 +3,8 @@ import { BUSY, PLAIN_RESTART, SLOW_PROXY } from "../changes";
 import type { Lab } from "../lab";
 import { ownIssuer } from "../programs";
 import { busyRow, changeRow, type Loaded, loadedRow } from "../report/goals";
-import { loaded, ServedCluster, STABLE_PEERS } from "../served";
-import { LONG_SHUTDOWN_SECONDS, USERS_ROUND_TRIP_MS } from "../settings";
+import { ServedCluster, STABLE_PEERS } from "../served";
+import { LONG_SHUTDOWN_SECONDS } from "../settings";
 import { behindSlowProxy } from "../slow-proxy";
 
 const ARGS = { ...STABLE_PEERS, tls: ownIssuer(1) };
@@ -25,20 +25,13 @@ export async function busy(lab: Lab): Promise<void> {
   const changed = { rollout: { restart: "once" } };
   const create = (way: string, run: number) => ServedCluster.create(lab, `busy-${way}-${run}`, ARGS);
   await lab.series(
-    async (run) => {
-      const other = await create("plain", run);
-      const plain = await other.measurePlain(load);
-      const maps = await lab.floor();
-      const floor = await loaded(other.stack.scenario, "floor", load, () => maps.up(USERS_ROUND_TRIP_MS));
-      return { plain, floor, ours: await (await create("ours", run)).measure(load, changed) };
-    },
+    async (run) => ({
+      plain: await (await create("plain", run)).measurePlain(load),
+      ours: await (await create("ours", run)).measure(load, changed),
+    }),
     (turns) => {
       const of = (way: keyof typeof BUSY): Loaded[] => turns.map((turn) => turn[way]);
-      return [
-        loadedRow(BUSY.plain, of("plain")),
-        loadedRow(BUSY.floor, of("floor")),
-        busyRow(BUSY.ours, of("ours"), of("plain")),
-      ];
+      return [loadedRow(BUSY.plain, of("plain")), busyRow(BUSY.ours, of("ours"), of("plain"))];
     },
   );
   await lab.clear();

@@ -142,7 +142,7 @@ function busyClients(results: Result[]): string | undefined {
   const rows = named(results, ...Object.values(BUSY));
   if (rows.length === 0) return undefined;
   const cells = rows.map((row) => [...loadedCells(row), count(row.load?.failedApart)]);
-  const phases = named(results, BUSY.ours, BUSY.plain).map(({ what, samplesMs, reference, phases = [] }) => [
+  const phases = rows.map(({ what, samplesMs, reference, phases = [] }) => [
     what,
     ...phases.map((ms) => wholeSeconds([ms])),
     reference ? (median(samplesMs) / reference.ms).toFixed(2) : "1",

@@ -34,6 +34,10 @@ async function call(member: number, path: string, body: object = {}): Promise<an
 
 const put = (bytes: number) => call(0, "kv/put", { key: KEY, value: btoa("x".repeat(bytes)) });
 
+/** Stands in for the kubelet's readiness probe, which sets the series of etcd's health checks. */
+const probe = () =>
+  Promise.all(ADDRESSES.map(async (address) => (await fetch(`http://${address}:${METRICS_PORT}/readyz`)).text()));
+
 async function moveLeader() {
   const statuses = await Promise.all(ADDRESSES.map((_, member) => call(member, "maintenance/status")));
   const ids = statuses.map(({ header }) => header.member_id);
@@ -64,6 +68,7 @@ for (const [binary, version] of RELEASES) {
     beforeAll(async () => {
       members.start(PLAIN);
       await soon(() => put(1));
+      await soon(probe);
       const pods = Object.fromEntries(ADDRESSES.map((address, ordinal) => [`db-${ordinal}`, address]));
       await prometheus.start(renderMonitoring(spec), {}, { metrics: METRICS_PORT }, pods);
     });
@@ -90,6 +95,17 @@ for (const [binary, version] of RELEASES) {
         expect((await prometheus.rules()).filter(({ health }) => health !== "ok")).toEqual([]);
         expect((await firing()).filter((name) => !SLOWNESS.test(name))).toEqual([]);
       });
+    });
+
+    test("the alarm CORRUPT, until it is disarmed", async () => {
+      const alarm = { alarm: "CORRUPT", memberID: (await call(0, "maintenance/status")).header.member_id };
+      for (const action of ["ACTIVATE", "DEACTIVATE"]) {
+        await call(0, "maintenance/alarm", { ...alarm, action });
+        await soon(async () => {
+          await probe();
+          expect((await firing()).includes("etcdDataCorrupt critical")).toBe(action === "ACTIVATE");
+        });
+      }
     });
 
     test("leaders that keep changing", async () => {

@@ -2,7 +2,7 @@ import type { StepReport } from "../ports";
 import { displayText } from "./display";
 import { doneText } from "./summary";
 
-/** The line that shows what an update does. At 120 columns, Pulumi leaves it about 25, so the member and the progress come first. */
+/** The line that shows what an update does. At 120 columns, Pulumi leaves it about 22, so the member and the progress come first. */
 export class Status {
   /** The restart that began last, as long as its rolling restart lasts. */
   private restart: (StepReport & { isDone: boolean }) | undefined;
@@ -26,7 +26,7 @@ export class Status {
   during(activity: string): string {
     if (!this.restart) return activity;
     const { step, place, count, isDone } = this.restart;
-    return `${step.member} ${isDone ? "done " : ""}(${place!.turn} of ${place!.of}), round ${count}: ${activity}`;
+    return `${step.member} ${place!.turn}/${place!.of}${isDone ? " done" : ""}, round ${count}: ${activity}`;
   }
 }
 

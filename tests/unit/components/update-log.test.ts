@@ -70,10 +70,10 @@ test("the status begins with the member and the progress, also while it waits, u
   update.progress("waiting for an application");
   update.begin({ step: { during: "replace", kind: "delete-volume", member: "db-2" } });
   expect(lines(true).slice(1)).toEqual([
-    "db-1 (1 of 3), round 2: restarting",
-    "db-1 (1 of 3), round 2: waiting for a pod",
-    "db-1 done (1 of 3), round 2: serving again",
-    "db-1 done (1 of 3), round 2: waiting for DNS",
+    "db-1 1/3, round 2: restarting",
+    "db-1 1/3, round 2: waiting for a pod",
+    "db-1 1/3 done, round 2: serving again",
+    "db-1 1/3 done, round 2: waiting for DNS",
     "waiting for an application",
     "db-2, replace: delete the volume of db-2",
   ]);

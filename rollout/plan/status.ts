@@ -2,7 +2,7 @@ import type { StepReport } from "../ports";
 import { displayText } from "./display";
 import { doneText } from "./summary";
 
-/** The line that shows what an update does. At 120 columns, Pulumi leaves it about 22, so the member and the progress come first. */
+/** The line that shows what an update does. At 120 columns, Pulumi leaves it as few as 19, so the member and the progress come first. */
 export class Status {
   /** The restart that began last, as long as its rolling restart lasts. */
   private restart: (StepReport & { isDone: boolean }) | undefined;

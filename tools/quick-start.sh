@@ -30,6 +30,10 @@ update() {
   pulumi up --yes --non-interactive
 }
 
+ca_bundle() {
+  pulumi stack output --json | node -p 'JSON.parse(fs.readFileSync(0)).__details.caBundle.trim()'
+}
+
 clean_up() {
   local status=$?
   if ((status != 0)); then
@@ -64,11 +68,11 @@ pulumi config set --path tls.issuer.generation 1
 update
 over_tls put greeting hello
 if plaintext get greeting &>/dev/null; then fail "the members still accept plaintext"; fi
-old_ca=$(pulumi stack output caBundle)
+old_ca=$(ca_bundle)
 
 pulumi config set --path tls.issuer.generation 2
 update
-new_ca=$(pulumi stack output caBundle)
+new_ca=$(ca_bundle)
 [[ $new_ca == *CERTIFICATE* && $new_ca != *"$old_ca"* ]] || fail "the new CA has not replaced the old one"
 [[ $(over_tls get before-tls --print-value-only) == kept ]] || fail "the key from before TLS cannot be read"
 [[ $(over_tls get greeting --print-value-only) == hello ]] || fail "the key from before the new CA cannot be read"

@@ -39,7 +39,7 @@ async function measure(): Promise<void> {
   const env = { ...emptyMachine(folder), PULUMI_ETCD_TOOL_TIMES: times };
   const stages: Stage[] = [];
   try {
-    for (const command of ["make demo", "make test-quick"]) stages.push(run(command, env));
+    for (const command of ["make demo", "make demo-down", "make test"]) stages.push(run(command, env));
   } finally {
     spawnSync("make", ["demo-down"], { cwd: clone, env, stdio: "inherit" });
     // Also after a failure, since the stages before it took long.
@@ -92,7 +92,7 @@ function document(stages: Stage[]): string {
   const lines = [["step", "time", "share", "cores busy"], ["---", "---:", "---:", "---:"], ...rows];
   return `# Cold start
 
-Made by \`make test-cold UPDATE_DOCS=1\`, which runs \`make demo\` and \`make test-quick\` in a fresh clone, with an empty HOME and empty
+Made by \`make test-cold UPDATE_DOCS=1\`, which runs \`make demo\` and \`make test\` in a fresh clone, with an empty HOME and empty
 caches of npm, Go and apt. Kubernetes ${usesPackagedKubernetes() ? "came from conda-forge" : "was compiled"}. Code: ${measuredCommit(repository)}.
 
 [Stand-ins](../reference/support.md#stand-ins): the tools are those of the local cluster, with a trimmed Pulumi and cert-manager.

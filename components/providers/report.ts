@@ -1,11 +1,8 @@
-import { channel } from "node:diagnostics_channel";
 import { wrap, wrapWarning } from "../../config";
 import { doneText, type PlanStep, type ReportPort, type StepReport } from "../../rollout";
 import { type LogLine, log } from "./engine-log";
+import { publishPlan, publishProgress, publishStart } from "./step-channel";
 import type { UpdateLog } from "./update-log";
-
-/** Pulumi gets only sentences. This has the steps that they were made of, for a listener in the same process. */
-const STEPS = channel("pulumi-etcd:steps");
 
 /** Reports to the user what one resource plans and does. `update`: the log that it shares with the others of its cluster. */
 export class EngineReport implements ReportPort {
@@ -13,23 +10,23 @@ export class EngineReport implements ReportPort {
     private readonly urn: string,
     private readonly update?: UpdateLog,
   ) {
-    STEPS.publish({ opened: urn });
+    publishStart();
   }
 
   begin(report: StepReport): void {
     const line = this.update?.begin(report) ?? this.log(doneText(report), { ephemeral: true });
-    STEPS.publish({ progress: { ...report, isDone: false, line } });
+    publishProgress(report, { isDone: false, line });
   }
 
   step(report: StepReport): void {
     const line = this.update?.step(report) ?? this.log(wrap(doneText(report)));
-    STEPS.publish({ progress: { ...report, isDone: true, line } });
+    publishProgress(report, { isDone: true, line });
   }
 
   /** Reports a plan in one message, so that no other lines appear in it. `steps`: those that the lines describe. */
   plan(lines: string[], steps: PlanStep[] = []): void {
     if (lines.length > 0) this.log(lines.map((line) => wrap(line)).join("\n"));
-    if (steps.length > 0) STEPS.publish({ plan: { urn: this.urn, steps } });
+    if (steps.length > 0) publishPlan(this.urn, steps);
   }
 
   /**

@@ -68,7 +68,7 @@ export const membership: KubeMethods<MembershipInputs> = {
     const found = await checkObjects(ports, olds, news, session, lifetimes);
     const issuers = early(failingIssuers(cluster));
     const { outages, horizon } = await reportTrustExpiry(ports, news, await lifetimes, issuers);
-    session.command.logOf(news.resourceUrn)?.setDue(dueOf(ports, news, await lifetimes));
+    if (!news.dryRun) session.command.logOf(news.resourceUrn)?.setDue(dueOf(ports, news, await lifetimes));
     const reasons = await findDrift(cluster);
     // Pulumi truncates long inputs, so the reasons are also warnings. If the workload is missing, the plan says so already.
     if (reasons.length > 0 && (await cluster.workload())) for (const reason of reasons) ports.report.warn(reason);
@@ -104,12 +104,18 @@ export const membership: KubeMethods<MembershipInputs> = {
       ? await verifyMembership(cluster, !isOnlyRotated(olds.spec, spec))
       : await verifyFirstStart(cluster);
     log?.done(`${olds.spec ? "check" : "start and check"} ${facts.members.map(({ name }) => name).join(", ")}`);
-    const dated = early(
-      cluster.retry("the dates of certificates and snapshots", () =>
-        timeDependentOutputs(new Cluster(viewOf(ports), spec)),
-      ),
+    // A failing issuer counts only in an update without steps, so that a repair can succeed.
+    const asksIssuers = !whole?.steps.length && same(olds.spec, spec);
+    const outlook = early(
+      cluster.retry("the dates of certificates and snapshots", () => {
+        const viewed = new Cluster(viewOf(ports), spec);
+        return Promise.all([
+          timeDependentOutputs(viewed),
+          readableLifetimes(viewed),
+          asksIssuers ? failingIssuers(viewed) : [],
+        ]);
+      }),
     );
-    const outlook = early(findOutages(ports, olds.spec, spec, !whole?.steps.length));
     const deleted = early(
       cluster.retry("the Services to be read", () => deletedObjects(ports, supportingObjectsOf(spec))),
     );
@@ -121,9 +127,10 @@ export const membership: KubeMethods<MembershipInputs> = {
     const verified = (await reconcilePeerServices(cluster, facts.members, olds.spec, holder))
       ? await verifyMembership(cluster, false)
       : facts;
-    const { lifetimes, ...outages } = await outlook;
+    const [dated, lifetimes, issuers] = await outlook;
     log?.setDue(dueOf(ports, { spec, copied }, lifetimes));
-    const outputs = { drift: [], ...verified, ...(await dated), ...outages };
+    const near = [...issuers, ...nearOutages(spec, lifetimes, ports.clock.now())];
+    const outputs = { drift: [], ...verified, ...dated, ...reportOutages(ports, near, same(olds.spec, spec)) };
     if (spec.migrate) return { ...outputs, instance: await mark(ports, spec, "membership", olds.instance) };
     if (!olds.spec || olds.spec.migrate) await deleteMarks(ports, spec);
     return outputs;
@@ -225,23 +232,9 @@ async function failingIssuers(cluster: KubeCluster): Promise<string[]> {
   return (await issuerWarnings(cluster).catch(tolerate("forbidden"))) ?? [];
 }
 
-/**
- * Finds outages that are near. The output `outages` makes the program fail, so that a scheduled update alerts somebody. An update
- * that changes the config only warns. A failing issuer counts only in an update without steps, so that a repair can succeed.
- */
-async function findOutages(
-  ports: ProviderPorts,
-  last: EtcdSpec | undefined,
-  spec: EtcdSpec,
-  isIdle: boolean,
-): Promise<{ lifetimes: LeafTerm[]; outages?: NearOutages }> {
-  const [lifetimes, issuers] = await new Cluster(ports, spec).retry("the dates of certificates", () => {
-    const cluster = new Cluster(viewOf(ports), spec);
-    const asksIssuers = isIdle && same(last, spec);
-    return Promise.all([readableLifetimes(cluster), asksIssuers ? failingIssuers(cluster) : []]);
-  });
-  const lines = [...issuers, ...nearOutages(spec, lifetimes, ports.clock.now())];
-  if (lines.length > 0 && same(last, spec)) return { lifetimes, outages: { at: ports.clock.machine(), lines } };
+/** The output `outages` makes the program fail, so that a scheduled update alerts somebody. An update that changes the config only warns. */
+function reportOutages(ports: ProviderPorts, lines: string[], isUnchanged: boolean): { outages?: NearOutages } {
+  if (lines.length > 0 && isUnchanged) return { outages: { at: ports.clock.machine(), lines } };
   for (const line of lines) ports.report.warn(line);
-  return { lifetimes };
+  return {};
 }

@@ -15,7 +15,8 @@ export function displayText(step: PlanStep, count?: number): string {
 
 export function displayLabel(step: PlanStep, count?: number): string | undefined {
   if (step.during === "rolling-restart") return count ? `rolling restart ${count}` : undefined;
-  if (step.during === "scale-up") return "scale up";
+  // Members are also added after a restore, where "scale up" would suggest a change of `replicas`.
+  if (step.during === "scale-up") return "add members";
   return step.during === "scale-down" ? "scale down" : labelOf(step);
 }
 

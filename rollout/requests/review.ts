@@ -74,7 +74,9 @@ function usedReason({ declined }: Entry): string {
 export function skipWarning(request: Request, { entries }: Ledger, reason: string, meant?: string): string {
   const next = meant === undefined ? anew(request, entries) : unused({ kind: request.kind, value: meant }, entries);
   const purpose = meant === undefined ? "to ask again" : "if you mean the broken member";
-  return notCarriedOut(request, reason, `${FINAL}: leave the key out, or write ${next.value} ${purpose}`);
+  // Only the user knows whether the name was mistyped, or the snapshot has yet to be put in its place.
+  const other = request.kind === "restore" ? "name another snapshot, " : "";
+  return notCarriedOut(request, reason, `${FINAL}: ${other}leave the key out, or write ${next.value} ${purpose}`);
 }
 
 function notCarriedOut(request: Request, reason: string, fix: string): string {

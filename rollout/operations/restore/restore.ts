@@ -116,7 +116,8 @@ export class DataRestore {
     await this.record(restore.phase === undefined ? { token: goal } : {}, { inUse });
     const { staged, changes } = await this.proof.stage();
     this.staged = staged;
-    return [`etcd ${this.spec.version} runs on it, at revision ${staged.revision}`, ...changes].join("; ");
+    const changed = changes.length > 0 ? `. Changed in the copy that the members get: ${changes.join("; ")}` : "";
+    return `etcd ${this.spec.version} runs on it, at revision ${staged.revision}${changed}`;
   }
 
   private async save(): Promise<string> {

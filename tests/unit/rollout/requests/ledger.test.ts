@@ -14,6 +14,7 @@ describe.each<[string, (stack: Stack) => void]>([
     const { recorded, warnings } = await stack.succeed({ [key]: values[0] });
     expect(recorded).toEqual([]);
     expect(warnings.join()).toContain(`write ${values[0]}/2`);
+    expect(warnings.join().includes("name another snapshot")).toBe(key === "restore");
     expect((await stack.succeed()).recorded).toEqual([]);
     expect((await stack.succeed({ [key]: `${values[0]}/2` })).recorded).not.toEqual([]);
     await stack.verifyHealthy();

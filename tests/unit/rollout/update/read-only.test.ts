@@ -95,7 +95,7 @@ test.each([
   ["a rotation", ownIssuerSpec(), ownIssuerSpec(3, { rotate: "1" }), "tls.rotate"],
   ["an upgrade", plainSpec(3, { version: "3.5.34" }), plainSpec(3, { version: "3.6.5" }), "members run etcd 3.6.5"],
   ["larger volumes", plainSpec(), plainSpec(3, { storage: { size: "100Gi" } }), "100Gi"],
-  ["scaling up", tlsSpec(3, STABLE), tlsSpec(5, STABLE), "scale up"],
+  ["scaling up", tlsSpec(3, STABLE), tlsSpec(5, STABLE), "add members"],
   ["scaling down", tlsSpec(3, STABLE), tlsSpec(1, STABLE), "scale down"],
 ])("%s has the restarts of a full preview, and promises nothing unseen", async (_, from, to, line) => {
   const scenario = await Scenario.settled(from);

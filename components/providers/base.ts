@@ -138,6 +138,7 @@ export function provider<I extends CommonInputs, P>(
       const patiently = async (): Promise<object> => (await look().catch(tolerate("unreached"))) ?? look();
       const result = await check(inputs, unknownInputs(wanted), inputs.dryRun === false ? patiently : look);
       if (inputs.dryRun && isOldForm(olds) && isRollout(inputs)) new EngineReport(inputs.resourceUrn).plan([NEW_FORM]);
+      if (result.failures.length > 0) command.logOf(inputs.resourceUrn)?.fail();
       // The CLI ends this process after the last check of a preview, also if lines are on their way.
       await logged();
       return { ...result, inputs: write(result.inputs) };

@@ -78,6 +78,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
     printWarnings(ports.report, page, news.dryRun);
     if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
+    else session.command.logOf(news.resourceUrn)?.foresee(page.steps);
     return {
       ...version,
       operation,

@@ -158,6 +158,7 @@ async function checkPlan(
   printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own }, news.dryRun);
   // An update reports its steps one by one, so only a preview prints the plan.
   if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
+  else session.command.logOf(news.resourceUrn)?.foresee(found.steps);
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);

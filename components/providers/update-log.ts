@@ -1,5 +1,5 @@
 import { wrap } from "../../config";
-import { doneLines, doneText, Status, type StepReport, sequenceOf } from "../../rollout";
+import { doneLines, doneText, type PlanStep, Status, type StepReport, sequenceOf } from "../../rollout";
 import { log } from "./engine-log";
 
 /** The resources that do steps. They have the name of their component. */
@@ -19,6 +19,8 @@ export function componentOf(resourceUrn: string): string | undefined {
 export class UpdateLog {
   /** Who loses access. */
   readonly clients = new Set<string>();
+  /** The steps that the last check has found. */
+  private planned: PlanStep[] = [];
   private status = new Status();
   /** The finished steps that will share a line, and their time in milliseconds. */
   private open = { reports: [] as StepReport[], ms: 0 };
@@ -33,18 +35,21 @@ export class UpdateLog {
     private readonly now: () => number = () => performance.now(),
   ) {}
 
+  foresee(steps: PlanStep[]): void {
+    this.planned = steps;
+  }
+
   /** Runs the update of one resource. */
   async during<T>(work: () => Promise<T>): Promise<T> {
     this.steppedAt = this.now();
     this.startedAt ??= this.steppedAt;
-    this.status = new Status();
+    this.status = new Status(this.planned);
     try {
       const result = await work();
       this.close();
       return result;
     } catch (error) {
-      this.close(true);
-      if (this.lines > 0) this.end("The update failed after");
+      this.fail();
       throw error;
     }
   }
@@ -86,6 +91,12 @@ export class UpdateLog {
   /** Ends the summary, unless no resource had anything to do. */
   finish(): void {
     if (this.startedAt !== undefined) this.end("Finished in", this.due);
+  }
+
+  /** Ends the summary of a failed update, unless it has done nothing. */
+  fail(): void {
+    this.close(true);
+    if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after");
   }
 
   private end(outcome: string, due?: string): void {

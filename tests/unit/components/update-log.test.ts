@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { provider } from "../../../components/providers/base";
 import { log } from "../../../components/providers/engine-log";
 import { printWarnings } from "../../../components/providers/plan-text";
@@ -155,4 +156,53 @@ test("a log gets the whole of a step that the summary wraps", () => {
   const subject = "long ".repeat(30).trim();
   start().update.step({ step: { kind: "add-ca", subject } });
   expect(lines(true)).toEqual([`trust bundle: add ${subject}: done`]);
+});
+
+test("another operation counts its planned steps, also while one waits", async () => {
+  const { update } = start();
+  const steps = ["remove", "add", "start"].map((kind) => ({ during: "replace", kind, member: "db-1" }));
+  update.foresee([{ kind: "take-snapshot" }, ...steps]);
+  await update.during(async () => {
+    update.begin({ step: { ...steps[0], kind: "move-leader", heir: "db-0" } });
+    update.begin({ step: { ...steps[2] } });
+    update.progress("waiting for a pod");
+    update.step({ step: steps[2] });
+    update.progress("waiting for DNS");
+  });
+  expect(lines(true)).toEqual([
+    "db-1, replace: move leadership from db-1 to db-0",
+    "db-1 step 3/3, replace: start db-1 on a new volume",
+    "db-1 step 3/3, waiting for a pod",
+    "db-1 step 3/3, replace: start db-1 on a new volume: done",
+    "waiting for DNS",
+  ]);
+});
+
+test("a check that fails between two resources ends the summary once, with the note on clients", async () => {
+  const command = new Command();
+  const update = command.logOf(urnOf("TrustBundle"));
+  const resource = provider(() => ({}), { check: () => Promise.reject(new Error("no issuer")) }, command);
+  const check = () => resource.check({}, toWire({ resourceUrn: urnOf("Rollout"), spec: {}, dryRun: false }));
+  update.clients.add("old ones lose access");
+  await check();
+  expect(lines(false)).toEqual([]);
+  await update.during(async () => update.step({ step: { kind: "add-ca", subject: "CN=new" } }));
+  await check();
+  await check();
+  expect(lines(false).slice(1)).toEqual([
+    expect.stringMatching(/^The update failed after/),
+    "Note that old ones lose access.",
+  ]);
+});
+
+test("a listener in the process gets the steps without their passwords", () => {
+  const report = new EngineReport(urnOf("Authentication"));
+  const step = { during: "users", kind: "add-user", user: "app", password: "s3cret" };
+  const listener = jest.fn();
+  subscribe("pulumi-etcd:steps", listener);
+  report.plan([], [step]);
+  report.begin({ step });
+  report.step({ step });
+  unsubscribe("pulumi-etcd:steps", listener);
+  expect(JSON.stringify(listener.mock.calls).match(/add-user|s3cret/g)).toEqual(Array(3).fill("add-user"));
 });

@@ -12,6 +12,7 @@ test.each([
   ["691e4637", "3.7.3"],
   ["cb029d1b", "3.7.3"],
   ["0.4.0", "3.7.3"],
+  ["0.5.0", "3.7.3"],
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {

@@ -18,8 +18,19 @@ export const DISPOSSESSED = /^(kubectl|before-first-apply)/;
 /** A name for such fields that Pulumi leaves alone. */
 export const KEPT = { manager: "pulumi-etcd-from-kubectl", operation: "Update" } as const;
 
+/** The annotation of `kubectl rollout restart`, which no config has. */
+const RESTARTED = "f:kubectl.kubernetes.io/restartedAt";
+
+function isForeign({ manager }: ManagedFields): boolean {
+  return !manager.startsWith("pulumi");
+}
+
 function foreignEntries(object: KubeObject): ManagedFields[] {
-  return managersOf(object).filter(({ manager }) => !manager.startsWith("pulumi"));
+  return managersOf(object).filter(isForeign);
+}
+
+function hasCreated({ manager, operation }: ManagedFields): boolean {
+  return operation === "Update" && CREATOR.test(manager);
 }
 
 /** Whether this tool has written a copy of our object or template, as a restore or `kubectl rollout undo` does. */
@@ -28,17 +39,21 @@ export function hasCopied({ fieldsV1 }: ManagedFields): boolean {
   return (hash ?? at(fieldsV1, "f:metadata", "f:labels", MARK)) !== undefined;
 }
 
-function hasEdited({ manager, subresource, fieldsV1 }: ManagedFields): boolean {
-  if (subresource === "scale") return true;
-  const containers = at(fieldsV1, ...TEMPLATE, "f:spec", "f:containers");
-  const etcd = ["f:image", "f:args", "f:resources"].some((field) => at(containers, 'k:{"name":"etcd"}', field));
-  return manager.startsWith("kubectl") && (etcd || at(fieldsV1, "f:spec", "f:replicas") !== undefined);
+/** Whether it owns a field that a config can change, whichever tool it is. The dry run of a preview would conflict with it. */
+function hasEdited(entry: ManagedFields): boolean {
+  const { manager, subresource, fieldsV1 } = entry;
+  if (manager === FIELD_MANAGER || hasCreated(entry)) return false;
+  if (isForeign(entry) && (subresource === "scale" || at(fieldsV1, "f:spec", "f:replicas"))) return true;
+  const keys = [["f:spec"], ["f:metadata", "f:labels"], ["f:metadata", "f:annotations"]].flatMap((path) =>
+    Object.keys(at(fieldsV1, ...TEMPLATE, ...path) ?? {}),
+  );
+  return keys.some((key) => ![".", RESTARTED, `f:${TEMPLATE_HASH}`].includes(key));
 }
 
 /** What other tools own of the workload. Server-side apply conflicts with them, and never removes their fields. */
 export function otherOwners(workload: KubeObject): { copiedBy: string[]; isEdited: boolean } {
-  const entries = foreignEntries(workload);
-  return { copiedBy: entries.filter(hasCopied).map(({ manager }) => manager), isEdited: entries.some(hasEdited) };
+  const copies = foreignEntries(workload).filter(hasCopied);
+  return { copiedBy: copies.map(({ manager }) => manager), isEdited: managersOf(workload).some(hasEdited) };
 }
 
 /** Gives the fields of copied objects back to our field manager. It changes no field's value. */
@@ -75,13 +90,12 @@ export function reclaimed(object: KubeObject): ManagedFields[] {
  * annotation of `rollout restart`, reaches the members, so Pulumi must not remove it afterwards.
  */
 export function sharedManagers(workload: KubeObject): ManagedFields[] | undefined {
-  const created = ({ manager, operation }: ManagedFields): boolean => operation === "Update" && CREATOR.test(manager);
   const added = (entry: ManagedFields): boolean =>
     DISPOSSESSED.test(entry.manager) && at(entry.fieldsV1, ...TEMPLATE) !== undefined && !hasCopied(entry);
   const present = managersOf(workload);
   let entries = present;
   if (entries.some(added)) entries = handOver(workload, entries, added, KEPT, [TEMPLATE]);
-  if (entries.some(created)) entries = handOver(workload, entries, created, OURS, [["f:metadata"], ["f:spec"]]);
+  if (entries.some(hasCreated)) entries = handOver(workload, entries, hasCreated, OURS, [["f:metadata"], ["f:spec"]]);
   return entries === present ? undefined : entries.filter(({ fieldsV1 }) => Object.keys(fieldsV1).length > 0);
 }
 

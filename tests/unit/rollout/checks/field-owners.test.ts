@@ -8,6 +8,7 @@ const annotated = (name) => ({
 const labels = { "f:app.kubernetes.io/managed-by": {} };
 const record = { "f:pulumi-etcd/replacing": {} };
 const whole = { "f:metadata": { "f:labels": labels, "f:annotations": record }, "f:spec": { "f:selector": {} } };
+const placed = { "f:spec": { "f:template": { "f:spec": { "f:nodeSelector": {} } } } };
 
 test.each([
   ["velero", whole, ["velero"], false],
@@ -15,8 +16,20 @@ test.each([
   ["kubectl", { "f:spec": { "f:replicas": {} } }, [], true],
   ["kubectl-rollout", annotated("kubectl.kubernetes.io/restartedAt"), [], false],
   ["pulumi-kubernetes", whole, [], false],
+  ["pulumi-kubernetes", placed, [], false],
+  ["pulumi-etcd", placed, [], false],
+  ["pulumi-etcd-restore", { "f:spec": { "f:replicas": {} } }, [], false],
+  ["dashboard", { "f:spec": { "f:replicas": {} } }, [], true],
+  ["dashboard", placed, [], true],
+  ["dashboard", annotated("prometheus.io/scrape"), [], true],
+  ["kubectl-edit", placed, [], true],
+  ["pulumi-etcd-from-kubectl", placed, [], true],
 ])("what %s owns with %j", (manager, fields, copiedBy, isEdited) => {
   expect(otherOwners(object(entry(manager, fields)))).toEqual({ copiedBy, isEdited });
+});
+
+test("a patch of another Pulumi program is an edit", () => {
+  expect(otherOwners(object(entry("pulumi-kubernetes-1a2b3c4d", placed, "Apply"))).isEdited).toBe(true);
 });
 
 test("a restored object's spec joins our fields, and the record of a replacement does not", () => {

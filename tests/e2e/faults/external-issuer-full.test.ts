@@ -42,7 +42,10 @@ describeOnCluster("faults: an issuer whose CA is not visible", () => {
       expect((await readLeaf(run.scenario, "server"))?.serialNumber).toBe(before?.serialNumber);
       stack.restoreConfig(config);
       await stack.set({ "etcd:tls.rotate": "once" });
-      expect((await stack.preview()).stdout).toContain("ask StrictIssuer strict");
+      const { stdout } = await stack.preview();
+      expect(stdout).toContain("ask StrictIssuer strict");
+      expect(stdout).toContain("the update may need restarts that the preview cannot foresee");
+      stack.changedSincePreview("only the update learns of the new CA, as the preview has said");
       await run.start().succeed();
     },
     restarts: 6,

@@ -2,6 +2,7 @@ import {
   describeCreation,
   describeFault,
   describeOnCluster,
+  eventually,
   type FaultRun,
   onScenario,
   type Scenario,
@@ -39,8 +40,15 @@ describeOnCluster("faults: members that lose their volumes", () => {
     edit: withShortTimeout(OPERATIONS.issuer.edit),
     fault: "the member that restarts to trust both CAs loses its volume",
     happens: async (run) => {
+      const former = (await run.scenario.pods()).map(({ uid }) => uid);
       const update = run.start();
       const member = restarting(await update.said(whileRestarting(1)));
+      // Until then, the update would notice the deleted claim, and refuse to stop the member.
+      await eventually(`${member} to be stopped`, 60_000, async () =>
+        (await run.scenario.pods()).some(
+          ({ name, uid, terminating }) => name === member && (terminating || !former.includes(uid)),
+        ),
+      );
       await loseVolume(run.scenario, member);
       expect(await update.fail()).toMatch(
         new RegExp(`${member}: .*its data is gone|${member} to be ready: .*its data is gone`),

@@ -116,7 +116,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const { endpoints, members } = await verifyMembership(cluster);
     const caBundle = news.spec.tls?.pauseCAChange ? await readBundle(cluster) : undefined;
     const certificates = [news.ca ?? "", ...Object.values(news.leaves ?? {}).map(({ certificate }) => certificate)];
-    session.command.logOf(news.resourceUrn)?.setDue(dueOnHosts(certificates));
+    session.command.logOf(news.resourceUrn)?.setDue(dueOnHosts(certificates, news.spec.tls?.pauseCAChange));
     const last = { ...outcome, completedAt: new Date(ports.clock.now()).toISOString() } satisfies LastOperation;
     return { ...last, endpoints, members, caBundle };
   },

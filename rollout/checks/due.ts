@@ -20,8 +20,11 @@ function deadline({ at, from = 0 }: Horizon, now: number): string {
 }
 
 /** `installed`: the certificates and CAs on the hosts, PEM. Only updates replace them. */
-export function dueOnHosts(installed: string[]): string {
+export function dueOnHosts(installed: string[], isPaused = false): string {
   const ends = installed.flatMap((pem) => certificatesOf(pem)).map(endOf);
   if (ends.length === 0) return NEVER;
-  return `The next update is due before ${moment(Math.min(...ends))}, when the first certificate expires.`;
+  const due = `The next update is due before ${moment(Math.min(...ends))}, when the first certificate expires.`;
+  return isPaused
+    ? `${due} While a change of the CA is paused, the old CA or its server certificate may expire sooner.`
+    : due;
 }

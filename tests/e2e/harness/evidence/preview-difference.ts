@@ -15,6 +15,7 @@ export function previewDifferences(preview: ResourceStep[], update: ResourceStep
   const [listed, made] = [changesIn(preview), changesIn(update)];
   const objects = [...new Map([...listed, ...made]).values()].flatMap(({ urn, type }) => {
     const [said, done] = [listed.get(urn), made.get(urn)];
+    if (said?.op === "create" && done?.op !== "replace" && isImportedWorkload(urn, update)) return [];
     const isSame = said?.op === done?.op && changesTemplate(said) === changesTemplate(done);
     const isLess = !done || (done.op === "update" && (said?.op === "replace" || changesTemplate(said)));
     if (isSame || (cost.mayBeMore && isLess)) return [];
@@ -22,6 +23,11 @@ export function previewDifferences(preview: ResourceStep[], update: ResourceStep
   });
   const members = restartDifference(cost, restarts);
   return members ? [...objects, members] : objects;
+}
+
+/** A restore or a migration creates the workload within the update, so Pulumi imports what its preview has listed as new. */
+function isImportedWorkload(urn: string, update: ResourceStep[]): boolean {
+  return update.some((step) => step.urn === urn && step.op === "import" && /:(StatefulSet|PetSet)$/.test(step.type));
 }
 
 function changesIn(steps: ResourceStep[]): Map<string, ResourceStep> {

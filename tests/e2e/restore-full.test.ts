@@ -88,7 +88,9 @@ function describeRestores() {
         "etcd:backup.restore.snapshot": saved,
       });
       expect(plannedRecord(await second.preview())).toContain(`restore: verify the snapshot ${saved}`);
-      await second.up({ skipPreview: true });
+      const { stdout } = await second.up({ skipPreview: true });
+      expect(stdout).toMatch(/step 1\/\d, restore: verify/);
+      expect(stdout).toContain(`${RESTORED}-2 step 6/6, add members: promote`);
       expect(await valueIn(restoredPlace(scenario, 3))).toBe("paid\n");
       const { members } = await second.outputs<{ members: { name: string }[] }>();
       expect(members.map(({ name }) => name)).toEqual([0, 1, 2].map((ordinal) => `${RESTORED}-${ordinal}`));

@@ -49,3 +49,13 @@ test("recorded restarts are counted", () => {
   expect(recordedRestartDifference(plan, plan)).toBeUndefined();
   expect(recordedRestartDifference(plan, [])).toContain("announced 1, but the update made 0");
 });
+
+test.each([
+  ["StatefulSet", ["import", "update"], 0],
+  ["StatefulSet", ["import", "replace"], 1],
+  ["StatefulSet", ["update"], 1],
+  ["Deployment", ["import", "update"], 1],
+])("a %s that was listed as new and gets %j makes %d differences", (kind, done, count) => {
+  const stepsOf = (ops) => ops.map((op) => ({ op, urn: "urn::db", type: `kubernetes:apps/v1:${kind}` }));
+  expect(previewDifferences(stepsOf(["create"]), stepsOf(done), 0)).toHaveLength(count);
+});

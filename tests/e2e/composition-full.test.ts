@@ -123,9 +123,12 @@ describeOnCluster("a program in a project of its own, with transforms, state sur
   );
 
   step(
-    "restores the workload after the transform is removed, and restarts nothing",
+    "restores the workload after the transform is removed, and needs none of the restarts that its preview counts",
     async () => {
-      await project.pulumi("up", "--yes");
+      // The limit in docs/reference/plan.md. Only a successful update is compared, and this must be its only difference.
+      await expect(project.pulumi("up", "--yes")).rejects.toThrow(
+        "its preview:\n  restarts of members: the preview announced 1, but the update made 0\nIf the case",
+      );
       await expectNothingLeft();
     },
     UPDATE_MS,

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { ConfigError, classify, parseSpec } from "../../config";
+import { ConfigError, claimTemplateMetadata, classify, parseSpec } from "../../config";
 import { allObjects, settledObjects } from "../../construct/objects";
 import { accountOf, normalizeTrust, PLAIN, renderBackup, withResets } from "../../manifests";
 import { KubeAdapter } from "../../rollout/adapters/kubernetes";
-import { writeAddedMetadata } from "../../rollout/cluster";
+import { withClaimTemplate, writeAddedMetadata } from "../../rollout/cluster";
 import { backupAccountDrift, removeBackupAccount } from "../../rollout/data/backup-account";
 import { writeClaimMetadata } from "../../rollout/data/claim-metadata";
 import { detectEdits } from "../../rollout/restarts";
@@ -97,7 +97,8 @@ describeOnCluster("the API server's objects after a key is removed", () => {
   /** The objects that both configs have, but with a difference. Pulumi deletes those that only the first has. */
   function changedObjects(from, to) {
     const before = objectsOf(from);
-    return objectsOf(to).flatMap((wanted) => {
+    // An update keeps the claim template, and writes `commonMetadata` to the claims themselves.
+    return objectsOf(withClaimTemplate(to, claimTemplateMetadata(from))).flatMap((wanted) => {
       const former = before.find(
         ({ kind, metadata }) => kind === wanted.kind && metadata.name === wanted.metadata.name,
       );

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { describeOnCluster, steps } from "./harness";
 import { environment } from "./harness/cluster/environment";
 import { Kube } from "./harness/cluster/kube";
+import { eventually } from "./harness/eventually";
 import { Project } from "./harness/program/project";
 import { small } from "./harness/program/small";
 
@@ -158,7 +159,10 @@ describeOnCluster("components under a protected parent", () => {
       project.edit({ "protect: true, ": "" });
       await up();
       await project.pulumi("destroy", "--yes", "--skip-preview");
-      expect(await kube().list("apps/v1", "StatefulSet", namespace)).toEqual([]);
+      // A destroy does not wait for the pods, and Kubernetes keeps the workload until they have stopped.
+      const workloads = () => kube().list("apps/v1", "StatefulSet", namespace);
+      expect((await workloads()).filter(({ metadata }) => !metadata.deletionTimestamp)).toEqual([]);
+      await eventually("the StatefulSet to be gone", 60_000, async () => (await workloads()).length === 0);
     },
     STEP_MS,
   );

@@ -81,6 +81,7 @@ export async function replace(scenario: Scenario): Promise<void> {
   const memberList = async (): Promise<string[]> => (await etcdctl(scenario, "https", "member", "list")).split("\n");
   const [pods, members] = [await podUids(scenario), await memberList()];
   await lose(scenario, ["etcd-1"]);
+  const lost = (await scenario.pods()).find(({ name }) => name === "etcd-1")!;
   const planned = await plan(scenario, { "etcd:rollout.replace": "etcd-1" });
   expect(planned).toContain("replace: remove etcd-1 from the cluster");
   // Clients know the other members.
@@ -90,8 +91,11 @@ export async function replace(scenario: Scenario): Promise<void> {
     scenario.members.splice(1, 0, ...replaced);
     return result;
   });
+  // While the kubelet tries the member again, nothing proves that it has no data, so a new volume is tested first.
+  const ranAgain = seen.pods.some(({ pod }) => pod.uid === lost.uid && pod.containerRestarts > lost.containerRestarts);
+  const isCertain = (step: string): boolean => !ranAgain || step !== "replace: check that etcd-1 can get a new volume";
   // The resource that replaces the member also asks for the CA, and the preview may print its lines first.
-  expect([...seen.recorded.steps].sort()).toEqual([...planned].sort());
+  expect(seen.recorded.steps.filter(isCertain).sort()).toEqual(planned.filter(isCertain).sort());
   expect((await podUids(scenario)).map((uid) => pods.includes(uid))).toEqual([true, false, true]);
   const others = (await memberList()).filter((line) => !members.includes(line));
   expect(others).toEqual([expect.stringContaining("started, etcd-1")]);

@@ -97,9 +97,10 @@ test("no first install deletes what others have left, and the printed commands l
   const property = fc.asyncProperty(left, mistakes, async (found, names) => {
     const scenario = beside(found);
     const { world, invariants } = scenario;
-    for (const name of names) if (world.raft.committed === 0) await scenario.once(config(ALL[name])).catch(() => {});
-    // A majority may have formed on claims that needed no StorageClass, and is then a cluster like any other.
-    const hasFormed = world.raft.committed > 0;
+    // A majority may form on claims that need no StorageClass. It is a cluster like any other, even before its first write.
+    let hasFormed = false;
+    for (const name of names)
+      hasFormed ||= (await scenario.once(config(ALL[name])).then(Boolean, () => false)) || world.raft.committed > 0;
     const { message } = await scenario.once(config()).catch((error) => error);
     expect(invariants.broken).toEqual([]);
     if (message === undefined || hasFormed) return;

@@ -35,11 +35,10 @@ export class Clients {
     );
     const source = this.cluster.from((spec): core.v1.Volume => {
       readingArgsOf(this.place.name, () => demandAccess(spec, application, plaintext));
+      // Only Pulumi's type requires `sources`. Kubernetes returns an empty list as null, a change in every preview.
+      const files = spec.tls && !plaintext ? { sources: sourcesOf(spec, application) } : {};
       // It keeps its type without TLS. Pulumi would drop an empty `projected`, so that has Kubernetes' default mode.
-      return {
-        name,
-        projected: { defaultMode: 0o644, sources: spec.tls && !plaintext ? sourcesOf(spec, application) : [] },
-      };
+      return { name, projected: { defaultMode: 0o644, ...files } as core.v1.ProjectedVolumeSource };
     });
     const volume = dependingOn(source, this.ready);
     const urlsOf = (of: typeof endpointsOf): pulumi.Output<string[]> =>

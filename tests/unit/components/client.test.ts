@@ -19,7 +19,7 @@ const known = (output) => new Promise((resolve) => output.apply(resolve));
 const tls = { issuer: {}, clients: [{ name: "orders" }] };
 const cluster = (args = {}, opts = {}) => new EtcdCluster("db", { defaults: 2, namespace: "shop", tls, ...args }, opts);
 const filesIn = async ({ volume }) =>
-  (await known(volume)).projected.sources
+  ((await known(volume)).projected.sources ?? [])
     .flatMap(Object.values)
     .flatMap(({ name, items }) => items.map(({ path }) => `${name}/${path}`));
 
@@ -52,6 +52,11 @@ test.each([
   const client = cluster(args).client("orders", options);
   expect((await known(client.endpoints))[0].split(":")[0]).toBe(scheme);
   expect(await filesIn(client)).toEqual(files);
+});
+
+test("a volume without files has no empty list, which Pulumi would update on every run", async () => {
+  const { projected } = await known(cluster({ tls: undefined }).client("orders").volume);
+  expect(projected).toEqual({ defaultMode: 0o644 });
 });
 
 test("the key is read only on request, once, and as a secret", async () => {

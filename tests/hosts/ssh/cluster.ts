@@ -82,12 +82,17 @@ export class HostsCluster<Host extends ClusterHost> {
     };
   }
 
-  /** Preview and update, like `pulumi up`. */
-  async up(request: HostsRequest, wrap: (ports: HostsPorts) => HostsPorts = (ports) => ports): Promise<Update> {
+  /** Preview and update, like `pulumi up`. `underWay`: a killed update's step, which may end before either sees it. */
+  async up(
+    request: HostsRequest,
+    wrap: (ports: HostsPorts) => HostsPorts = (ports) => ports,
+    underWay?: string,
+  ): Promise<Update> {
     const preview = await this.preview(request);
     const outcome = await carryOutHosts(wrap(this.ports(request.spec)), request, this.earlier);
     this.earlier = { spec: request.spec, ...(request.ca !== undefined && { ca: request.ca }) };
-    expect(recordedRestartDifference(preview.plan, outcome.steps)).toBeUndefined();
+    const own = (steps: string[]): string[] => steps.filter((step) => step !== underWay);
+    expect(recordedRestartDifference(own(preview.plan), own(outcome.steps))).toBeUndefined();
     return { preview, outcome };
   }
 

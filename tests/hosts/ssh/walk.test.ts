@@ -273,8 +273,8 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
     const client = old.issue("writer", []);
     const writer = new Writer(ADDRESSES, [overTls(old, client), PLAIN], "remove/").start();
     const request = cluster.request({});
-    let evictions = 0;
-    const dies = cluster.up(request, (ports) => ({
+    const restarts = [];
+    const counting = (ports) => ({
       ...ports,
       members: new Proxy(ports.members, {
         get(target, name) {
@@ -282,27 +282,33 @@ describeWithHosts("three hosts with real sshd and etcd; a small supervisor inste
           if (name !== "restart") return typeof own === "function" ? own.bind(target) : own;
           return async (...args: Parameters<typeof target.restart>) => {
             const answer = await target.restart(...args);
-            evictions += 1;
+            restarts.push({ member: args[1].name });
             // The member restarts anyway: systemd already has the request.
-            if (evictions === 2) throw Object.assign(new Error("killed"), { name: "FatalError" });
+            if (restarts.length === 2) throw Object.assign(new Error("killed"), { name: "FatalError" });
             return answer;
           };
         },
       }),
+    });
+    const dies = cluster.up(request, (ports) => ({
+      ...counting(ports),
       clock: {
         now: () => Date.now(),
         machine: () => Date.now(),
         monotonic: () => performance.now(),
         sleep: (ms: number) =>
-          evictions >= 2 ? Promise.reject(new Error("killed")) : new Promise((resolve) => setTimeout(resolve, ms)),
+          restarts.length >= 2
+            ? Promise.reject(new Error("killed"))
+            : new Promise((resolve) => setTimeout(resolve, ms)),
       },
     }));
     await expect(dies).rejects.toThrow("killed");
-    const { preview, outcome } = await cluster.up({ ...request, holder: "test/second" });
+    const underWay = `pass 1/2: restart ${restarts[1].member}`;
+    const { preview, outcome } = await cluster.up({ ...request, holder: "test/second" }, counting, underWay);
     const tally = await writer.stop();
     expect(preview.operation).toBe("remove");
     expect(preview.plan.length).toBeGreaterThan(0);
-    expect(Object.values(restartsOf(outcome)).reduce((sum, count) => sum + count, 0)).toBe(4);
+    expect(restartsOf({ restarts })).toEqual(each(2));
     expectUndisturbed(tally);
     console.info(`remove: ${outcome.durationMs} ms, ${tally.acknowledged} writes, longest ${tally.longestMs} ms`);
     await verifyMembership(new Cluster(cluster.ports(request.spec), request.spec));

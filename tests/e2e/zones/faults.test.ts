@@ -192,15 +192,18 @@ function describeZones() {
   });
   expectSpread("after the recovery");
 
+  let lostAt: number;
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "the replacement of a member",
     fault: "its node is lost for good, and is deleted while the update waits",
     losesLeases: "a lost member answers no renewal",
+    nodeLostAt: () => lostAt,
     happens: async (run) => {
       const { scenario } = run;
       await scenario.stack.set({ "etcd:rollout.replace": await memberOn(scenario, "node-3") });
       await loseNode("node-3");
+      lostAt = Date.now();
       await eventually("the node to be not Ready", 120_000, async () =>
         (await kubectl(scenario, "get", "node", "node-3")).includes("NotReady"),
       );

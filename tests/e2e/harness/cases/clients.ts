@@ -1,3 +1,4 @@
+import type { WatchResult } from "../load/application";
 import { explainFailures } from "../load/dropped-writes";
 import type { Change, Evidence } from "../operations/change";
 import type { Observed } from "../operations/under-load";
@@ -13,10 +14,20 @@ export function expectLeasesKept({ application }: Pick<Observed, "application">)
   expect([...application.lostLeases, ...application.lostLeaderships]).toEqual([]);
 }
 
-export function expectWatchesWhole({ application: { watches } }: Pick<Observed, "application">): void {
+/** The election's holder has no keepalive, so its watch stays on a lost node while its lease is renewed elsewhere. */
+function missedWhileConnected({ holder, lastEvent, missed }: WatchResult, nodeLostAt: number): number[] {
+  const isStranded = holder === "election" && lastEvent && lastEvent.at <= nodeLostAt;
+  return isStranded ? missed.filter((version) => version < lastEvent.version!) : missed;
+}
+
+export function expectWatchesWhole(
+  { application: { watches } }: Pick<Observed, "application">,
+  nodeLostAt?: number,
+): void {
   expect(watches).not.toEqual([]);
   for (const watch of watches) {
-    expect(watch).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
+    const missed = nodeLostAt === undefined ? watch.missed : missedWhileConnected(watch, nodeLostAt);
+    expect({ ...watch, missed }).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
     expect(watch.events).toBeGreaterThan(0);
   }
 }

@@ -18,6 +18,7 @@ export interface WatchResult {
   repeated: number[];
   /** Whether the holder could read at the end which event is the last. */
   isComplete: boolean;
+  lastEvent: HolderRecord | undefined;
 }
 
 /** What the holders of leases and watches have noticed. */
@@ -50,7 +51,8 @@ function judgeWatch(holder: string, records: HolderRecord[]): WatchResult {
     else repeated.push(version);
   }
   while (next <= (last ?? 0)) missed.push(next++);
-  return { holder, events: events.length, missed, repeated, isComplete: last !== undefined };
+  const lastEvent = records.findLast((each) => each.holder === holder && each.what === "event");
+  return { holder, events: events.length, missed, repeated, isComplete: last !== undefined, lastEvent };
 }
 
 /** How many holders have had their lease renewed. */

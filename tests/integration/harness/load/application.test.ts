@@ -25,6 +25,15 @@ test.each([
   expect(() => expectWatchesWhole(found)).toThrow();
 });
 
+test("a lost node excuses only the election's watch, and only if that has been silent ever since", () => {
+  const check = (events, holder, lostAt) => () => expectWatchesWhole(seen(watched(3, events, 7, holder)), lostAt);
+  expect(check([4, 5], "election", 1)).not.toThrow();
+  expect(check([4, 5], "election", -1)).toThrow();
+  expect(check([4, 5], "election", undefined)).toThrow();
+  expect(check([4, 6], "election", 1)).toThrow();
+  expect(check([4, 5], "etcd-0", 1)).toThrow();
+});
+
 test("a watch may begin before the key exists, and get an event after the last read", () => {
   expectWatchesWhole(seen(watched(undefined, [1, 2, 3], 2)));
 });

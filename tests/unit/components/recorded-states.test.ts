@@ -117,7 +117,7 @@ test("there are recorded states for every source of certificates", () => {
     expect.arrayContaining(["plain.json", "issuer.json", "own-ca.json", "given-secrets.json", "namespace.json"]),
   );
   expect(recorded).toEqual(expect.arrayContaining(["cb9b8f1/restored.json", "cb9b8f1/hosts.json"]));
-  for (const release of ["608230b1/", "691e4637/", "0.3.0/", "0.4.0/"])
+  for (const release of ["608230b1/", "691e4637/", "0.3.0/", "0.4.0/", "0.5.0/"])
     expect(recorded.filter((path) => path.startsWith(release))).toHaveLength(7);
 });
 

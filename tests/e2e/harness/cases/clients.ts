@@ -27,7 +27,10 @@ export function expectWatchesWhole(
   expect(watches).not.toEqual([]);
   for (const watch of watches) {
     const missed = nodeLostAt === undefined ? watch.missed : missedWhileConnected(watch, nodeLostAt);
-    expect({ ...watch, missed }).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
+    // Its own final reads can keep going to the lost node.
+    const readers = nodeLostAt !== undefined && watch.holder === "election" ? watches : [watch];
+    const isComplete = readers.some((each) => each.isComplete);
+    expect({ ...watch, missed, isComplete }).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
     expect(watch.events).toBeGreaterThan(0);
   }
 }

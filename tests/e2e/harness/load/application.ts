@@ -50,7 +50,8 @@ function judgeWatch(holder: string, records: HolderRecord[]): WatchResult {
     if (version === next) next++;
     else repeated.push(version);
   }
-  while (next <= (last ?? 0)) missed.push(next++);
+  const end = last ?? records.findLast(({ what }) => what === "last version")?.version ?? 0;
+  while (next <= end) missed.push(next++);
   const lastEvent = records.findLast((each) => each.holder === holder && each.what === "event");
   return { holder, events: events.length, missed, repeated, isComplete: last !== undefined, lastEvent };
 }

@@ -50,7 +50,7 @@ export function nextMinor(minor: Minor, steps = 1): Minor {
 const UPGRADE_FROM: Partial<Record<Minor, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
 
 /** The newest known patch releases, suggested as intermediate steps. */
-const LAST: Partial<Record<Minor, string>> = { "3.5": "3.5.36", "3.6": "3.6.17", "3.7": "3.7.3" };
+const LAST: Partial<Record<Minor, string>> = { "3.5": "3.5.37", "3.6": "3.6.18", "3.7": "3.7.5" };
 
 /** The releases through which an etcd that is too old gets to a supported one. */
 export function upgradesToSupported(version: string): string[] {

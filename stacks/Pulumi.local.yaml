@@ -8,7 +8,7 @@ config:
   # A demo has no data to protect from `pulumi destroy`.
   etcd:protect: "false"
   # Built on this machine and loaded into its containerd, not pulled from a registry.
-  etcd:image: localhost/etcd:v3.7.3
+  etcd:image: localhost/etcd:v3.7.5
   etcd:storage:
     size: 1Gi
   etcd:tls:

@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 const lockFile = join(import.meta.dirname, "..", "package-lock.json");
 
-/** Version of the Pulumi CLI, the same as the SDK's. */
+/** Version of the Pulumi CLI. */
 export const pulumiVersion = "3.276.0";
 
 /** The release whose source the Kubernetes plugin is built from. It is also the lowest that package.json allows. */

@@ -14,7 +14,7 @@ export interface EtcdClusterArgs {
   createNamespace?: boolean | undefined;
   /** Number of members: 1, 3, 5 or 7. Even numbers are accepted with a warning, because the additional member does not let the cluster survive more failures. A change adds or removes members one at a time. The other members do not restart, unless `tls.restartPolicy` is `Always`. Default: `3`. */
   replicas?: number | undefined;
-  /** Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.3, and a running one keeps its version when the package is upgraded. */
+  /** Version of etcd, 3.5.11 or later. Changing it restarts the members one at a time, and an update can move up or down by one minor release at most. Default: the version in the image's tag. Without an image, a new cluster gets 3.7.5, and a running one keeps its version when the package is upgraded. */
   version?: pulumi.Input<string> | undefined;
   /** Image of the members. It must contain /usr/local/bin/etcd. Snapshots, restores and recoveries also need `etcdctl` and `etcdutl` in it. Default: `quay.io/coreos/etcd:v<version>`. */
   image?: pulumi.Input<string> | undefined;

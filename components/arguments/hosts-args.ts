@@ -7,7 +7,7 @@ export interface EtcdHostsKeys {
   defaults?: number | undefined;
   /** Name of the cluster. It must be a DNS label of at most 52 characters, and cannot be changed once the cluster runs. Default: `"etcd"`. */
   name?: string | undefined;
-  /** Version of the etcd in `binary`, 3.5.11 or later. It installs nothing, but selects the flags and the steps of an upgrade, which can move by one minor release at most. Default: 3.7.3 for a new cluster. A running one keeps its version when the package is upgraded. */
+  /** Version of the etcd in `binary`, 3.5.11 or later. It installs nothing, but selects the flags and the steps of an upgrade, which can move by one minor release at most. Default: 3.7.5 for a new cluster. A running one keeps its version when the package is upgraded. */
   version?: pulumi.Input<string> | undefined;
   /** Settings of etcd itself. Each one becomes a flag, under the name that your version of etcd uses. Changing one restarts the members one at a time. */
   settings?: HostSettingsArgs | undefined;

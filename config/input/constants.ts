@@ -1,6 +1,6 @@
 import type { ClientTlsSpec, TlsSpec } from "../types";
 
-export const DEFAULT_VERSION = "3.7.3";
+export const DEFAULT_VERSION = "3.7.5";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";
 

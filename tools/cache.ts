@@ -20,7 +20,7 @@ export function hash(...parts: (string | Buffer)[]): string {
 /** Hash of the names and contents of all files in a folder. */
 export function hashFolder(folder: string): string {
   const names = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.name.startsWith("."))
+    .filter((entry) => !entry.isDirectory() && !entry.name.startsWith("."))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
   return hash(...names.flatMap((name) => [name.slice(folder.length), readFileSync(name)]));

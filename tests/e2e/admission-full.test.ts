@@ -2,8 +2,10 @@ import { X509Certificate } from "node:crypto";
 import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenario } from "./harness";
 import { issueStranger, portsOpenTo } from "./harness/certificates/admission";
 
+// The one file with the defaults of the first release, under which the peer port is open to every certificate of the issuer.
 describeOnCluster("whom the ports admit", () => {
-  const { step, current } = onScenario({ name: "admission", replicas: 3, issuerKind: "Issuer" }, async (scenario) => {
+  const options = { name: "admission", replicas: 3, issuerKind: "Issuer", oldDefaults: true };
+  const { step, current } = onScenario(options, async (scenario) => {
     await scenario.addTls();
     await issueStranger(scenario, "etcd-ca", "stranger");
     await issueStranger(scenario, "etcd-ca", "web", ["web.example.org"]);

@@ -2,7 +2,7 @@ import { describeChange, describeCreation, describeOnCluster, OVER_TLS, onScenar
 
 describeOnCluster("three members with a port for HTTP", () => {
   const { step, current } = onScenario({ name: "http-port", replicas: 3, issuerKind: "Issuer" }, ({ stack }) =>
-    stack.set({ "etcd:settings.httpPort": "2383", "etcd:service.stableEndpoints": "true" }),
+    stack.set({ "etcd:settings.httpPort": "2383" }),
   );
 
   describeCreation("created without TLS", step, current, "http");

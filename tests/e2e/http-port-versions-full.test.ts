@@ -13,7 +13,6 @@ function describeReleases() {
       await scenario.addTls();
       await scenario.stack.set({
         "etcd:settings.httpPort": "2383",
-        "etcd:service.stableEndpoints": "true",
         "etcd:pod.liveness": "leader",
       });
       await toVersion(scenario, V3_5);

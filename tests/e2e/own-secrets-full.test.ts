@@ -32,10 +32,7 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   const options = { name: "own-secrets", replicas: 3, issuerKind: "Issuer", program: PROGRAM } as const;
   const { step, current } = onScenario(options, (scenario) => {
     scenario.user = ROOT;
-    return scenario.stack.set({
-      "shop:season": "spring",
-      "etcd:service.stableEndpoints": "true",
-    });
+    return scenario.stack.set({ "shop:season": "spring" });
   });
   const identities = (...further: string[]): Promise<string[]> =>
     current().kube.identities(current().namespace, [

@@ -31,17 +31,6 @@ describeOnCluster("three members", () => {
     document: "previews/add-tls.txt",
   });
 
-  // As docs/clients.md says: behind a long cache, etcd3 for Node waits for the former addresses of pods.
-  step(
-    "clients are given the Service alone",
-    async () => {
-      const { stack } = current();
-      await stack.set({ "etcd:service.stableEndpoints": "true" });
-      await stack.up({ skipPreview: true });
-    },
-    300_000,
-  );
-
   describeChange("another issuer, with another CA, behind a DNS cache of 30 s", step, current, {
     ...OVER_TLS,
     name: "issuer",
@@ -59,7 +48,7 @@ describeOnCluster("three members", () => {
       { kind: "drop-ca", subject: /^CN=\S+ etcd-ca/ },
       ...CA_RESTARTS,
     ],
-    says: ["port 2380 admits every certificate of ClusterIssuer", "can read and change the data"],
+    says: ["port 2380 admits only members", "can read and change the data"],
   });
 
   describeChange("rotation", step, current, {

@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 )
 
 // newClient returns a client for one endpoint that leaves a member without a leader. Its watches and leases resume.
@@ -23,7 +24,9 @@ func newClient(config clientv3.Config) (*clientv3.Client, error) {
 		}
 		return connection, err
 	}
-	config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dial))
+	// A Service also leads to a dead node until Kubernetes notices that, and gRPC would wait there for 20 s.
+	connecting := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: 2 * time.Second}
+	config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dial), grpc.WithConnectParams(connecting))
 	client, err := clientv3.New(config)
 	if err != nil {
 		return nil, err

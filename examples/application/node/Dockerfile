@@ -1,5 +1,5 @@
 FROM node:24-slim
 WORKDIR /orders
-COPY package.json main.ts ./
+COPY package.json main.ts failover.mts ./
 RUN npm install --omit=dev
 CMD ["node", "main.ts"]

@@ -3,21 +3,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
-import { Channel, ChannelCredentials, type ClientOptions } from "@grpc/grpc-js";
+import { ChannelCredentials } from "@grpc/grpc-js";
 import { ConstantBackoff, noop } from "cockatiel";
 import { Etcd3 } from "etcd3";
+import { failover } from "#failover";
 
 /** Deadline of one attempt. While leadership moves, a write can get lost, and the client would wait for it. */
 const ATTEMPT_MS = 1000;
-
-/** A member that is cut off refuses such calls and ends such streams. etcd3's next channel then gets a connection of its own. */
-const NEEDS_LEADER: ClientOptions = {
-  "grpc.use_local_subchannel_pool": 1,
-  callInvocationTransformer(call) {
-    call.metadata.set("hasleader", "true");
-    return call;
-  },
-};
 
 /**
  * A client that uses the files ca.crt, tls.crt and tls.key of a folder, if the endpoints begin with https. etcd3 knows
@@ -60,24 +52,15 @@ class FollowingClient {
 function connect(hosts: string[], tls: SecureContextOptions | undefined): Etcd3 {
   return new Etcd3({
     hosts,
-    // By default, etcd3 avoids a host for five seconds after a restart, and gRPC for even longer.
+    // By default, etcd3 avoids a host for five seconds after a restart.
     faultHandling: { global: noop, host: () => noop, watchBackoff: new ConstantBackoff(250).next() },
-    grpcOptions: {
-      "grpc.initial_reconnect_backoff_ms": 100,
-      "grpc.max_reconnect_backoff_ms": 500,
-      "grpc.keepalive_time_ms": 10_000,
-      "grpc.keepalive_timeout_ms": 5000,
-      ...NEEDS_LEADER,
-      ...(tls && secured(tls)),
-    },
+    grpcOptions: failover(tls && secured(tls)),
   });
 }
 
 /** With etcd3's own option `credentials`, ca.crt would need a root. Here an intermediate CA is enough, as it is for etcd. */
-function secured(tls: SecureContextOptions): ClientOptions {
-  const context = createSecureContext({ ...tls, allowPartialTrustChain: true });
-  const credentials = ChannelCredentials.createFromSecureContext(context);
-  return { channelFactoryOverride: (address, _, options) => new Channel(address, credentials, options) };
+function secured(tls: SecureContextOptions): ChannelCredentials {
+  return ChannelCredentials.createFromSecureContext(createSecureContext({ ...tls, allowPartialTrustChain: true }));
 }
 
 /** Repeats a write until a member acknowledges it. This is safe, because each attempt writes the same. */

@@ -10,8 +10,9 @@ import { buildGo, buildGoAndNodeDrivers } from "./drivers";
 import { RelayedCluster } from "./relayed-cluster";
 import { run } from "./run";
 
-const WITHIN_MS = 15_000;
-const LEASE_SECONDS = 20;
+const CUT_OFF = { isSilent: false, withinMs: 15_000, leaseSeconds: 20 };
+/** The keepalive takes 15 s to notice it, and each of the two connections that the Service sends there takes some more. */
+const NODE_DOWN = { isSilent: true, withinMs: 30_000, leaseSeconds: 45 };
 const EXAMPLE = join(repository, "examples/application");
 
 const file = (...path: string[]): string => join(workFolder, "cut-off", ...path);
@@ -40,25 +41,27 @@ function describeCuts(): void {
   });
 
   test.each([
-    { who: "a follower", leader: 1, hasHttpPort: false },
-    { who: "the leader, with a port for HTTP", leader: 0, hasHttpPort: true },
+    { who: "a follower", leader: 1, hasHttpPort: false, ...CUT_OFF },
+    { who: "the leader, with a port for HTTP", leader: 0, hasHttpPort: true, ...CUT_OFF },
+    { who: "the leader, whose node is down", leader: 0, hasHttpPort: false, ...NODE_DOWN },
   ])(
     "$who",
-    async ({ leader, hasHttpPort }) => {
+    async ({ leader, hasHttpPort, isSilent, withinMs, leaseSeconds }) => {
       await startCluster(hasHttpPort);
       await moveLeader(leader);
-      await startClients();
+      await startClients(leaseSeconds);
       await expectAllWork(90_000);
 
+      cluster.isSilent = isSilent;
       cluster.isCut = true;
       const cutAt = Date.now();
       // Lets the answers arrive that were on their way.
       await sleep(1000);
-      await expectAllWork(WITHIN_MS);
+      await expectAllWork(withinMs);
       console.log(`all clients work after ${Date.now() - cutAt} ms`);
-      expect(Date.now() - cutAt).toBeLessThan(WITHIN_MS);
+      expect(Date.now() - cutAt).toBeLessThan(withinMs);
 
-      await sleep(LEASE_SECONDS * 1000);
+      await sleep(leaseSeconds * 1000);
       expect((await ctl(1, "get", "--prefix", "--keys-only", "/orders/held/")).match(/go|node/g)).toEqual([
         "go",
         "node",
@@ -114,14 +117,14 @@ async function moveLeader(to: number): Promise<void> {
   await ctl([0, 1, 2], "move-leader", id!);
 }
 
-async function startClients(): Promise<void> {
+async function startClients(leaseSeconds: number): Promise<void> {
   const start = async (name: string, command: string[], variables: NodeJS.ProcessEnv = {}): Promise<void> => {
     const url = await cluster.service();
     const env = { ...variables, ETCD_ENDPOINTS: url, ETCD_CREDENTIALS: file("orders") };
     clients.set(name, new BackgroundCommand([...command, url, file("orders")], env, file(`${name} ${Date.now()}.log`)));
   };
   for (const [language, command] of Object.entries(drivers)) {
-    await start(`${language} writer`, command, { LEASE_SECONDS: String(LEASE_SECONDS) });
+    await start(`${language} writer`, command, { LEASE_SECONDS: String(leaseSeconds) });
     await start(`${language} watcher`, command, { ONLY_WATCH: "1" });
   }
   await start("go example", [file("example")]);

@@ -5,6 +5,8 @@ import { freePort } from "../../integration/adapters/etcd/free-port";
 /** Members on loopback whose peers and clients come through relays, so that the first of them can be cut off. */
 export class RelayedCluster extends TestCluster {
   isCut = false;
+  /** Whether the cut also silences the first member's clients, as the loss of its node does. */
+  isSilent = false;
   readonly #servers: Server[] = [];
   readonly #flags = new Map<TestMember, string[]>();
 
@@ -30,7 +32,7 @@ export class RelayedCluster extends TestCluster {
     let turn = -1;
     this.#listen(port, (socket) => {
       const index = this.isCut ? Math.max(0, turn++) % this.members.length : 0;
-      relay(socket, this.members[index]!.clientPort, () => true);
+      relay(socket, this.members[index]!.clientPort, () => !(index === 0 && this.isCut && this.isSilent));
     });
     return `https://localhost:${port}`;
   }

@@ -36,6 +36,8 @@ export interface ScenarioOptions {
   installed?: Versions;
   /** Source text that takes the place of index.ts, in a new project that links to this repository. */
   program?: string;
+  /** Leaves out `defaults: 2`. Only one file does that. */
+  oldDefaults?: boolean;
 }
 
 export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
@@ -47,6 +49,7 @@ export const SCENARIO_OPTIONS: Known<ScenarioOptions> = {
   restricted: true,
   installed: true,
   program: true,
+  oldDefaults: true,
 };
 
 /** Name of the etcd cluster in every case; each case has its own namespace. */
@@ -66,6 +69,8 @@ export class Scenario {
   clientShows: "client" | "server" = "client";
   /** User of the clients, if etcd's own authentication is on. */
   user: EtcdUser | undefined;
+  /** If set, one more client writes through etcd's HTTP gateway, with the certificate in this Secret. */
+  gatewayClient: { url: string; secret: string; user: EtcdUser } | undefined;
   /** Secret with the certificate that clients show before the cluster has made theirs. */
   formerClient: string | undefined;
   /** Deletes objects outside of the namespace. */
@@ -109,9 +114,10 @@ export class Scenario {
     return { name: CLUSTER, address: `${CLUSTER}.${this.namespace}.svc.${this.environment.clusterDomain}:2379` };
   }
 
-  /** What applications are told to connect to, as in the output `endpoints`. */
+  /** What clients connect to: the Service, as docs/clients.md says, or the members of another StatefulSet before a migration. */
   get endpoints(): Scenario["members"] {
-    return this.stack.get("etcd:service.stableEndpoints") === "true" ? [this.service] : [this.service, ...this.members];
+    const foreign = this.members.filter(({ name }) => !name.startsWith(`${CLUSTER}-`));
+    return foreign.length > 0 ? foreign : [this.service];
   }
 
   /** The hosts in the peer URLs that the config gives a member, in their order. */
@@ -145,6 +151,7 @@ export class Scenario {
     this.#stack = await PulumiStack.create({ ...this.environment, variables }, this.namespace, this.folder, project);
     const { image } = this.environment;
     await this.#stack.set({
+      ...(!this.options.oldDefaults && { "etcd:defaults": "2" }),
       "etcd:name": CLUSTER,
       "etcd:namespace": this.namespace,
       "etcd:createNamespace": "false",

@@ -16,6 +16,8 @@ export interface WriterConfig {
   members: { name: string; address: string }[];
   /** What a writer connects to. Default: the members. */
   endpoints?: WriterConfig["members"];
+  /** Only in Node: whether to use etcd's HTTP gateway instead of gRPC. */
+  overHttp?: boolean;
   /** File with the `PodAddresses`. Writes never use them. */
   pods: string;
   /** Files, which may be created later: every new connection reads them again. */

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Scheme, WriterConfig } from "./config";
+import { GatewayLink } from "./gateway-link";
 import { Ledger } from "./ledger";
 import { accepts, Link, stamp } from "./link";
 import { retrying } from "./retry";
@@ -10,15 +11,15 @@ const clock = { now: () => Date.now(), sleep: (ms: number) => sleep(ms) };
 export class Writer {
   readonly #ledger: Ledger;
   readonly #stamp: string;
-  #link: Link;
+  #link: Link | GatewayLink;
   /** Client for the other scheme, if retries may use it. */
-  #other: Link | undefined;
+  #other: Link | GatewayLink | undefined;
   #stopped = false;
 
   constructor(private readonly config: WriterConfig) {
     this.#ledger = new Ledger(config.log, config.summary);
     this.#stamp = stamp(config.credentials);
-    this.#link = new Link(config, config.start);
+    this.#link = this.#open(config.start);
   }
 
   stop(): void {
@@ -60,24 +61,26 @@ export class Writer {
     const { ok, attempts, error } = await retrying(this.config.retry, clock, (number, deadlineMs) => {
       const link = this.#linkFor(number);
       scheme = link.scheme;
-      return link
-        .put(key, key, deadlineMs, this.config.retry.eitherScheme ? number >> 1 : number)
-        .catch((failure: Error) => {
-          this.#ledger.attemptFailed(failure.message);
-          throw failure;
-        });
+      return link.put(key, key, deadlineMs).catch((failure: Error) => {
+        this.#ledger.attemptFailed(failure.message);
+        throw failure;
+      });
     });
     const ms = Math.round((performance.now() - started) * 10) / 10;
     this.#ledger.record({ key, at, ms, scheme, ok, attempts, ...(error !== undefined && { error }) });
   }
 
-  #linkFor(attempt: number): Link {
+  #open(scheme: Scheme): Link | GatewayLink {
+    return this.config.overHttp ? new GatewayLink(this.config, scheme) : new Link(this.config, scheme);
+  }
+
+  #linkFor(attempt: number): Link | GatewayLink {
     if (!this.config.retry.eitherScheme || attempt % 2 === 0) return this.#link;
     const scheme = otherScheme(this.#link.scheme);
     if (this.#other?.scheme !== scheme) {
       const old = this.#other;
       // Throws if the credentials do not exist yet, which counts as a failed attempt.
-      this.#other = new Link(this.config, scheme);
+      this.#other = this.#open(scheme);
       void old?.close();
     }
     return this.#other;
@@ -87,7 +90,7 @@ export class Writer {
     const { destination } = this.config;
     while (!this.#stopped) {
       if (await this.#allAccept(destination)) {
-        await this.#replaceLink(new Link(this.config, destination), () => this.#ledger.switched(destination));
+        await this.#replaceLink(this.#open(destination), () => this.#ledger.switched(destination));
         return;
       }
       await sleep(200);
@@ -102,7 +105,7 @@ export class Writer {
       const latest = stamp(this.config.credentials);
       if (latest === known) continue;
       try {
-        await this.#replaceLink(new Link(this.config, "https"), () => this.#ledger.reloaded());
+        await this.#replaceLink(this.#open("https"), () => this.#ledger.reloaded());
         known = latest;
       } catch {
         // Only one file of certificate and key has been replaced so far.
@@ -110,7 +113,7 @@ export class Writer {
     }
   }
 
-  async #replaceLink(next: Link, done: () => void): Promise<void> {
+  async #replaceLink(next: Link | GatewayLink, done: () => void): Promise<void> {
     const old = this.#link;
     this.#link = next;
     done();

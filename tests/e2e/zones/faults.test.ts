@@ -83,17 +83,25 @@ function describeZones() {
     ...OVER_TLS,
     during: "changing the issuer",
     fault: "a node is drained after the first restart, and is back 20 s later",
-    edit: ({ stack }) => stack.set({ "etcd:tls.issuerRef.name": "other-ca" }),
+    edit: async (scenario) => {
+      // The leader restarts last, and its node, which has the control plane, is never the one to be drained.
+      await lead(scenario, await memberOn(scenario, "node-1"));
+      await scenario.stack.set({ "etcd:tls.issuerRef.name": "other-ca" });
+    },
     happens: async (run) => {
       const { scenario } = run;
+      const places = await placesOf(scenario);
       const update = run.start();
+      // kubectl evicts by name, so if it competed with the update for one pod, its retry would evict that pod's successor.
+      // They compete for the disruption budget instead.
+      const node = places[restarting(await update.said(whileRestarting(1)))];
       await update.said(inRollingRestart(1, "restart"));
-      await kubectl(scenario, "drain", "node-3", "--timeout=200s");
+      await kubectl(scenario, "drain", node, "--timeout=200s");
       await sleep(20_000);
-      await kubectl(scenario, "uncordon", "node-3");
+      await kubectl(scenario, "uncordon", node);
       await update.succeed();
     },
-    // The drain may stand for a restart of the first pass.
+    // If the budget keeps the drain waiting until the second rolling restart, it stands for one of its restarts.
     restarts: [6, 7],
   });
 
@@ -192,18 +200,15 @@ function describeZones() {
   });
   expectSpread("after the recovery");
 
-  let lostAt: number;
   describeFault(GROUP, step, current, {
     ...OVER_TLS,
     during: "the replacement of a member",
     fault: "its node is lost for good, and is deleted while the update waits",
     losesLeases: "a lost member answers no renewal",
-    nodeLostAt: () => lostAt,
     happens: async (run) => {
       const { scenario } = run;
       await scenario.stack.set({ "etcd:rollout.replace": await memberOn(scenario, "node-3") });
       await loseNode("node-3");
-      lostAt = Date.now();
       await eventually("the node to be not Ready", 120_000, async () =>
         (await kubectl(scenario, "get", "node", "node-3")).includes("NotReady"),
       );

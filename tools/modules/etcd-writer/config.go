@@ -130,6 +130,8 @@ type access struct {
 	// Whether to dial the present pods of the members, whatever DNS says.
 	direct  bool
 	hangsUp bool
+	// A sign-in costs the member a round of bcrypt, which is too much for a probe that is repeated.
+	withoutPassword bool
 	// Called for every error of TLS itself; optional.
 	onTLSError func(error)
 }
@@ -145,10 +147,13 @@ func (c *Credentials) stamp() string {
 	return stamp
 }
 
-// connect creates a client with the library's defaults. It does not wait for a connection.
+// connect creates a client with the settings of docs/clients.md. It does not wait for a connection.
 func (c *Config) connect(members []Member, way access) (*clientv3.Client, error) {
-	config := clientv3.Config{Endpoints: urlsOf(way.scheme, members), Logger: zap.NewNop()}
-	if c.User != nil {
+	config := clientv3.Config{
+		Endpoints: urlsOf(way.scheme, members), Logger: zap.NewNop(),
+		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 5 * time.Second,
+	}
+	if c.User != nil && !way.withoutPassword {
 		config.Username, config.Password = c.User.Name, c.User.Password
 		// New requests a token, by default without a time limit. The first renewal of a lease may take a second
 		// longer than this, which is then the default.
@@ -178,6 +183,9 @@ func (c *Config) connect(members []Member, way access) (*clientv3.Client, error)
 			transport = credentials.NewTLS(config.TLS)
 		}
 		config.DialOptions = append(config.DialOptions, grpc.WithTransportCredentials(hangingUp{transport}))
+	}
+	if len(members) == 1 && !way.direct {
+		return newClient(config)
 	}
 	return clientv3.New(config)
 }

@@ -36,7 +36,7 @@ func (w *watch) continueOn(client *clientv3.Client) {
 	w.running.Wait()
 	w.running.Go(func() {
 		for ctx := client.Ctx(); ctx.Err() == nil; {
-			for response := range client.Watch(ctx, w.key, clientv3.WithRev(w.revision.Load()+1)) {
+			for response := range client.Watch(ctx, w.key, clientv3.WithRev(w.revision.Load()+1), clientv3.WithProgressNotify()) {
 				w.receive(ctx, response)
 			}
 			select {

@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
@@ -147,7 +149,7 @@ func (w *writer) replace(next *link) {
 
 // awaitDestination reports whether every member has accepted the destination scheme before the run ended.
 func (c *Config) awaitDestination(ctx context.Context) bool {
-	for !c.allAccept(ctx, access{scheme: c.Destination}) {
+	for !c.allAccept(ctx, access{scheme: c.Destination, withoutPassword: true}) {
 		select {
 		case <-ctx.Done():
 			return false
@@ -159,7 +161,9 @@ func (c *Config) awaitDestination(ctx context.Context) bool {
 
 func (c *Config) allAccept(ctx context.Context, way access) bool {
 	for _, member := range c.Members {
-		if c.tryStatus(ctx, member, way) != nil {
+		// A member that asks for a user has accepted the connection.
+		err := rpctypes.Error(c.tryStatus(ctx, member, way))
+		if err != nil && !errors.Is(err, rpctypes.ErrUserEmpty) && !errors.Is(err, rpctypes.ErrPermissionDenied) {
 			return false
 		}
 	}

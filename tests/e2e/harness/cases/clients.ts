@@ -1,4 +1,3 @@
-import type { WatchResult } from "../load/application";
 import { explainFailures } from "../load/dropped-writes";
 import type { Change, Evidence } from "../operations/change";
 import type { Observed } from "../operations/under-load";
@@ -14,23 +13,10 @@ export function expectLeasesKept({ application }: Pick<Observed, "application">)
   expect([...application.lostLeases, ...application.lostLeaderships]).toEqual([]);
 }
 
-/** The election's holder has no keepalive, so its watch stays on a lost node while its lease is renewed elsewhere. */
-function missedWhileConnected({ holder, lastEvent, missed }: WatchResult, nodeLostAt: number): number[] {
-  const isStranded = holder === "election" && lastEvent && lastEvent.at <= nodeLostAt;
-  return isStranded ? missed.filter((version) => version < lastEvent.version!) : missed;
-}
-
-export function expectWatchesWhole(
-  { application: { watches } }: Pick<Observed, "application">,
-  nodeLostAt?: number,
-): void {
+export function expectWatchesWhole({ application: { watches } }: Pick<Observed, "application">): void {
   expect(watches).not.toEqual([]);
   for (const watch of watches) {
-    const missed = nodeLostAt === undefined ? watch.missed : missedWhileConnected(watch, nodeLostAt);
-    // Its own final reads can keep going to the lost node.
-    const readers = nodeLostAt !== undefined && watch.holder === "election" ? watches : [watch];
-    const isComplete = readers.some((each) => each.isComplete);
-    expect({ ...watch, missed, isComplete }).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
+    expect(watch).toEqual({ ...watch, missed: [], repeated: [], isComplete: true });
     expect(watch.events).toBeGreaterThan(0);
   }
 }

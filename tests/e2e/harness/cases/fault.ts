@@ -36,7 +36,7 @@ export function describeFault(group: string, step: Step, scenario: () => Scenari
       test("misses and repeats no watch event, unless a recovery replaces the history", () => {
         const isRecovery = fault.stopsWrites && scenario().stack.get("etcd:rollout.recover");
         if (isRecovery) for (const watch of evidence().application.watches) expect(watch.isComplete).toBe(true);
-        else expectWatchesWhole(evidence(), fault.nodeLostAt?.());
+        else expectWatchesWhole(evidence());
       });
     }
 

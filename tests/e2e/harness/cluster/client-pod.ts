@@ -32,13 +32,14 @@ export async function inPodNetwork(scenario: Scenario): Promise<string[]> {
   return [...inNetwork, "nsenter", `--net=/proc/${pid}/ns/net`, "--"];
 }
 
-/** Opens the client port to the pod, if the members have a NetworkPolicy, and for as long as they have it. */
-async function admit({ kube, namespace }: Scenario): Promise<void> {
+/** Opens the client ports to the pod, if the members have a NetworkPolicy, and for as long as they have it. */
+async function admit({ kube, namespace, gatewayClient }: Scenario): Promise<void> {
   const type = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy" };
   const policy = await kube.get(type.apiVersion, type.kind, CLUSTER, namespace);
   if (!policy) return;
   const { podSelector } = policy.spec as { podSelector: object };
   const from = [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": NAME } } }];
   const metadata = { name: NAME, namespace, ownerReferences: [{ ...type, name: CLUSTER, uid: policy.metadata.uid }] };
-  await kube.apply({ ...type, metadata, spec: { podSelector, ingress: [{ from, ports: [{ port: 2379 }] }] } });
+  const ports = [2379, ...(gatewayClient ? [Number(new URL(gatewayClient.url).port)] : [])].map((port) => ({ port }));
+  await kube.apply({ ...type, metadata, spec: { podSelector, ingress: [{ from, ports }] } });
 }

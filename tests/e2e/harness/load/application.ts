@@ -18,7 +18,6 @@ export interface WatchResult {
   repeated: number[];
   /** Whether the holder could read at the end which event is the last. */
   isComplete: boolean;
-  lastEvent: HolderRecord | undefined;
 }
 
 /** What the holders of leases and watches have noticed. */
@@ -50,10 +49,8 @@ function judgeWatch(holder: string, records: HolderRecord[]): WatchResult {
     if (version === next) next++;
     else repeated.push(version);
   }
-  const end = last ?? records.findLast(({ what }) => what === "last version")?.version ?? 0;
-  while (next <= end) missed.push(next++);
-  const lastEvent = records.findLast((each) => each.holder === holder && each.what === "event");
-  return { holder, events: events.length, missed, repeated, isComplete: last !== undefined, lastEvent };
+  while (next <= (last ?? 0)) missed.push(next++);
+  return { holder, events: events.length, missed, repeated, isComplete: last !== undefined };
 }
 
 /** How many holders have had their lease renewed. */

@@ -23,7 +23,7 @@ export const BUSY_WRITERS = {
   bursts: { ratePerSecond: 400, burst: 200, connections: 6 },
 };
 
-type WriterName = "go" | "node" | keyof typeof BUSY_WRITERS;
+type WriterName = "go" | "node" | "http" | keyof typeof BUSY_WRITERS;
 type ClientName = WriterName | "leader" | "hold";
 
 /** Retries of the Node client: for ten seconds in total. */
@@ -33,6 +33,8 @@ export interface ClientSettings {
   members: { name: string; address: string }[];
   endpoints?: WriterConfig["endpoints"];
   credentials: CredentialFiles;
+  /** Adds a client of etcd's HTTP gateway, which has these settings of its own. */
+  gateway?: Pick<WriterConfig, "endpoints" | "credentials" | "user"> | undefined;
   onlyGo?: boolean | undefined;
   hangsUp?: boolean;
   busy?: boolean | undefined;
@@ -72,6 +74,7 @@ export class Clients {
 
   get #writers(): WriterName[] {
     const usual: WriterName[] = this.#settings.onlyGo ? ["go"] : ["go", "node"];
+    if (this.#settings.gateway) usual.push("http");
     return this.#settings.busy ? [...usual, "steady", "bursts"] : usual;
   }
 
@@ -129,9 +132,10 @@ export class Clients {
   }
 
   #configure(name: ClientName): string {
-    const { busy, onlyGo: _, ...settings } = this.#settings;
+    const { busy, gateway, onlyGo: _, ...settings } = this.#settings;
     const config: WriterConfig = {
       ...settings,
+      ...(name === "http" && { ...gateway, overHttp: true }),
       pods: this.#file("addresses", "json"),
       prefix: `${this.#prefix}${name}/`,
       ratePerSecond: WRITES_PER_SECOND,
@@ -184,7 +188,8 @@ export class Clients {
 }
 
 function programOf(name: ClientName): string[] {
-  if (name !== "node") return [etcdWriter, name === "leader" || name === "hold" ? name : "write"];
+  if (name === "leader" || name === "hold") return [etcdWriter, name];
+  if (name !== "node" && name !== "http") return [etcdWriter, "write"];
   const tsNode = require.resolve("ts-node/register/transpile-only");
   return [process.execPath, "-r", tsNode, join(repository, "tests", "e2e", "writer", "main.ts")];
 }

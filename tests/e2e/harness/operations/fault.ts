@@ -35,8 +35,6 @@ export interface Fault {
   losesWrites?: string;
   /** Why leases may be lost although writes go on. Default: none may be lost. */
   losesLeases?: string;
-  /** When a node vanished for good without closing its connections. */
-  nodeLostAt?: () => number;
   /** Why two members may be down, or look down, at the same time. Default: they must not. */
   takesTwoDown?: string;
   retry?: Partial<RetryPolicy>;
@@ -54,7 +52,6 @@ export const FAULT_OPTIONS: Known<Fault> = {
   stopsWrites: true,
   losesWrites: true,
   losesLeases: true,
-  nodeLostAt: true,
   takesTwoDown: true,
   retry: LOAD_OPTIONS.retry,
 };

@@ -77,14 +77,22 @@ async function withClients<T>(
   const watch = new NamespaceWatch(scenario.kube, scenario.namespace);
   const mirror = new CredentialMirror(scenario, join(folder, "credentials"));
   const { members, user } = scenario;
-  const named = urls?.map((url) => ({ name: url, address: new URL(url).host }));
+  const gateway = gatewayOf(scenario, folder);
+  const mirrors = gateway ? [mirror, gateway.mirror] : [mirror];
+  const named = urls?.map(endpointOf);
   const endpoints = named ?? (throughService ? [scenario.service] : scenario.endpoints);
   const hangsUp = !(keepsStreams ?? scenario.environment.variables.PULUMI_ETCD_DNS_CACHE === "30");
   const access = { members, endpoints, onlyGo, busy, hangsUp, credentials: mirror.files, ...(user && { user }) };
-  const settings = { ...access, start: from, destination: to, retry: { ...RETRIES, ...retry } };
+  const settings = {
+    ...access,
+    gateway: gateway?.settings,
+    start: from,
+    destination: to,
+    retry: { ...RETRIES, ...retry },
+  };
   const clients = new Clients(scenario, settings, folder, prefix);
   try {
-    await Promise.all([watch.start(), mirror.start()]);
+    await Promise.all([watch.start(), ...mirrors.map((each) => each.start())]);
     await clients.start();
     const outcome = await operate(folder);
     const { writers, samples, application } = await clients.stop();
@@ -108,10 +116,21 @@ async function withClients<T>(
     };
   } finally {
     watch.stop();
-    await mirror.stop();
+    await Promise.all(mirrors.map((each) => each.stop()));
     await clients.abandon();
     writeFileSync(join(folder, "pods.json"), JSON.stringify(watch.pods, undefined, 1));
   }
+}
+
+function endpointOf(url: string): { name: string; address: string } {
+  return { name: url, address: new URL(url).host };
+}
+
+function gatewayOf({ kube, namespace, gatewayClient }: Scenario, folder: string) {
+  if (!gatewayClient) return undefined;
+  const { url, secret, user } = gatewayClient;
+  const mirror = new CredentialMirror({ kube, namespace, clientSecrets: [secret] }, join(folder, "http-credentials"));
+  return { mirror, settings: { endpoints: [endpointOf(url)], credentials: mirror.files, user } };
 }
 
 /** Adds an update to the report. */

@@ -25,26 +25,6 @@ test.each([
   expect(() => expectWatchesWhole(found)).toThrow();
 });
 
-test("a lost node excuses only the election's watch, and only if that has been silent ever since", () => {
-  const check = (events, holder, lostAt) => () => expectWatchesWhole(seen(watched(3, events, 7, holder)), lostAt);
-  expect(check([4, 5], "election", 1)).not.toThrow();
-  expect(check([4, 5], "election", -1)).toThrow();
-  expect(check([4, 5], "election", undefined)).toThrow();
-  expect(check([4, 6], "election", 1)).toThrow();
-  expect(check([4, 5], "etcd-0", 1)).toThrow();
-});
-
-test("after the loss of a node, the election's watch is held to the last version that another holder has read", () => {
-  const unread = (events, holder = "election") => watched(3, events, 7, holder).slice(0, -1);
-  const other = watched(3, [4, 5, 6, 7], 7, "etcd-1");
-  const check = (records, lostAt?) => () => expectWatchesWhole(seen(records), lostAt);
-  expect(check([...unread([4, 5, 6, 7]), ...other], -1)).not.toThrow();
-  expect(check([...unread([4, 5, 6]), ...other], -1)).toThrow();
-  expect(check([...unread([4, 5, 6, 7]), ...other])).toThrow();
-  expect(check([...unread([4, 5, 6, 7], "etcd-0"), ...other], -1)).toThrow();
-  expect(check(unread([4, 5, 6, 7]), -1)).toThrow();
-});
-
 test("a watch may begin before the key exists, and get an event after the last read", () => {
   expectWatchesWhole(seen(watched(undefined, [1, 2, 3], 2)));
 });

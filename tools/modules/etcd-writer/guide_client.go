@@ -1,0 +1,1 @@
+../../../examples/application/go/leader.go

@@ -5,7 +5,7 @@ config:
   etcd:name: etcd
   etcd:namespace: etcd-petset
   etcd:replicas: 3
-  etcd:version: 3.7.3
+  etcd:version: 3.7.5
   etcd:workload:
     kind: PetSet
     podPlacementPolicy: default

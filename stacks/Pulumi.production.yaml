@@ -13,7 +13,9 @@ config:
   etcd:namespace: etcd-production
   etcd:createNamespace: false
   etcd:replicas: 5
-  etcd:version: 3.7.3
+  # A new cluster gets the package's default version of etcd, and a running one keeps its own.
+  # Set this to upgrade, which restarts the members, and for pulumi-etcd-synth, which has no state.
+  # etcd:version: 3.7.5
   etcd:storage:
     size: 20Gi
     # Every write waits for the disk, so choose a StorageClass with SSDs.
@@ -51,8 +53,13 @@ config:
     rules: {}
   etcd:settings:
     quota: 4Gi
-    # Port 2379 serves only gRPC, which saves processor time. APISIX, Patroni and curl use this port.
+    # Only for clients that use gRPC, or that retry on a new connection: this port answers HTTP with 503
+    # for up to 7 s while a member stops. In return, gRPC on port 2379 takes less CPU.
+    # For other HTTP clients, such as Patroni before 4.0.6, remove the key before the first update.
+    # On a running cluster, that closes the port, so follow docs/http-port.md.
     httpPort: 2383
+    # A member does not start without room for a second copy of its database, so keep storage.size
+    # well above twice the quota.
     defragmentAtStart: 500Mi
     # Members whose data differs from that of the others are found when they start, and after each compaction.
     corruptionCheck:

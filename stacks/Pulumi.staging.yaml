@@ -6,7 +6,7 @@ config:
   etcd:name: etcd
   etcd:namespace: etcd-staging
   etcd:replicas: 3
-  etcd:version: 3.7.3
+  etcd:version: 3.7.5
   etcd:storage:
     size: 8Gi
   etcd:resources:

@@ -7,6 +7,7 @@ export const CHECK_NAMES = [
   "placementPolicy",
   "eviction",
   "features",
+  "diskSpace",
 ] as const;
 
 export type CheckName = (typeof CHECK_NAMES)[number];

@@ -63,6 +63,7 @@ config:
     defragmentAtStart: 500Mi
     # Members whose data differs from that of the others are found when they start, and after each compaction.
     corruptionCheck:
+      # If all five members start at once, this check delays them by up to a minute.
       initial: true
       compactHashInterval: 1m
   etcd:maintenance:

@@ -73,8 +73,8 @@ export interface RolloutArgs {
   lockTimeout?: pulumi.Input<string> | undefined;
   /** A token of your choice, such as a date. Each new value restarts the members one at a time, without any other change. Removing the token restarts them, too. */
   restart?: pulumi.Input<string | number> | undefined;
-  /** Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, and `features` that Kubernetes supports the pods' fields. Without these checks, an update may stop a member whose next pod cannot start. */
-  skipChecks?: pulumi.Input<pulumi.Input<"admission" | "quota" | "objects" | "nodes" | "placementPolicy" | "eviction" | "features">[]> | undefined;
+  /** Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has room for a defragmentation. Without these checks, an update may stop a member whose next pod cannot start. */
+  skipChecks?: pulumi.Input<pulumi.Input<"admission" | "quota" | "objects" | "nodes" | "placementPolicy" | "eviction" | "features" | "diskSpace">[]> | undefined;
   /** Replaces one member whose data is lost or damaged. Set it to the member's name, such as `etcd-1`. The member is removed, its volume is deleted, and it joins again with a copy of the others' data. Each new value replaces the member once: to replace it again, add a token of your choice, such as `etcd-1/2026-01-01`. All other members must be healthy. */
   replace?: pulumi.Input<string> | undefined;
   /** Recovers a cluster that has lost more than half of its volumes. Set it to the name of the member whose data you want to keep, such as `etcd-1`. Writes that only the lost members had are lost. The data is copied and verified first. Then every member gets a new volume, and the old ones are deleted, including that of this member. Each new value does this once: to do it again, add a token of your choice, such as `etcd-1/2026-01-01`. */
@@ -91,7 +91,7 @@ export interface MigrateArgs {
 export interface MaintenanceArgs {
   /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
-  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down. */
+  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, waits for a later update while a member is down, and leaves out members without disk space for a second copy of the database. */
   defragmentAbove?: DefragmentAboveArgs | undefined;
   /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised. */
   keepRevisions?: pulumi.Input<number> | undefined;
@@ -405,9 +405,9 @@ export interface ExtraEnvArgs {
 }
 
 export interface SettingsArgs {
-  /** A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes notably less processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
+  /** A separate port for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes much less CPU. Set it only if your clients use gRPC, or retry on a new connection: while a member stops, this port answers 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
   httpPort?: pulumi.Input<number> | undefined;
-  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never. */
+  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Without disk space for a second copy of the database, the member does not start. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
@@ -432,7 +432,7 @@ export interface SettingsArgs {
 }
 
 export interface CorruptionCheckArgs {
-  /** Whether a member compares its data with the others before it serves, and exits if they differ. Default: false. */
+  /** Whether a member compares its data with the others before it serves, and exits if any of them differs, even if that one is the damaged member. Default: false. */
   initial?: pulumi.Input<boolean> | undefined;
   /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
   compactHashInterval?: pulumi.Input<string> | undefined;

@@ -312,7 +312,7 @@ export interface HostRolloutArgs {
 export interface HostMaintenanceArgs {
   /** A token of your choice, such as a date. Each new value compacts the history and then defragments the members, one at a time and the leader last, which returns free space to their volumes. If the alarm NOSPACE is raised, it is disarmed afterwards. Removing the token does nothing. */
   defragment?: pulumi.Input<string | number> | undefined;
-  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down. */
+  /** Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, waits for a later update while a member is down, and leaves out members without disk space for a second copy of the database. */
   defragmentAbove?: HostDefragmentAboveArgs | undefined;
   /** Number of revisions that `defragment` keeps as history, for clients that continue a watch. Default: 1000, or 0 while the alarm NOSPACE is raised. */
   keepRevisions?: pulumi.Input<number> | undefined;
@@ -333,9 +333,9 @@ export interface HostExtraEnvArgs {
 }
 
 export interface HostSettingsArgs {
-  /** A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes notably less processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
+  /** A separate port for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes much less CPU. Set it only if your clients use gRPC, or retry on a new connection: while a member stops, this port answers 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both. */
   httpPort?: pulumi.Input<number> | undefined;
-  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never. */
+  /** A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Without disk space for a second copy of the database, the member does not start. Default: never. */
   defragmentAtStart?: pulumi.Input<string> | undefined;
   /** Maximum size of the database, as a Kubernetes quantity. When it is reached, etcd refuses writes until space is freed. It cannot be lowered so far that the database fills more than 90 % of it. etcd suggests at most 8Gi. Default: 2Gi. */
   quota?: pulumi.Input<string> | undefined;
@@ -360,7 +360,7 @@ export interface HostSettingsArgs {
 }
 
 export interface HostCorruptionCheckArgs {
-  /** Whether a member compares its data with the others before it serves, and exits if they differ. Default: false. */
+  /** Whether a member compares its data with the others before it serves, and exits if any of them differs, even if that one is the damaged member. Default: false. */
   initial?: pulumi.Input<boolean> | undefined;
   /** How often the leader compares the hashes that members compute at each compaction, such as `1m`. This costs little, but needs regular compactions, such as those of `autoCompaction`. Default: never. */
   compactHashInterval?: pulumi.Input<string> | undefined;

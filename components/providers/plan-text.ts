@@ -19,6 +19,7 @@ import {
   stepLines,
 } from "../../rollout";
 import type { Timeline } from "../state/outputs";
+import { httpPortNotes, httpPortRisks } from "./http-port-lines";
 import type { EngineReport } from "./report";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
@@ -45,7 +46,7 @@ export function summaryLines(
   sketch = spec,
 ): string[] {
   const changes = previous ? changeLines(previous, sketch).map(showingUnknown) : [];
-  const access = accessAfter(previous, spec).notes;
+  const access = [...accessAfter(previous, spec).notes, ...httpPortNotes(previous, spec)];
   if (changes.length + plan.steps.length === 0) return [...access, ...plan.notes];
   const cost = costLine(plan.steps, plan.lockouts, plan.outage !== undefined);
   return [
@@ -91,6 +92,7 @@ function clientLines(plan: PlanSummary, previous: EtcdSpec | undefined, spec: Et
     ...lockouts.map(({ summary, besideOthers = summary }) => (isAnyLikely ? besideOthers : summary)),
     ...(lockouts.some(({ kind, warning }) => kind === "ca" && warning) ? undeclaredClients(spec) : []),
     ...(previous ? configRisks(previous, spec) : []),
+    ...httpPortRisks(plan, previous),
     ...(cost.replacesData ? ["all clients lose the writes that are newer than the restored data"] : []),
     ...(cost.pausesWrites ? ["all clients must wait or retry while writes pause"] : []),
   ];

@@ -311,7 +311,7 @@ export const clusterConfig = z.strictObject({
     skipChecks: list(z.enum(CHECK_NAMES))
       .optional()
       .describe(
-        "Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, and `features` that Kubernetes supports the pods' fields. Without these checks, an update may stop a member whose next pod cannot start.",
+        "Predictions about the members' pods that only warn, where they would otherwise refuse the update. `admission` checks that policies admit the pods, and includes `quota` for ResourceQuotas and `objects` for the objects that the pods name. `nodes` checks that a node can take each pod, `placementPolicy` the rules of a PetSet, `eviction` the disruption budgets, `features` that Kubernetes supports the pods' fields, and `diskSpace` that a volume has room for a defragmentation. Without these checks, an update may stop a member whose next pod cannot start.",
       ),
     replace: text(REPLACED)
       .optional()

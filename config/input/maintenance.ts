@@ -55,7 +55,7 @@ export const maintenance = section({
     .preprocess(refuseBareShare, defragmentAbove.optional())
     .optional()
     .describe(
-      "Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, and waits for a later update while a member is down.",
+      "Every update defragments the members whose databases have more free space than `freePercent`, one at a time. It compacts no history, waits for a later update while a member is down, and leaves out members without disk space for a second copy of the database.",
     ),
   keepRevisions: wholeNumber(NOT_NEGATIVE)
     .optional()

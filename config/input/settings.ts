@@ -52,7 +52,7 @@ const corruptionCheck = section({
   initial: flag()
     .optional()
     .describe(
-      "Whether a member compares its data with the others before it serves, and exits if they differ. Default: false.",
+      "Whether a member compares its data with the others before it serves, and exits if any of them differs, even if that one is the damaged member. Default: false.",
     ),
   compactHashInterval: text(...INTERVAL)
     .optional()
@@ -71,12 +71,12 @@ export const settings = section({
   httpPort: wholeNumber(PORT)
     .optional()
     .describe(
-      "A port of its own for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes notably less processor time. Clients that use HTTP, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
+      "A separate port for HTTP, such as `2383`. Port 2379 then serves only gRPC, which with TLS takes much less CPU. Set it only if your clients use gRPC, or retry on a new connection: while a member stops, this port answers 503 for up to 7 s. HTTP clients, such as APISIX, Patroni and curl, must move to the output `httpEndpoints`. Default: port 2379 serves both.",
     ),
   defragmentAtStart: text(QUANTITY, atLeast("1Mi"))
     .optional()
     .describe(
-      "A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Default: never.",
+      "A member defragments its database when it starts, if that frees at least this much, such as `500Mi`. The start takes longer, but no client waits. Without disk space for a second copy of the database, the member does not start. Default: never.",
     ),
   quota: text(QUANTITY, atLeast("16Mi"))
     .optional()

@@ -5,6 +5,7 @@ import { fixedPorts } from "../names";
 import { type ConfigProblem, joinPath, problem } from "../problems";
 import { chosenFlags, settingFlags } from "../setting-flags";
 import type { EtcdSpec, SettingsSpec } from "../types";
+import { diskSpaceWarnings } from "./disk-space";
 import { optionsOf } from "./etcd-flags";
 import { hasReference } from "./spellings";
 
@@ -127,9 +128,10 @@ function* quotaProblems({ settings, storage: { size } }: EtcdSpec): Iterable<Con
   yield problem("settings.quota", quota, rule, fix);
 }
 
-/** Accepted settings that etcd advises against. */
-export function* settingsWarnings({ settings = {} }: EtcdSpec): Iterable<ConfigProblem> {
-  const { quota = "0", maxRequestSize = "0" } = settings;
+/** Accepted settings that etcd advises against, or that the volume has no room for. */
+export function* settingsWarnings(spec: EtcdSpec): Iterable<ConfigProblem> {
+  const { quota = "0", maxRequestSize = "0" } = spec.settings ?? {};
+  yield* diskSpaceWarnings(spec);
   if (quantityValue(quota)! > quantityValue(SUGGESTED_QUOTA)!) {
     const rule = `is more than ${SUGGESTED_QUOTA}, the maximum that etcd suggests: members with a larger database start and recover slowly`;
     yield problem("settings.quota", quota, rule, "Keep fewer revisions (etcd:settings.autoCompaction), or less data");

@@ -55,6 +55,7 @@ const CAUSES: [RegExp, ExitCause][] = [
   [/invalid downgrade/, "older-than-cluster"],
   [/incompatible with current running cluster/, "incompatible-version"],
   [/no space left on device/, "full-volume"],
+  [/found data inconsistency with peers/, "data-differs"],
 ];
 
 /** Why etcd has ended, from the end of its log. */

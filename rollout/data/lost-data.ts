@@ -19,6 +19,16 @@ const OTHER_RELEASE: Partial<Record<ExitCause, string>> = {
     "etcd lets no new member join while a downgrade is enabled: run `etcdctl downgrade cancel`, then update. If none is enabled, the cluster runs with a newer release: set etcd:version back to that release, and update",
 };
 
+const DATA_DIFFERS =
+  "it may be the peer that is damaged, so replace no member before you know which (docs/production.md#members-whose-data-differs)";
+
+function fullVolumeAdvice({ spec: { hosts, settings } }: Cluster): string {
+  const more = hosts ? `free more space for ${hosts.dataDir}` : "raise etcd:storage.size";
+  return settings?.defragmentAtStart === undefined
+    ? more
+    : `etcd:settings.defragmentAtStart needs room for a second copy of the database: ${more}, or remove the key. The partial copy may stay on the disk (docs/production.md#disk-space)`;
+}
+
 /** Whether a member is down now because the data that it had is gone. */
 export function hasLostData(pod: LivePod | undefined): boolean {
   return pod?.exit === "lost-data";
@@ -42,7 +52,8 @@ export function lostMember(pods: LivePod[], replicas: number): string | undefine
 export function withAdvice(cluster: Cluster, pod: LivePod, otherwise = "is not ready"): string {
   const { failure, exit = "other" } = pod;
   const trouble = failure?.cause ?? pod.trouble ?? otherwise;
-  if (exit === "full-volume" && !cluster.spec.hosts) return `${trouble}; raise etcd:storage.size`;
+  if (exit === "full-volume") return `${trouble}; ${fullVolumeAdvice(cluster)}`;
+  if (exit === "data-differs") return `${trouble}; ${DATA_DIFFERS}`;
   const advice = hasLostData(pod) ? replaceAdvice(cluster) : OTHER_RELEASE[exit];
   return advice === undefined ? trouble : `${trouble}; ${advice}`;
 }

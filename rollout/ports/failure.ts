@@ -50,6 +50,8 @@ const CODES: Record<FailureKind, FailureCode> = {
 export class Failure extends CodedError {
   /** Present if the API server has refused an object. */
   objection?: Objection;
+  /** Present if a member had no disk space for the call. */
+  isDiskFull?: true;
 
   constructor(
     readonly kind: FailureKind,

@@ -35,6 +35,8 @@ export type ExitCause =
   | "older-than-cluster"
   | "incompatible-version"
   | "full-volume"
+  /** The check at its start has found a peer with other data. Either can be the damaged one. */
+  | "data-differs"
   | "other";
 
 /** Evidence from a pod or unit that a member is not merely slow, or out of reach. */
@@ -75,6 +77,8 @@ export interface LivePod {
   missing?: { kind: "Secret" | "ConfigMap"; name: string }[];
   /** Absent on hosts, and until the pod is scheduled. */
   node?: string;
+  /** Only on hosts: the free space for its data directory, in bytes. */
+  freeBytes?: number;
   /** Whether its first process runs, and has never been ready. */
   starting?: true;
   /** Only in a preview, after a planned restart: the annotations of the pod that still runs, and answers calls. */

@@ -2,6 +2,7 @@ import { type CheckName, describeProblem } from "../../config";
 import { type Cluster, isOnKubernetes, type KubeCluster } from "../cluster";
 import { type LivePod, type LiveWorkload, tolerate } from "../ports";
 import { type Answer, admissionHindrances, dryRunPod } from "./admission";
+import { judgeSpace, startSpaceProblem } from "./disk-space";
 import { budgetProblems, readBudgets, refusedEviction } from "./eviction";
 import { memberPod, withOrdinal } from "./member-pod";
 import { missingObjects } from "./missing-objects";
@@ -99,7 +100,19 @@ export async function whyNotStop(
   workload: LiveWorkload,
   isEvicted = true,
 ): Promise<string | undefined> {
-  if (!isOnKubernetes(cluster)) return undefined;
+  const [lack, hindrance] = await Promise.all([
+    skips(cluster.spec, "diskSpace") ? undefined : startSpaceProblem(cluster, pod),
+    isOnKubernetes(cluster) ? whyNoNextPod(cluster, pod, workload, isEvicted) : undefined,
+  ]);
+  return hindrance ?? (lack && describeProblem(judgeSpace(cluster.spec, [lack]).problems[0]!));
+}
+
+async function whyNoNextPod(
+  cluster: KubeCluster,
+  pod: LivePod,
+  workload: LiveWorkload,
+  isEvicted: boolean,
+): Promise<string | undefined> {
   const { template } = workload.object.spec as { template: PodTemplate };
   const stop = { pod, keepsVolume: true, isEvicted };
   // The dry run of the whole pod tells whether the others exist.

@@ -1,4 +1,5 @@
 export { type Answer, checkOf, dryRunPod, isOverQuota, refusedPodProblem } from "./admission";
+export { judgeSpace, shortageOf, startSpaceProblem } from "./disk-space";
 export { findHindrances, whyNotStop } from "./hindrances";
 export { memberPod, withOrdinal } from "./member-pod";
 export { awaitAddedPodObjects, awaitPodObjects, missingObjects } from "./missing-objects";

@@ -18,6 +18,7 @@ export const NAMED_CHECKS: Record<CheckName, NamedCheck> = {
   placementPolicy: { skipIf: "your PetSet controller creates the pods all the same" },
   eviction: { skipIf: "the eviction will be allowed when the member's turn comes" },
   features: { skipIf: "your Kubernetes supports the field all the same" },
+  diskSpace: { skipIf: "the volume has more room than its claim says" },
 };
 
 /** The value in `rollout.skipChecks` that covers a check. */

@@ -12,6 +12,7 @@ import { lostDataCause } from "../operations/restore";
 import { DESTRUCTIVE, dueSource, reviewRequests } from "../requests";
 import { isFailing, refuseUnhealthy } from "../restarts";
 import { mergeTrust } from "../x509";
+import { checkDiskSpace } from "./disk-space";
 import { REQUEST_RULES } from "./order";
 import { checkPods } from "./pods";
 
@@ -22,6 +23,7 @@ export const CHECKS_BEFORE: Check[] = [checkOldMembers, checkMembers];
 export const CHECKS_AFTER: Check[] = [
   checkPods,
   checkHealth,
+  checkDiskSpace,
   mentionOutage,
   mentionKeptAuthentication,
   mentionOldMembers,

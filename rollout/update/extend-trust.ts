@@ -9,6 +9,7 @@ import { demandGivenSecrets, hasEndingAnchor, type LeafRequest, sourceOf, tolera
 import { restoreBundle } from "../tls";
 import { noteStaleTokens } from "../users";
 import { checkMembers, warnWithoutQuorum } from "./checks";
+import { demandDiskSpace } from "./disk-space";
 import { type Execution, execute } from "./execution";
 import { rehearse, runAfterFailedCreation } from "./failed-creation";
 import { type Findings, withLockouts, withPlan } from "./findings";
@@ -67,6 +68,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
     findLockouts(rehearsal, settled),
     planTokens(rehearsal),
     rehearsal.check(checkPods),
+    rehearsal.check(demandDiskSpace),
   ]);
   const { findings } = rehearsal;
   const isKnown = settled !== undefined && settled.coming === undefined;

@@ -36,3 +36,39 @@ test.each([
 ])("%j is refused", (config, message) => {
   expect(() => plainSpec(3, config)).toThrow(message);
 });
+
+describe("the preview tells who must retry", () => {
+  const restarted = (config) => ({ ...config, rollout: { restart: "1" } });
+  const both = { ...KEY, tls: { issuerRef: { name: "ca-a", kind: "Issuer" }, client: { alsoPlaintext: true } } };
+  const slow = { settings: { httpPort: 2383, electionTimeout: "5s" } };
+  const ADVICE = /keep etcd:settings.httpPort only if your clients use gRPC, or retry: .* 503 for up to 7 s/;
+
+  test.each([
+    ["setting the key", tlsSpec(), tlsSpec(3, KEY), [ADVICE]],
+    ["a restart", tlsSpec(3, KEY), tlsSpec(3, restarted(KEY)), [/must retry: .* port 2383 answers 503 for up to 7 s/]],
+    ["scaling down", plainSpec(5, KEY), plainSpec(3, KEY), [/must retry/]],
+    ["a longer election timeout", plainSpec(3, slow), plainSpec(3, restarted(slow)), [/503 for up to 15 s/]],
+    ["scaling up", plainSpec(3, KEY), plainSpec(5, KEY), []],
+    ["no change", tlsSpec(3, KEY), tlsSpec(3, KEY), []],
+    ["a restart without the key", tlsSpec(), tlsSpec(3, restarted({})), []],
+    ["a restart while both ports serve both protocols", tlsSpec(3, both), tlsSpec(3, restarted(both)), []],
+  ])("%s", async (_, from, to, expected) => {
+    const { preview } = await (await Scenario.settled(from)).once(to);
+    const lines = preview.notes.join("\n").split("\n");
+    expect(lines.filter((line) => line.includes("answers 503"))).toEqual(
+      expected.map((each) => expect.stringMatching(each)),
+    );
+  });
+
+  test("a new cluster", async () => {
+    const { preview } = await new Scenario(tlsSpec(3, KEY)).once(tlsSpec(3, KEY));
+    expect(preview.notes.join("\n")).toMatch(ADVICE);
+  });
+
+  test("the advice to move HTTP clients excepts those that do not retry", async () => {
+    const { preview } = await (await Scenario.settled(tlsSpec())).once(tlsSpec(3, KEY));
+    expect(preview.warnings).toContainEqual(
+      expect.stringMatching(/stops serving HTTP.*leave etcd:settings.httpPort out/),
+    );
+  });
+});

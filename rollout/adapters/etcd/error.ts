@@ -44,5 +44,6 @@ export class EtcdError extends Failure {
     this.code = code;
     this.detail = detail.trim();
     this.deadlineMs = deadlineMs;
+    if (detail.includes("no space left on device")) this.isDiskFull = true;
   }
 }

@@ -78,6 +78,8 @@ export interface HostState {
   log: string;
   /** The first bytes of a file of etcd's write-ahead log; absent if there is none. */
   logHead?: Buffer;
+  /** The free space for the data directory, in bytes; absent if that does not exist. */
+  freeBytes?: number;
   /** The content of bootstrap.env. */
   bootstrap: string;
   /** The mark of data that was kept; empty if there is none. */
@@ -131,6 +133,11 @@ function dataIn({
 }: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease" | "notes" | "copies"> {
   const logHead = head ? Buffer.from(head.replace(/\s/g, ""), "hex") : undefined;
   return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease), notes, copies: linesOf(copies) };
+}
+
+function spaceIn({ free = "" }: Record<string, string>): Pick<HostState, "freeBytes"> {
+  const [, blocks, size] = /^(\d+) (\d+)$/m.exec(free) ?? [];
+  return blocks === undefined ? {} : { freeBytes: Number(blocks) * Number(size) };
 }
 
 function scheduleIn({ schedule: files = "", timer = "", failure }: Record<string, string>): Schedule {
@@ -195,6 +202,7 @@ export class Host {
       service: properties,
       log,
       ...dataIn(sections),
+      ...spaceIn(sections),
       schedule: scheduleIn(sections),
       place: placeIn(TEMPLATE_HASH in installed ? unit : next),
     };
@@ -235,7 +243,7 @@ export class Host {
   /** The member in the form of a pod; undefined if none is installed. */
   async pod(spec?: EtcdSpec): Promise<LivePod | undefined> {
     const state = await this.state();
-    const { running, installed, edited, service, foreign, leaf, log } = state;
+    const { running, installed, edited, service, foreign, leaf, log, freeBytes } = state;
     if (!installed)
       return foreign === undefined ? undefined : (await this.foreignMember())?.pod(this.name, this.ordinal);
     const terminating = service.ActiveState === "deactivating";
@@ -257,6 +265,7 @@ export class Host {
       terminating,
       annotations: { ...(running ?? installed), ...alias },
       ...nameIn(leaf, this.name),
+      ...(freeBytes !== undefined && { freeBytes }),
       trouble: running === undefined ? this.#trouble(service, log) : undefined,
       ...(running ? { running: true } : log.trim() && { exit: exitOf(state) }),
       ...(!running && !terminating && unitFailure(service, log, isIdle(service))),

@@ -84,6 +84,9 @@ export function inspectScript(hosts: HostsSpec): string {
     "section data",
     // A new file system has `lost+found`. The others are folders that updates have set aside.
     `ls -A ${quote(hosts.dataDir)} 2>/dev/null | grep -vxE "lost[+]found|member[.](left[.].*|without-log[.].*|restore)" | head -n 4 || true`,
+    "section free",
+    // The blocks that users other than root may fill, and their size.
+    `stat -f -c "%a %S" ${quote(hosts.dataDir)} 2>/dev/null || true`,
     "section log",
     // Only if systemd has started the service again because it had failed, or is about to. systemd's own lines about the
     // service are left out.

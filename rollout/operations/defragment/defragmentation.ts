@@ -13,6 +13,7 @@ import { HealthCheck, moveLeader, NO_SPACE, readHealth } from "../../members";
 import type { MaintenanceStep } from "../../plan";
 import { ANY_FAILURE, expected, type LivePod } from "../../ports";
 import { changeLedger, withEntry } from "../../requests";
+import { demandRoom, diskFull } from "./disk-space";
 import { failIfKilledByProbe } from "./liveness";
 import { type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { doneFor, maintenanceState, needsAlarms, type Task } from "./plan";
@@ -143,6 +144,7 @@ export class Defragmentation {
   private async defragment(member: string, { pods }: Look): Promise<string> {
     const pod = pods.find(({ name }) => name === member)!;
     const before = await this.cluster.storage(pod);
+    await demandRoom(this.cluster, pod, before);
     const answer = async () => {
       await this.renewLease();
       // etcd 3.5 tells the size meanwhile.
@@ -156,6 +158,7 @@ export class Defragmentation {
       () => undefined,
       (error) => expected(error, ...ANY_FAILURE),
     );
+    if (failure?.isDiskFull) throw diskFull(this.cluster, member);
     // If the call times out or its connection breaks, the member goes on, and answers when it is done.
     const after = await this.cluster.wait(
       "ETCD_NO_ANSWER",

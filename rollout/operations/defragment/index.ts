@@ -4,8 +4,9 @@ import type { RequestRule } from "../../requests";
 import { raisesQuota } from "../../restarts";
 import { Defragmentation } from "./defragmentation";
 import { probeWarnings } from "./liveness";
-import { type MaintenancePlan, planAbove, planMaintenance } from "./plan";
+import { type MaintenancePlan, planMaintenance } from "./plan";
 import { readStorage, storageNotes } from "./storage";
+import { planAbove, shortageWarnings } from "./threshold";
 
 export { disarm } from "./disarm";
 export { readStorage, storageNotes } from "./storage";
@@ -44,7 +45,11 @@ export const defragment: Operation<MaintenancePlan> = {
 };
 
 export async function mentionFreeSpace(planning: Planning): Promise<Part> {
-  if (planning.did(defragment)) return {};
-  const { cluster, pods } = (await planning.live()).observation;
-  return { notes: storageNotes(await readStorage(cluster, pods)), place: "last" };
+  const { observation } = await planning.live();
+  const { cluster, pods } = observation;
+  // A new token defragments every member, after a compaction that may make the room.
+  const hasToken = planning.review.due.defragment !== undefined;
+  const warnings = hasToken ? [] : await shortageWarnings(observation, planning.request.spec);
+  const notes = planning.did(defragment) ? [] : storageNotes(await readStorage(cluster, pods));
+  return { notes, warnings, place: "last" };
 }

@@ -1,13 +1,11 @@
 import type { EtcdSpec } from "../../../config";
-import { quantityValue } from "../../../config";
-import { bytes, type Cluster, FULL, type Observation, votersOf } from "../../cluster";
+import { type Cluster, type Observation, votersOf } from "../../cluster";
 import { NO_SPACE } from "../../members";
 import { needsEveryVoter, type PlanStep } from "../../plan";
 import { tolerate } from "../../ports";
 import { allSteps, memberStates } from "../../restarts";
 import { afterStep, type MaintenanceState, nextMaintenanceStep } from "./next-step";
 import { readProgress } from "./progress";
-import { type NamedStorage, readStorage } from "./storage";
 
 /** History that is kept for clients that continue a watch after a short interruption. */
 const DEFAULT_KEEP = 1000;
@@ -84,34 +82,4 @@ export function maintenanceState(
 function holdNote(voters: number): string {
   const what = "a member holds the requests of its clients while it is defragmented (measured: 5.9 s for 1.2 GB)";
   return needsEveryVoter(voters) ? `${what}: reads and writes pause` : `${what}; the other members answer meanwhile`;
-}
-
-/** Plans what `maintenance.defragmentAbove` asks for; undefined if nothing pays now. */
-export async function planAbove(observation: Observation, spec: EtcdSpec): Promise<MaintenancePlan | undefined> {
-  const { cluster, pods, members } = observation;
-  const above = spec.maintenance?.defragmentAbove;
-  if (!above || !members) return undefined;
-  const all = await readStorage(cluster, pods);
-  // It can wait, and must not make an update wait that renews certificates or repairs a member.
-  if (all.length < cluster.spec.replicas) return undefined;
-  const isLoose = ({ size, sizeInUse }: NamedStorage): boolean =>
-    size >= quantityValue(above.minSize)! && 100 * (size - sizeInUse) > above.freePercent * size;
-  const fits = (size: number, { quota = Number.POSITIVE_INFINITY }: NamedStorage): boolean => size < FULL * quota;
-  // Any share is worth it if it lets clients write again.
-  const endsAlarm =
-    all.some((each) => !fits(each.size, each)) &&
-    all.every((each) => fits(each.sizeInUse, each)) &&
-    (await cluster.alarms(pods).catch(tolerate("no-answer")))?.includes(NO_SPACE) === true;
-  const pays = (each: NamedStorage): boolean => isLoose(each) || (endsAlarm && !fits(each.size, each));
-  const hasRoom = (each: NamedStorage): boolean => fits(pays(each) ? each.sizeInUse : each.size, each);
-  const spared = all.filter((each) => !pays(each)).map(({ name }) => name);
-  const plan = await planMaintenance(observation, spec, { spared, disarms: all.every(hasRoom) });
-  return plan && { ...plan, notes: [...reasons(all.filter(isLoose), above.freePercent), ...plan.notes] };
-}
-
-function reasons(members: NamedStorage[], percent: number): string[] {
-  const free = members.map(({ name, size, sizeInUse }) => `${name} ${bytes(size - sizeInUse)} of ${bytes(size)}`);
-  return free.length > 0
-    ? [`more than ${percent} % is free (etcd:maintenance.defragmentAbove): ${free.join(", ")}`]
-    : [];
 }

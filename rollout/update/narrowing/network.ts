@@ -38,12 +38,14 @@ function httpCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   ];
   const lost = portsOf(previous).find((port) => !portsOf(spec).includes(port));
   if (lost === undefined) return [];
+  const isNew = previous.settings?.httpPort === undefined;
+  const only = isNew ? ". If they do not retry after status 503, leave etcd:settings.httpPort out instead" : "";
   return [
     {
       kind: "network/http",
       change: `port ${lost} stops serving HTTP`,
       victims: `HTTP clients of port ${lost} (such as APISIX, Patroni and curl)`,
-      fix: `move them to ${httpEndpointsOf(spec)[0]}, as docs/http-port.md describes`,
+      fix: `move them to ${httpEndpointsOf(spec)[0]}, as docs/http-port.md describes${only}`,
       hits: cannotTell,
     },
   ];

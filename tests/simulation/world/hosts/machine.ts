@@ -57,6 +57,8 @@ export class Machine {
   awayUntil = 0;
   /** No file can be written before. */
   fullUntil = 0;
+  /** The free space for its data, in mebibytes. */
+  freeMebibytes = 100_000;
 
   constructor(
     private readonly world: HostsWorld,
@@ -149,6 +151,7 @@ export class Machine {
       lease: this.read(`${layout.state}/lease.json`),
       log: pod?.phase === "waiting" && pod.trouble ? JSON.stringify({ level: "fatal", msg: pod.trouble }) : "",
       notes: this.read(layout.notes),
+      free: `${this.freeMebibytes} ${1024 ** 2}`,
       head: this.world.volumes.dataOn(this.ordinal) === undefined ? "" : "00",
       files: [...this.files.keys()].join("\n"),
       ...this.data.sections,

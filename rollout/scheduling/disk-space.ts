@@ -7,8 +7,9 @@ import type { Hindrances } from "./pod";
 
 /* A defragmentation writes a second copy of the database beside the first. */
 
-/** The usual size of the write-ahead log: etcd keeps five files of 64 MB, and prepares a sixth. */
-const WAL = 6 * 64e6;
+/** The write-ahead log grows by such files. etcd keeps five of them, and prepares the next. */
+const WAL_FILE = 64e6;
+const WAL = 6 * WAL_FILE;
 
 const THRESHOLD_FLAG = /^(experimental-)?bootstrap-defrag-threshold-megabytes$/;
 
@@ -58,8 +59,10 @@ async function estimatedFree(
   // Some drivers grow the file system only when the pod restarts.
   const sizes = [claim.status?.capacity?.storage, claim.spec?.resources?.requests?.storage, grownTo];
   const capacity = Math.max(...sizes.map((each) => quantityValue(each ?? "0") ?? 0));
+  // A young cluster has fewer files, but all of its data has gone through them.
+  const wal = Math.min(WAL, (2 + Math.floor(database / WAL_FILE)) * WAL_FILE);
   // A folder on a node's disk has no limit, which a larger database proves.
-  return database < capacity ? Math.max(0, capacity - database - WAL) : undefined;
+  return database < capacity ? Math.max(0, capacity - database - wal) : undefined;
 }
 
 /** Why a member that serves would not start again with the cluster's spec: etcd exits if it cannot defragment at its start. */

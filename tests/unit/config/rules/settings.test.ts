@@ -104,7 +104,7 @@ test.each([
   [{ quota: "10Gi" }, ["etcd:settings.quota"]],
   [{ maxRequestSize: "11Mi" }, ["etcd:settings.maxRequestSize"]],
 ])("%j leads to the warnings %j", (settings, paths) => {
-  expect(parseSpec({ storage: { size: "20Gi" }, settings }).warnings.map(({ path }) => path)).toEqual(paths);
+  expect(parseSpec({ storage: { size: "30Gi" }, settings }).warnings.map(({ path }) => path)).toEqual(paths);
 });
 
 describe("flags in extraArgs that would lock out members or pulumi-etcd", () => {

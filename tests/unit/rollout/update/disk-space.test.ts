@@ -167,6 +167,14 @@ describe("a defragmentation without room", () => {
     expect(scenario.invariants.defragmentations).toHaveLength(3);
   });
 
+  test("a small volume has room for a small database, whose WAL is short", async () => {
+    const tiny = { storage: { size: "256Mi" } };
+    const scenario = await Scenario.settled(plainSpec(3, tiny));
+    scenario.world.databases.write(32);
+    await scenario.once(plainSpec(3, { ...tiny, maintenance: { defragment: "1" } }));
+    expect(scenario.invariants.defragmentations).toHaveLength(3);
+  });
+
   test("is not repeated once it has filled the disk", async () => {
     const scenario = await fragmented(plainSpec());
     const detail = "write /var/lib/etcd/member/snap/db.tmp.1: no space left on device";

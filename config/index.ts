@@ -1,4 +1,5 @@
 export { withoutUndefined } from "./absent";
+export { bugsOf, bugWarning, configuredAuth, configuredVersion } from "./bugs";
 export { mostData, newBackupSize, quotaOf } from "./capacity";
 export {
   accessAfter,
@@ -91,10 +92,12 @@ export {
   parseHosts,
   parseIssuer,
   parseSpec,
+  withStatelessVersion,
 } from "./spec";
 export { suggestion } from "./suggestion";
 export * from "./types";
 export {
+  isAtLeast,
   isNewerMinor,
   isSupported,
   jumpProblem,

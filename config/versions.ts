@@ -1,3 +1,4 @@
+import { ETCD_BUGS, type EtcdBug, NEWEST_PATCHES } from "./bugs/table";
 import { compareVersions, semver } from "./formats";
 import type { RuleAndFix } from "./problems";
 
@@ -49,8 +50,17 @@ export function nextMinor(minor: Minor, steps = 1): Minor {
  */
 const UPGRADE_FROM: Partial<Record<Minor, string>> = { "3.6": "3.5.26", "3.7": "3.6.11" };
 
-/** The newest known patch releases, suggested as intermediate steps. */
-const LAST: Partial<Record<Minor, string>> = { "3.5": "3.5.37", "3.6": "3.6.18", "3.7": "3.7.5" };
+/** The newest known patch release; undefined if the minor release is not known. */
+export function newestPatch(minor: Minor): string | undefined {
+  return NEWEST_PATCHES.find((version) => minorOf(version) === minor);
+}
+
+/** The patch release that fixes a bug of this version; undefined if it does not have the bug, or no patch release fixes it. */
+export function fixOf({ since, fixed }: EtcdBug, version: string): string | undefined {
+  const fix = fixed.find((each) => minorOf(each) === minorOf(version));
+  if (fix === undefined || semver(version) === undefined || isAtLeast(version, fix)) return undefined;
+  return since === undefined || isAtLeast(version, since) ? fix : undefined;
+}
 
 /** The releases through which an etcd that is too old gets to a supported one. */
 export function upgradesToSupported(version: string): string[] {
@@ -59,7 +69,7 @@ export function upgradesToSupported(version: string): string[] {
   const between = Array.from({ length: Number.isFinite(steps) ? steps - 1 : 0 }, (_, step) =>
     nextMinor(minorOf(version), step + 1),
   );
-  return [...between, LAST[oldest]!];
+  return [...between, newestPatch(oldest)!];
 }
 
 /** Why members cannot go from one version to another by a rolling restart; undefined if they can. */
@@ -70,7 +80,7 @@ export function jumpProblem(from: string, to: string): RuleAndFix | undefined {
     const between = nextMinor(old, Math.sign(steps));
     return {
       rule: `must be at most one minor release away from the current version ${from}: etcd changes one minor release at a time`,
-      fix: `Go to ${LAST[between] ?? between} first`,
+      fix: `Go to ${newestPatch(between) ?? between} first`,
     };
   }
   const floor = UPGRADE_FROM[next];
@@ -78,21 +88,15 @@ export function jumpProblem(from: string, to: string): RuleAndFix | undefined {
     return undefined;
   return {
     rule: `requires ${floor} or later before the upgrade (etcd's upgrade guide), and the current version is ${from}`,
-    fix: `Go to ${LAST[old] ?? floor} first`,
+    fix: `Go to ${newestPatch(old) ?? floor} first`,
   };
 }
 
-/**
- * The oldest patch releases that keep the promotion of a learner. Members of earlier ones may start again with a list in
- * which a voter is still a learner (etcd issues 19557, 20793 and 20340).
- */
-const PROMOTES_FROM: Partial<Record<Minor, string>> = { "3.5": "3.5.24", "3.6": "3.6.4" };
-
 /** The release to which a cluster must be updated before members can be added; undefined if its version will do. */
 export function promotionFloor(version: string): string | undefined {
-  const floor = PROMOTES_FROM[minorOf(version)];
-  if (floor === undefined) return undefined;
-  return compareVersions(semver(version) ?? [0, 0, 0], semver(floor)!) < 0 ? floor : undefined;
+  const bugs = Object.values(ETCD_BUGS).flat();
+  const fixes = bugs.flatMap((bug) => (bug.losesPromotion && fixOf(bug, version)) ?? []);
+  return fixes.find((fix) => fixes.every((other) => isAtLeast(fix, other)));
 }
 
 /** Why members are not added to a cluster with an earlier release. */

@@ -1,7 +1,17 @@
 import type { Unwrap } from "@pulumi/pulumi";
 import type { Construct } from "constructs";
 import type { EtcdClusterArgs } from "../components/arguments/args";
-import { ConfigError, type ConfigProblem, orFault, PemError, parseSpec, problem, readCas } from "../config";
+import {
+  bugWarning,
+  ConfigError,
+  type ConfigProblem,
+  orFault,
+  PemError,
+  parseSpec,
+  problem,
+  readCas,
+  withStatelessVersion,
+} from "../config";
 import { validateKubernetesFields } from "./kubernetes-fields";
 import { foreignDataKey, trustOf } from "./objects";
 import { type Settled, SettledCluster } from "./settled-cluster";
@@ -24,15 +34,16 @@ export interface EtcdClusterProps extends Unwrap<Omit<EtcdClusterArgs, "protect"
  * them: see docs/gitops.md before you change a cluster that runs.
  */
 export class EtcdCluster extends SettledCluster {
-  /** Accepted settings that have a risk. */
+  /** Accepted settings that have a risk, and the known bugs of the etcd release. */
   readonly warnings: ConfigProblem[];
 
   /** @throws ConfigError with every invalid key. */
   constructor(scope: Construct, id: string, { ca, new: isNew = false, validate, ...config }: EtcdClusterProps = {}) {
-    const { spec, warnings } = parseSpec(config);
+    const { spec, warnings } = parseSpec(withStatelessVersion(config));
     if (validate !== false) validateKubernetesFields(spec);
     super(scope, id, settled(spec, ca, isNew));
-    this.warnings = warnings;
+    const bugs = bugWarning(spec);
+    this.warnings = bugs ? [...warnings, bugs] : warnings;
   }
 }
 

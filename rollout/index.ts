@@ -133,6 +133,7 @@ export {
   type TrustRequest,
   verifyFirstStart,
   verifyMembership,
+  warnOfKnownBugs,
   withoutMember,
 } from "./update";
 export {

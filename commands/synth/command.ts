@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { App, Chart } from "cdk8s";
-import { bootstrapName, classify, type EtcdSpec, usesPeerServices } from "../../config";
+import { bootstrapName, bugWarning, classify, describeProblem, type EtcdSpec, usesPeerServices } from "../../config";
 import { validateKubernetesFields } from "../../construct/kubernetes-fields";
 import { foreignDataKey, missingObjects } from "../../construct/objects";
 import { SettledCluster } from "../../construct/settled-cluster";
@@ -125,7 +125,13 @@ function writeSettled(
     : `${bootstrap} lets no member without data start. For a cluster that does not exist yet, render with --new first`;
   const next = isStopped ? "The workload runs no member. To start them, render again without --stopped" : start;
   const peers = isNew && usesPeerServices(spec) ? [UNREGISTERED] : [];
-  note(streams, [...missing.map(describeMissing), ...casToAdd(spec, trusted), `${next}.`, ...peers]);
+  note(streams, [
+    ...missing.map(describeMissing),
+    ...casToAdd(spec, trusted),
+    ...knownBugs(spec),
+    `${next}.`,
+    ...peers,
+  ]);
 }
 
 function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {
@@ -143,7 +149,7 @@ function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): vo
       writeFileSync(join(folder, stage.folder, "README.md"), stageText(stage));
     }
   }
-  note(streams, [...missing.map(describeMissing), ...casToAdd(to, trusted)]);
+  note(streams, [...missing.map(describeMissing), ...casToAdd(to, trusted), ...knownBugs(to)]);
 }
 
 function commented(text: string): string {
@@ -153,6 +159,11 @@ function commented(text: string): string {
 function casToAdd(spec: EtcdSpec, trusted: string | undefined): string[] {
   const further = trusted === undefined ? [] : furtherCas(spec);
   return further.length === 0 ? [] : [`The file of --ca must also have the certificates of ${further.join(", ")}.`];
+}
+
+function knownBugs(spec: EtcdSpec): string[] {
+  const warning = bugWarning(spec);
+  return warning ? [`${describeProblem(warning)}.`] : [];
 }
 
 function noteLeftovers(files: string[], streams: Streams): void {

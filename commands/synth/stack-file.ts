@@ -1,10 +1,17 @@
 import { LineCounter, parse, YAMLError } from "yaml";
-import { ConfigError, type EtcdSpec, parseFormerSpec, parseSpec, secretKeyProblems } from "../../config";
+import {
+  ConfigError,
+  type EtcdSpec,
+  parseFormerSpec,
+  parseSpec,
+  secretKeyProblems,
+  withStatelessVersion,
+} from "../../config";
 import { readText, UserError } from "../shared";
 
 const PREFIX = "etcd:";
 
-/** The validated config of a stack file, as `pulumi up` reads it. Throws `ConfigError` or `UserError`. */
+/** The validated config of a stack file, as `pulumi up` reads it but for the default version. Throws `ConfigError` or `UserError`. */
 export function readStackFile(path: string): EtcdSpec {
   return parseSpec(rawConfig(path)).spec;
 }
@@ -21,7 +28,7 @@ function rawConfig(path: string): Record<string, unknown> {
   if (secrets.length > 0) throw new UserError(secrets.join("\n"));
   const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
   if (raw.hosts !== undefined) throw new ConfigError([ON_HOSTS]);
-  return raw;
+  return withStatelessVersion(raw);
 }
 
 const ON_HOSTS = {

@@ -16,6 +16,7 @@ import {
   readBundle,
   unforeseenCost,
   verifyMembership,
+  warnOfKnownBugs,
 } from "../../rollout";
 import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
@@ -77,6 +78,8 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const page = summarizePlan(found, olds.spec, news.spec);
     if (unknown && !discards) page.cost.mayBeMore = mayRun(olds, news);
     printWarnings(ports.report, page, news.dryRun);
+    const isCopied = news.access.upload !== undefined;
+    await warnOfKnownBugs(new Cluster(ports, news.spec), { previous: olds.spec, steps: page.steps, isCopied });
     if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
     else session.command.logOf(news.resourceUrn)?.foresee(page.steps);
     return {

@@ -14,6 +14,7 @@ import {
   recordedText,
   runRollout,
   unforeseenCost,
+  warnOfKnownBugs,
   withLiveBackupClaim,
   withLiveMigration,
   withoutMember,
@@ -74,6 +75,7 @@ export const rollout: KubeMethods<RolloutInputs> = {
     const missing = await pendingPrerequisites(ports, declared, (notes) => ports.report.plan(notes));
     if (missing.length === 0) return checkPlan(previewRollout, ports, olds, news, session);
     ports.report.plan(missing);
+    await warnOfKnownBugs(new Cluster(ports, declared.spec), { previous: olds.spec, steps: [] });
     return {};
   },
 
@@ -156,6 +158,7 @@ async function checkPlan(
   // In an update, TrustBundle has warned of its own steps before it did them.
   const own = { steps: found.steps, lockouts: summary.lockouts?.slice(firstHalf?.lockouts?.length) };
   printWarnings(ports.report, news.dryRun ? summary : { ...summary, ...own }, news.dryRun);
+  await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
   // An update reports its steps one by one, so only a preview prints the plan.
   if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
   else session.command.logOf(news.resourceUrn)?.foresee(found.steps);

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jsonSchema } from "../input";
 import { clusterArgsTypes, hostArgsTypes, issuerArgsTypes } from "./args";
+import { bugsPage } from "./bugs-page";
 import { hostsKeysTable, keysTable } from "./keys";
 
 /** Writes what is made from the config schema: `make schema`. */
@@ -11,6 +12,7 @@ function main(repository: string | undefined): void {
   write("config/schema.json", `${JSON.stringify(jsonSchema(), undefined, 2)}\n`);
   write("docs/reference/keys.md", keysTable());
   write("docs/reference/hosts-keys.md", hostsKeysTable());
+  write("docs/reference/etcd-bugs.md", bugsPage());
   write("components/arguments/args.ts", clusterArgsTypes());
   write("components/arguments/hosts-args.ts", hostArgsTypes());
   write("components/arguments/issuer-args.ts", issuerArgsTypes());

@@ -1,5 +1,6 @@
 import type { ClientTlsSpec, TlsSpec } from "../types";
 
+/** For a new stack. Running ones keep their default in the state, and YAML has `STATELESS_VERSION`. */
 export const DEFAULT_VERSION = "3.7.5";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";

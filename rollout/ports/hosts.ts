@@ -71,6 +71,8 @@ export interface Takeover {
 export interface HostsPort {
   /** Throws, with a line for each host, unless all answer. */
   survey(): Promise<HostFacts[]>;
+  /** The version of the etcd that each host would start, by the host's name. Hosts whose binary does not tell are absent. */
+  binaryVersions(): Promise<Record<string, string>>;
   /** Starts these members, whose hosts have a template but no service yet, as a StatefulSet's controller would. */
   start(names: string[]): Promise<void>;
   /** Sets annotations of the workload that no template has. Those of the last call are removed. */

@@ -4,6 +4,7 @@ export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
 export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from "./hosts";
+export { warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
 export { outlineUpdate } from "./outline";
 export { readAhead } from "./read-ahead";

@@ -5,6 +5,7 @@ import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } fr
 import type { HostsDeleting } from "../../ports/deleting";
 import type { HostsStopping } from "../../ports/stopping";
 import { takeoverOf } from "./adoption";
+import { binaryVersions } from "./binary-version";
 import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
 import type { FormerHosts } from "./former-hosts";
@@ -38,6 +39,10 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     const errors = found.flatMap((each) => (each.status === "rejected" ? [(each.reason as Error).message] : []));
     if (errors.length > 0) throw jointFailure(found, errors);
     return found.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  }
+
+  binaryVersions(): Promise<Record<string, string>> {
+    return binaryVersions(this.#hosts, this.#spec, this.#upload);
   }
 
   start(names: string[]): Promise<void> {

@@ -1,0 +1,2 @@
+export { bugsOf, configuredAuth } from "./affected";
+export { bugWarning, configuredVersion } from "./warning";

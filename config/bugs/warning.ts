@@ -1,0 +1,64 @@
+import { type ConfigProblem, problem } from "../problems";
+import { versionInTag } from "../rules";
+import type { EtcdSpec } from "../types";
+import { isAtLeast, minorOf, newestPatch } from "../versions";
+import { bugsOf } from "./affected";
+import type { EtcdBug } from "./table";
+
+export const BUGS_PAGE = "docs/reference/etcd-bugs.md";
+
+/** How many bugs a warning describes. Of the others, it has the advisories and the number. */
+const DESCRIBED = 4;
+
+/** What is known of a cluster besides its config. */
+export interface BugFacts {
+  /** The release that members run after the update. Default: that of the config. */
+  version?: string;
+  /** Whether etcd's authentication is on. */
+  hasAuth?: boolean | undefined;
+  /** On hosts: the oldest release that is installed at the path of the binary. */
+  installed?: string | undefined;
+  /** On hosts: whether the binary is that of `binary.file`. */
+  isCopied?: boolean | undefined;
+}
+
+/** The release that a config asks for. The image decides, if its tag has a version. */
+export function configuredVersion({ image, version }: EtcdSpec): string {
+  return versionInTag(image) ?? version;
+}
+
+/** The warning of the known bugs that affect a config; undefined if there are none. */
+export function bugWarning(spec: EtcdSpec, facts: BugFacts = {}): ConfigProblem | undefined {
+  const { version = configuredVersion(spec), hasAuth } = facts;
+  const bugs = bugsOf(version, spec, hasAuth);
+  if (bugs.length === 0) return undefined;
+  const target = newestPatch(minorOf(version))!;
+  const count = bugs.length === 1 ? "a known bug that affects" : "known bugs that affect";
+  const rule = `etcd ${version} has ${count} this config: ${listed(bugs)} (${BUGS_PAGE})`;
+  if (spec.hosts) return problem("binary", undefined, rule, fixOnHosts(spec, target, facts));
+  // The spec does not tell the default image from the same one that is written out.
+  return spec.image === `quay.io/coreos/etcd:v${spec.version}`
+    ? problem("version", undefined, rule, `Set etcd:version to ${target}, and remove etcd:image if it is set`)
+    : problem("image", undefined, rule, `Set etcd:image to an image of etcd ${target}, and etcd:version to ${target}`);
+}
+
+function listed(bugs: EtcdBug[]): string {
+  const described = bugs
+    .slice(0, DESCRIBED)
+    .map(({ effect, advisory }) => (advisory ? `${effect} (${advisory})` : effect));
+  const others = bugs.slice(DESCRIBED);
+  if (others.length === 0) return described.join("; ");
+  const advisories = others.flatMap(({ advisory }) => advisory ?? []);
+  const including = advisories.length > 0 ? `, including ${advisories.join(", ")}` : "";
+  return `${described.join("; ")}; and ${others.length} more${including}`;
+}
+
+/** On hosts, `version` installs nothing, and a binary that is replaced at its path restarts nobody. */
+function fixOnHosts({ hosts }: EtcdSpec, target: string, { installed, isCopied }: BugFacts): string {
+  const restart = "etcd:rollout.restart to a new value";
+  if (isCopied)
+    return `Set etcd:binary.file and etcd:binary.sha256 to those of etcd ${target}, and etcd:version to ${target}`;
+  if (installed !== undefined && minorOf(installed) === minorOf(target) && isAtLeast(installed, target))
+    return `The hosts have etcd ${installed} already. To run it, set etcd:version to ${installed}, and ${restart}`;
+  return `Install etcd ${target} as ${hosts!.binary} on every host. Then set etcd:version to ${target}, and ${restart}`;
+}

@@ -28,6 +28,7 @@ function connections(spec: EtcdSpec): Alert[] {
   const up = series(spec, "up");
   // etcd never drops the series of a removed peer, so only the IDs of running members count.
   const running = `label_replace(${series(spec, "etcd_server_id")}, "Remote", "$1", "server_id", "(.+)")`;
+  // Before 3.5.37, 3.6.18 and 3.7.5, the gauge falls minutes after a silent partition. etcdNoLeader must not depend on it.
   const peers = `count without (Local, Remote) (${series(spec, "etcd_network_active_peers")} > 0 and on (Remote) ${running})`;
   // For each member: how many it reaches, itself included.
   const reached = `${peers} + 1 or ${up}`;

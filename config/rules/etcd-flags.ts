@@ -57,7 +57,7 @@ const V2_API =
   "Leave it out: the v2 API was removed. If clients used it, first run `etcdutl check v2store` for every member, because etcd 3.6 does not start with data of the v2 API";
 const V2_PROXY = "Leave it out: the v2 proxy was removed; `etcd grpc-proxy` is a separate program";
 
-/** Every known flag. Taken from the sources of etcd 3.5.36, 3.6.17 and 3.7.3. */
+/** Every known flag. Taken from the sources of etcd 3.5.37, 3.6.18 and 3.7.5. */
 export const FLAGS = new Map<string, Availability>([
   ...IN_ALL_RELEASES.map((name): [string, Availability] => [name, {}]),
   ...FORMERLY_EXPERIMENTAL.flatMap((name): [string, Availability][] => [

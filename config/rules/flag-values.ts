@@ -78,7 +78,7 @@ const LEAST_REQUEST = 32n;
 
 /**
  * The types of the flags that `extraArgs` can set, without the prefix `experimental-`. All others take any text. Taken from
- * the sources of etcd 3.5.36, 3.6.17 and 3.7.3.
+ * the sources of etcd 3.5.37, 3.6.18 and 3.7.5.
  */
 const TYPES: [type: FlagType, flags: string][] = [
   [

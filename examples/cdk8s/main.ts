@@ -7,7 +7,7 @@ const chart = new Chart(app, "orders");
 const etcd = new EtcdCluster(chart, "etcd", {
   defaults: 2,
   namespace: "orders",
-  version: "3.7.3",
+  version: "3.7.5",
   replicas: 3,
   tls: { issuer: {}, clients: [{ name: "checkout" }] },
   // Only for the first apply: it lets members without data form the cluster.

@@ -38,7 +38,12 @@ export function reportsPeers({ pod }: Voter): boolean {
   return (pod.annotations[TEMPLATE_HASH] ?? FOREIGN_TEMPLATE) !== FOREIGN_TEMPLATE;
 }
 
-/** Messages flow both ways if either member can dial the other, and then only that one reports the connection. */
+/**
+ * Messages flow both ways if either member can dial the other, and then only that one reports the connection.
+ *
+ * A report is no proof: before 3.5.37, 3.6.18 and 3.7.5, etcd reports a connection that drops packets until TCP gives it up. So
+ * this can only add a reason to wait to those of the health check.
+ */
 async function missingLinks(cluster: Cluster, pairs: Pair[]): Promise<string | undefined> {
   const asked = [...new Set(pairs.flat())].filter(reportsPeers);
   let peers: string[][];

@@ -118,8 +118,8 @@ function mustDowngrade(live: LiveVersions, target: Minor): boolean {
 }
 
 /**
- * etcd 3.7 cannot read the log entries that members of 3.5 write when they start, and a member reads all entries after
- * its last snapshot. Having written a snapshot proves nothing: 3.6 also writes one early in the replay of its log.
+ * Before 3.7.4, etcd 3.7 cannot read the log entries that members of 3.5 write when they start, and a member reads all entries
+ * after its last snapshot. Having written a snapshot proves nothing: 3.6 also writes one early in the replay of its log.
  */
 export function needsSnapshot({ members, silent }: LiveVersions, target: Minor): boolean {
   if (target !== "3.7" || !members.every(isOf36)) return false;

@@ -130,7 +130,7 @@ async function uidsOf(scenario: Scenario): Promise<string[]> {
 async function restore(scenario: Scenario, file: string): Promise<PulumiStack> {
   const { namespace } = scenario;
   const host = `${RESTORED}-0.${RESTORED}-pods.${namespace}.svc.${scenario.environment.clusterDomain}`;
-  const image = scenario.environment.image ?? "quay.io/coreos/etcd:v3.7.3";
+  const image = scenario.environment.image ?? "quay.io/coreos/etcd:v3.7.5";
   const flags = [
     "--data-dir=/var/lib/etcd/data",
     `--name=${RESTORED}-0`,

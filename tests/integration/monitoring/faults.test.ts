@@ -11,9 +11,9 @@ jest.setTimeout(180_000);
 
 const ADDRESSES = ["127.0.42.1", "127.0.42.2", "127.0.42.3"];
 const RELEASES: [EtcdBinary, string][] = [
-  ["etcd-3.5", "3.5.36"],
-  ["etcd-3.6", "3.6.17"],
-  ["etcd", "3.7.3"],
+  ["etcd-3.5", "3.5.37"],
+  ["etcd-3.6", "3.6.18"],
+  ["etcd", "3.7.5"],
 ];
 const KEY = btoa("key");
 

@@ -18,7 +18,7 @@ test("minor releases are computed from versions", () => {
 
 test("the default is the current release", () => {
   const { version, image } = parseSpec({}).spec;
-  expect([version, image]).toEqual(["3.7.3", "quay.io/coreos/etcd:v3.7.3"]);
+  expect([version, image]).toEqual(["3.7.5", "quay.io/coreos/etcd:v3.7.5"]);
 });
 
 describe("from one version to another", () => {
@@ -37,11 +37,11 @@ describe("from one version to another", () => {
   });
 
   test.each([
-    ["3.5.36", "3.7.3", /one minor release at a time/, "Go to 3.6.17 first"],
-    ["3.7.3", "3.5.36", /one minor release at a time/, "Go to 3.6.17 first"],
+    ["3.5.36", "3.7.3", /one minor release at a time/, "Go to 3.6.18 first"],
+    ["3.7.3", "3.5.36", /one minor release at a time/, "Go to 3.6.18 first"],
     ["3.7.3", "4.0.0", /one minor release at a time/, "Go to 3.8 first"],
-    ["3.5.25", "3.6.17", /requires 3\.5\.26 or later.*current version is 3\.5\.25/, "Go to 3.5.36 first"],
-    ["3.6.10", "3.7.3", /requires 3\.6\.11 or later.*current version is 3\.6\.10/, "Go to 3.6.17 first"],
+    ["3.5.25", "3.6.17", /requires 3\.5\.26 or later.*current version is 3\.5\.25/, "Go to 3.5.37 first"],
+    ["3.6.10", "3.7.3", /requires 3\.6\.11 or later.*current version is 3\.6\.10/, "Go to 3.6.18 first"],
   ])("%s -> %s is refused", (from, to, rule, fix) => {
     expect(refusals({ version: from }, { version: to })).toEqual([
       { path: "etcd:version", value: to, rule: expect.stringMatching(rule), fix },

@@ -21,7 +21,8 @@ import {
 import { rawConfig, tls } from "../config/arbitraries";
 import { CA_A } from "./pem";
 
-const { spec } = parseSpec({ tls: { issuerRef: { name: "ca" } } });
+// The snapshots have the template hashes of running clusters, which keep their version.
+const { spec } = parseSpec({ version: "3.7.3", tls: { issuerRef: { name: "ca" } } });
 const plain = parseSpec({}).spec;
 const stages = { plain: PLAIN, bridge: BRIDGE, tls: TLS };
 

@@ -20,7 +20,7 @@ export interface Goal {
   /** Another value restarts all members. */
   restart?: string;
   /** Default: the present release. */
-  version?: "3.6.17";
+  version?: "3.6.18";
   /** How long an update waits for one step. Default: long enough for a loaded computer. */
   stepTimeout?: string;
 }

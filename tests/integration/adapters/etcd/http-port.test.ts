@@ -14,9 +14,9 @@ const ADDRESS = "127.0.0.183";
 const TARGETS = [{ protocol: "grpc" }, { protocol: "http", port: 2383 }];
 
 for (const [binary, version] of [
-  ["etcd-3.5", "3.5.36"],
-  ["etcd-3.6", "3.6.17"],
-  ["etcd", "3.7.3"],
+  ["etcd-3.5", "3.5.37"],
+  ["etcd-3.6", "3.6.18"],
+  ["etcd", "3.7.5"],
 ])
   describeWithEtcd(`etcd ${version} with a port for HTTP`, () => describeMember(binary, version), binary);
 

@@ -57,7 +57,7 @@ describe.each(stacks)("%s", (file) => {
   test(`has the workload that Pulumi applies, ${extent}`, async () => {
     const { code, out } = await synth(path, "--ca", inFolder("a.pem"));
     expect(code).toBe(0);
-    const applied = await pulumiWorkload(path, CA_A);
+    const applied = await pulumiWorkload(path, CA_A, spec.version);
     const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
     expect(workload.spec).toEqual(spec.defaults ? applied.spec : withoutPodDefaults(applied));
     expect(workload.metadata.annotations).toBeUndefined();
@@ -176,7 +176,7 @@ test("--walk writes a folder for each stage, and the steps between them", async 
   const files = [stackFile("plain", BASE), stackFile("tls", { ...BASE, tls })];
   expect(await synth("--walk", ...files, "--ca", inFolder("a.pem"), "-o", target)).toMatchObject({
     code: 0,
-    error: "",
+    error: expect.stringMatching(/^etcd:version: etcd 3.7.3 has a known bug .*\n$/),
   });
   expect(readdirSync(target)).toEqual(["1-certificates", "2-bridge", "3-tls", "README.md"]);
   expect(readFileSync(join(target, "3-tls/README.md"), "utf8").split("\n").slice(0, 5)).toEqual([

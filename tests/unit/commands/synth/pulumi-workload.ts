@@ -7,14 +7,18 @@ import { type KubeObject, podDefaultsFor, trustRevision } from "../../../../mani
 
 const { waitForRPCs } = pulumi.runtime as unknown as { waitForRPCs: () => Promise<void> };
 
-/** The workload that the component hands to Pulumi for a stack file. Mocks answer as the providers do for a new cluster with this CA. */
-export async function pulumiWorkload(stackFile: string, ca: string): Promise<KubeObject> {
+/**
+ * The workload that the component hands to Pulumi for a stack file. Mocks answer as the providers do for a cluster with this CA,
+ * whose stack has this default version.
+ */
+export async function pulumiWorkload(stackFile: string, ca: string, defaultVersion: string): Promise<KubeObject> {
   const workloads: KubeObject[] = [];
   const newResource = ({ type, name, inputs }: pulumi.runtime.MockResourceArgs) => {
     if (/:(StatefulSet|PetSet)$/.test(type)) workloads.push(inputs);
     const spec = { ...(fromWire(inputs).spec as object), podDefaults: podDefaultsFor(34) };
     const answers = {
       ownerId: "id",
+      defaultVersion,
       liveness: "process",
       settled: ca,
       trustRevision: trustRevision(ca),

@@ -23,7 +23,9 @@ test.each([
   ["UTF-16, as PowerShell writes it", utf16],
   ["UTF-16 in the other byte order", Buffer.from(utf16).swap16()],
 ])("a stack file with %s is read", (_, content) => {
-  expect(read(content)).toEqual(parseSpec({ replicas: 5, pod: { annotations: { note: "a\nb\n" } } }).spec);
+  expect(read(content)).toEqual(
+    parseSpec({ version: "3.7.3", replicas: 5, pod: { annotations: { note: "a\nb\n" } } }).spec,
+  );
 });
 
 test.each([

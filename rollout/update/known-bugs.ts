@@ -61,11 +61,13 @@ function versionsAfter(
     previous !== undefined && (previous.image !== spec.image || previous.hosts?.binary !== spec.hosts?.binary);
   // A preview that lacks the certificates may end before it plans the restarts.
   const restartsAll = isReplaced || (previous !== undefined && previous.restartToken !== spec.restartToken);
+  // Members differ after an interrupted change of the image, also if that was reverted.
+  const keepsImage = !isReplaced && new Set(Object.values(running)).size === 1;
   const names = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
   return names.flatMap((name) => {
     const restarts = restartsAll || steps.some(({ kind, member }) => kind === "restart" && member === name);
     if (!restarts) return running[name] ?? installed[name] ?? configuredVersion(spec);
-    if (!spec.hosts) return versionInTag(spec.image) ?? (isReplaced ? undefined : running[name]) ?? spec.version;
+    if (!spec.hosts) return (keepsImage ? running[name] : undefined) ?? configuredVersion(spec);
     // On hosts, a `version` that stays says nothing about another binary.
     if (isReplaced) return installed[name] ?? (previous.version === spec.version ? [] : spec.version);
     return installed[name] ?? running[name] ?? spec.version;

@@ -29,6 +29,6 @@ export async function previewProgram(program, { faults, state }) {
     await pulumi.runtime.runInPulumiStack(async () => Object.assign(outputs, program()));
     await pulumi.runtime.waitForRPCs();
     if (failures.length > 0) throw failures[0];
-    return { declared, outputs, rollout: run.changed.get("rollout") };
+    return { declared, outputs, warnings: run.warnings, rollout: run.changed.get("rollout") };
   });
 }

@@ -17,7 +17,10 @@ test.each([
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {
     const scenario = await Scenario.settled(tlsSpec(3, { version }));
-    const { declared, outputs, rollout } = await previewProgram(() => require(`./${release}/program`), scenario);
+    const { declared, outputs, rollout, warnings } = await previewProgram(
+      () => require(`./${release}/program`),
+      scenario,
+    );
     // Policies and readers of `preview --json` use these fields.
     expect(rollout).toMatchObject({
       plan: [],
@@ -26,6 +29,7 @@ test.each([
       cost: { restarts: 0, passes: 0, pausesWrites: false, mayBeMore: false },
     });
     expect(imagesIn(declared["StatefulSet db"])).toEqual(new Set([`quay.io/coreos/etcd:v${version}`]));
+    expect(warnings).toContainEqual(expect.stringContaining(`etcd ${version} has `));
     expect(declared["HostRollout machines"]).toMatchObject({
       spec: { replicas: 1 },
       defaultVersion: expect.any(String),

@@ -42,7 +42,7 @@ test("a new cluster and a downgrade are warned, and the plan still says that cli
   expect(downgrade.notes).toContain("  no client loses access");
 });
 
-test.each(["example.org/etcd:stable", "example.org/etcd:v3.7.5@sha256:0123"])(
+test.each(["example.org/etcd:stable", `example.org/etcd:v3.7.5@sha256:${"0".repeat(64)}`])(
   "with the image %s, the members' version counts until the image changes",
   async (image) => {
     const config = { version: "3.7.5", image };

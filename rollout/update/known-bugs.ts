@@ -32,12 +32,15 @@ export async function warnOfKnownBugs(cluster: Cluster, update: ComingUpdate): P
   const { spec, ports } = cluster;
   let observed: Promise<Observation | undefined> | undefined;
   const look = (): Promise<Observation | undefined> => (observed ??= observe(cluster).catch(tolerate(...ANY_FAILURE)));
+  const hasBugs = (version: string): boolean => bugsOf(version, spec, true).length > 0;
+  const running = isNamedByTag(spec) ? {} : await runningVersions(await look());
+  // Asking the hosts costs a command on each.
+  const staysSound = (name: string): boolean =>
+    name in running && !hasBugs(running[name]!) && !restarts(spec, update, name);
+  if (namesOf(spec).every(staysSound)) return;
   const installed: Versions =
     (isOnHosts(cluster) && (await cluster.ports.hosts.binaryVersions().catch(tolerate(...ANY_FAILURE)))) || {};
-  const running = isNamedByTag(spec) ? {} : await runningVersions(await look());
-  const version = oldest(
-    versionsAfter(spec, update, running, installed).filter((each) => bugsOf(each, spec, true).length),
-  );
+  const version = oldest(versionsAfter(spec, update, running, installed).filter(hasBugs));
   if (version === undefined) return;
   const dependsOnAuth = bugsOf(version, spec, true).length > bugsOf(version, spec, false).length;
   const hasAuth = configuredAuth(spec) ?? (dependsOnAuth ? await hasAuthentication(await look()) : undefined);
@@ -51,26 +54,31 @@ function isNamedByTag({ image }: EtcdSpec): boolean {
   return versionInTag(image) !== undefined && !image.includes("@");
 }
 
-function versionsAfter(
-  spec: EtcdSpec,
-  { previous, steps }: ComingUpdate,
-  running: Versions,
-  installed: Versions,
-): string[] {
-  const isReplaced =
-    previous !== undefined && (previous.image !== spec.image || previous.hosts?.binary !== spec.hosts?.binary);
+function namesOf(spec: EtcdSpec): string[] {
+  return Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
+}
+
+/** Whether the config has another image or binary than in the last update. */
+function isReplaced({ image, hosts }: EtcdSpec, { previous }: ComingUpdate): boolean {
+  return previous !== undefined && (previous.image !== image || previous.hosts?.binary !== hosts?.binary);
+}
+
+function restarts(spec: EtcdSpec, update: ComingUpdate, name: string): boolean {
+  const { previous, steps } = update;
   // A preview that lacks the certificates may end before it plans the restarts.
-  const restartsAll = isReplaced || (previous !== undefined && previous.restartToken !== spec.restartToken);
+  if (isReplaced(spec, update) || (previous && previous.restartToken !== spec.restartToken)) return true;
+  return steps.some(({ kind, member }) => kind === "restart" && member === name);
+}
+
+function versionsAfter(spec: EtcdSpec, update: ComingUpdate, running: Versions, installed: Versions): string[] {
   // Members differ after an interrupted change of the image, also if that was reverted.
-  const keepsImage = !isReplaced && new Set(Object.values(running)).size === 1;
-  const names = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(spec, ordinal));
-  return names.flatMap((name) => {
-    const restarts = restartsAll || steps.some(({ kind, member }) => kind === "restart" && member === name);
-    if (!restarts) return running[name] ?? installed[name] ?? configuredVersion(spec);
+  const keepsImage = !isReplaced(spec, update) && new Set(Object.values(running)).size === 1;
+  return namesOf(spec).flatMap((name) => {
+    if (!restarts(spec, update, name)) return running[name] ?? installed[name] ?? configuredVersion(spec);
     if (!spec.hosts) return (keepsImage ? running[name] : undefined) ?? configuredVersion(spec);
+    if (!isReplaced(spec, update)) return installed[name] ?? running[name] ?? spec.version;
     // On hosts, a `version` that stays says nothing about another binary.
-    if (isReplaced) return installed[name] ?? (previous.version === spec.version ? [] : spec.version);
-    return installed[name] ?? running[name] ?? spec.version;
+    return installed[name] ?? (update.previous?.version === spec.version ? [] : spec.version);
   });
 }
 

@@ -1,4 +1,5 @@
 import * as providers from "../../../components/providers";
+import { keepVersion } from "../../../components/providers/hosts-version";
 import { fromWire, toWire } from "../../../components/state/wire";
 import { finalStage, renderWorkload, TEMPLATE_HASH } from "../../../manifests";
 import { type Declared, declaredFor, heirOf, OWNER_ID, withoutSecrets, withPodDefaults } from "./recorded-program";
@@ -21,6 +22,11 @@ jest.mock("../../../rollout/adapters", () => ({
   openHosts: () => {
     throw new Error("the update would access the hosts");
   },
+}));
+
+// The members run the release of the last update.
+jest.mock("../../../rollout/restarts/running-version", () => ({
+  reportedVersion: async ({ spec }) => spec.version,
 }));
 
 /** By type of the dynamic resource. */
@@ -67,7 +73,8 @@ async function diffs({ type, id, urn, outputs }: RecordedResource, inputs: Prope
   const kind = DYNAMIC.exec(type)![1]!;
   const olds = withoutSecrets(outputs!);
   const checked = withPodDefaults(withoutSecrets(inputs), olds);
-  const news = toWire({ ...fromWire(checked), resourceUrn: urn, ...FOUND[kind]!(fromWire(olds)) });
+  const kept = kind === "HostRollout" && (await keepVersion({ hosts: {} }, fromWire(olds), fromWire(checked)));
+  const news = toWire({ ...fromWire(checked), ...kept, resourceUrn: urn, ...FOUND[kind]!(fromWire(olds)) });
   const provider = PROVIDERS[kind]!;
   const first = await provider.diff(id!, olds, news);
   const { outs } = first.changes ? await provider.update(id!, olds, news) : { outs: olds };

@@ -1,4 +1,4 @@
-import { Cluster, warnOfKnownBugs } from "../../../../rollout";
+import { Cluster, Failure, type Ports, warnOfKnownBugs } from "../../../../rollout";
 import { overriding } from "../../../../rollout/update/overriding";
 import { plainSpec, Scenario } from "../../../simulation/world";
 import { preview } from "../../../simulation/world/program";
@@ -42,38 +42,40 @@ test("a new cluster and a downgrade are warned, and the plan still says that cli
   expect(downgrade.notes).toContain("  no client loses access");
 });
 
-test.each(["example.org/etcd:stable", `example.org/etcd:v3.7.5@sha256:${"0".repeat(64)}`])(
-  "with the image %s, the members' version counts until the image changes",
-  async (image) => {
-    const config = { version: "3.7.5", image };
-    const scenario = new Scenario(plainSpec(3, config));
-    scenario.world.kubelet.releases.set(image, "3.7.3");
-    await scenario.until(plainSpec(3, config));
-    for (const more of [{}, { rollout: { restart: "1" } }])
-      expect(aboutBugs(await previewOf(scenario, { ...config, ...more }))).toEqual([
-        expect.stringContaining("etcd:image: etcd 3.7.3 has"),
-      ]);
-    expect(aboutBugs(await previewOf(scenario, { ...config, image: "example.org/etcd:newer" }))).toEqual([]);
-  },
-);
+test("with a tag that has no version, the members' version counts until the image changes", async () => {
+  const config = { version: "3.7.5", image: "example.org/etcd:stable" };
+  const scenario = new Scenario(plainSpec(3, config));
+  scenario.world.kubelet.releases.set(config.image, "3.7.3");
+  await scenario.until(plainSpec(3, config));
+  for (const more of [{}, { rollout: { restart: "1" } }])
+    expect(aboutBugs(await previewOf(scenario, { ...config, ...more }))).toEqual([
+      expect.stringContaining("etcd:image: etcd 3.7.3 has"),
+    ]);
+  expect(aboutBugs(await previewOf(scenario, { ...config, image: "example.org/etcd:newer" }))).toEqual([]);
+});
+
+/** The warnings for an unchanged config, if the members give these answers. */
+function warnedWith({ faults, state }: Scenario, answers: Partial<Ports["etcd"]>): Promise<string[]> {
+  return faults.run(async (ports) => {
+    const warn = jest.fn();
+    const changed = { ...ports, etcd: overriding(ports.etcd, answers), report: { ...ports.report, warn } };
+    await warnOfKnownBugs(new Cluster(changed, state.spec!), { previous: state.spec, steps: [] });
+    return warn.mock.calls.flat();
+  });
+}
+
+test("a digest may be of another release than its tag says, and members that do not tell fail nothing", async () => {
+  const scenario = await Scenario.settled(plainSpec(3, { image: `example.org/etcd:v3.7.5@sha256:${"0".repeat(64)}` }));
+  expect(await warnedWith(scenario, { versions: async () => ({ server: "3.7.3" }) })).toEqual([
+    expect.stringContaining("etcd:image: etcd 3.7.3 has"),
+  ]);
+  expect(await warnedWith(scenario, { versions: () => Promise.reject(new Failure("unreached", "gone")) })).toEqual([]);
+});
 
 test("authentication that was turned on by hand counts", async () => {
-  const { faults, state } = await Scenario.settled(plainSpec(1, { version: "3.7.3" }));
-  const warned = (on: boolean) =>
-    faults.run(async (ports) => {
-      const cluster = new Cluster(
-        {
-          ...ports,
-          etcd: overriding(ports.etcd, { authentication: async () => ({ on }) }),
-          report: { ...ports.report, warn },
-        },
-        state.spec!,
-      );
-      warn.mockClear();
-      await warnOfKnownBugs(cluster, { previous: state.spec, steps: [] });
-      return warn.mock.calls.flat();
-    });
-  const warn = jest.fn();
-  expect(await warned(false)).toEqual([]);
-  expect(await warned(true)).toEqual([expect.stringContaining("can read or delete all keys after it")]);
+  const scenario = await Scenario.settled(plainSpec(1, { version: "3.7.3" }));
+  expect(await warnedWith(scenario, { authentication: async () => ({ on: false }) })).toEqual([]);
+  expect(await warnedWith(scenario, { authentication: async () => ({ on: true }) })).toEqual([
+    expect.stringContaining("can read or delete all keys after it"),
+  ]);
 });

@@ -1,5 +1,5 @@
 import { type Condition, ETCD_BUGS, type EtcdBug, NEWEST_PATCHES } from "../bugs/table";
-import { STATELESS_VERSION } from "../spec/stateless";
+import { STATELESS_VERSION } from "../spec";
 import { isAtLeast, isNewerMinor, minorOf, OLDEST_VERSION } from "../versions";
 
 const CONDITIONS: Record<Condition, string> = {

@@ -1,10 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { describeOnCluster, onScenario, type Scenario } from "./harness";
 import { repository } from "./harness/cluster/environment";
 import { putUserSecret } from "./harness/cluster/user-secret";
 import { PulumiStack } from "./harness/program/pulumi";
+import { takeShippedConfig } from "./harness/program/shipped-stack";
 
 const FOLDER = join(repository, "stacks");
 const PREVIEW_MS = 3 * 60_000;
@@ -18,15 +19,10 @@ describeOnCluster("every stack in stacks/", () => {
     "%s can be previewed on a cluster that has its issuer and its Secrets",
     async (name) => {
       const { environment, folder, namespace } = current();
-      const content = readFileSync(join(FOLDER, `Pulumi.${name}.yaml`), "utf8");
-      const { config } = parse(content) as {
-        config: Record<string, { secretName?: string; issuerRef?: { kind: string; name: string } }>;
-      };
       // With the rights of an administrator, because most of these stacks create their namespace.
       const stack = await PulumiStack.create(environment, `${namespace}-${name}`, folder);
       try {
-        const salt = /^encryptionsalt:.*$/m.exec(stack.saveConfig())?.[0] ?? "";
-        stack.restoreConfig(`${content.replace(/^encryptionsalt:.*$/m, "")}\n${salt}\n`);
+        const { config } = parse(takeShippedConfig(stack, name));
         const { issuerRef } = config["etcd:tls"] ?? {};
         const { secretName } = config["etcd:auth"] ?? {};
         if (secretName) await putUserSecret(current().kube, namespace, secretName, { name: "root", password: "test" });

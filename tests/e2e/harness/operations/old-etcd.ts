@@ -72,7 +72,7 @@ export async function startOld(scenario: Scenario, scheme: Scheme = "http"): Pro
   const volumes = isSecure ? [{ name: "tls", secret: { secretName: OLD } }] : [];
   const container = {
     name: "etcd",
-    image: environment.image ?? "quay.io/coreos/etcd:v3.7.3",
+    image: environment.image ?? "quay.io/coreos/etcd:v3.7.5",
     command: ["/usr/local/bin/etcd", ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)],
     env: [{ name: "POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }],
     resources: { requests: { cpu: "50m", memory: "64Mi" } },

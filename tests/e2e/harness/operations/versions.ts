@@ -1,7 +1,7 @@
 import { environment } from "../cluster/environment";
 import type { Scenario } from "../scenario";
 
-export const [V3_5, V3_6, V3_7] = ["3.5.36", "3.6.17", "3.7.3"] as const;
+export const [V3_5, V3_6, V3_7] = ["3.5.37", "3.6.18", "3.7.5"] as const;
 
 /** The local cluster cannot pull images: it has older releases only if they were built. */
 export function withoutImages(): string | undefined {

@@ -1,8 +1,9 @@
-export { awaitCaches, CACHED_MS, createdAfter, heirAmong, waitOut } from "./ages";
+export { awaitCaches, CACHED_MS, cachedForMs, createdAfter, heirAmong, waitOut } from "./ages";
 export { causeLines, remedyAmong, remedyFor } from "./causes";
 export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
+export { isSplit, LeaderWatch, mayHideQuorum, splitAdvice } from "./leaderless";
 export { moveLeader } from "./leadership";
 export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";

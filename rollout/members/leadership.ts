@@ -40,6 +40,20 @@ export async function moveLeader(
   }
 }
 
+/**
+ * The handover alone. That is enough for a leader that stops right afterwards because it cannot dial its peers, if the heir can
+ * dial all of them.
+ */
+export async function moveLeaderWithoutDials(
+  cluster: Cluster,
+  from: Voter,
+  to: Voter,
+  journal: Journal,
+): Promise<void> {
+  await cluster.ports.etcd.moveLeader(await cluster.address(from.pod), to.id, DEADLINE_MS);
+  journal.leads(to.pod.name);
+}
+
 interface Handover {
   from: Voter;
   to: Voter;
@@ -98,10 +112,7 @@ async function missingDials(
  * again, which gives every lease its full time. Returns those that could not dial.
  */
 async function handOver(cluster: Cluster, { from, to, followers }: Handover, journal: Journal): Promise<string[]> {
-  const move = async (leader: Voter, heir: Voter): Promise<void> => {
-    await cluster.ports.etcd.moveLeader(await cluster.address(leader.pod), heir.id, DEADLINE_MS);
-    journal.leads(heir.pod.name);
-  };
+  const move = (leader: Voter, heir: Voter): Promise<void> => moveLeaderWithoutDials(cluster, leader, heir, journal);
   await move(from, to);
   const stalled = await notForwarding(cluster, followers);
   if (stalled.length > 0) await move(to, from);

@@ -155,6 +155,8 @@ export interface Vitals {
   /** Member ID in hexadecimal. */
   id: string;
   leads: boolean;
+  /** Whether it leads or follows a leader; absent if it does not tell. */
+  hasLeader?: boolean | undefined;
   /** Version of the member's binary, such as `3.6.17`. */
   version?: string;
   /** A raised alarm, such as `CORRUPT`; absent if there is none. */

@@ -63,6 +63,8 @@ export interface Ledger {
   deletedUsers?: string[] | undefined;
   /** Workloads that must restart because an update invalidates their tokens, and when it began to, RFC 3339. */
   staleTokens?: Record<string, string> | undefined;
+  /** Members that ran without a leader when an unfinished repair began, each as `NAME/UID` of its pod. */
+  cutOff?: string[] | undefined;
   /** Hosts that an update has begun to add or remove. The stack's state learns of that only if the update succeeds. */
   unsettled?: Place[] | undefined;
 }

@@ -1,7 +1,7 @@
 import { type CodedProblem, type FailureCode, peerUrl, type Scheme } from "../../config";
 import { type Cluster, CORRUPT, lastingProblem, observe, Refusal } from "../cluster";
 import { fixedByRestart, hasLostData, waitsForCertificate, waitsForConfigMap } from "../data";
-import { NO_SPACE, readHealth, remedyAmong, type Verdict } from "../members";
+import { NO_SPACE, readHealth, remedyAmong, splitAdvice, type Verdict } from "../members";
 import { isFailing } from "./down";
 import { memberStates } from "./member-states";
 import { isCutOff } from "./next-step";
@@ -13,7 +13,10 @@ import { isCutOff } from "./next-step";
  */
 export async function refuseUnhealthy(cluster: Cluster, leaving?: string[], tolerated: string[] = []): Promise<void> {
   const verdict = await lastingProblem(cluster.ports.clock, () => whyUnhealthy(cluster, leaving, tolerated));
-  if (verdict) throw new Refusal([unhealthy(cluster, verdict)]);
+  if (!verdict) return;
+  const problem = unhealthy(cluster, verdict);
+  const advice = problem.code === "ETCD_QUORUM_AT_RISK" && (await splitAdvice(cluster));
+  throw new Refusal([advice ? { ...problem, fix: `${problem.fix}. ${advice}` } : problem]);
 }
 
 /** Why the cluster is not healthy; undefined if it is, or if the update itself heals it. */

@@ -12,9 +12,10 @@ import {
 import { withAdvice } from "../data";
 import { remedyFor } from "../members";
 import { isFailure, type LivePod } from "../ports";
-import { FailureWatch, isFailing, isStuck } from "./down";
+import { FailureWatch, isDown, isFailing, isStuck } from "./down";
 import { formerTemplate, type History } from "./former-template";
 import { RollbackRestarter } from "./rollback-restarts";
+import { takeBack } from "./take-back";
 import { type LiveVersions, refuseNewerRelease } from "./versions";
 
 /** Members have failed on the new template for so long that waiting ends. */
@@ -80,8 +81,11 @@ export class Rollback {
       throw new CannotStart(this.cluster, failed);
   }
 
-  /** Goes back if that is safe and may help. Returns the error, with what has become of the members. */
-  async after(error: unknown): Promise<unknown> {
+  /**
+   * Goes back if that is safe and may help. Returns the error, with what has become of the members. `leaderless`: the pods that
+   * ran before, if none of them served.
+   */
+  async after(error: unknown, leaderless: LivePod[] = []): Promise<unknown> {
     const isOverdue = error instanceof DeadlineError && !isFailure(error.cause, "unreached");
     if (!isOverdue && !(error instanceof CannotStart)) return error;
     const { template } = this.cluster.platform.words;
@@ -90,6 +94,12 @@ export class Rollback {
       const stuck = pods.filter((pod) => pod.revision === this.revision && isStuck(pod));
       if (stuck.length > 0 && error.failureCode === "ETCD_MEMBER_NOT_READY")
         error.message = new CannotStart(this.cluster, stuck).message;
+      if (leaderless.length > 0) {
+        const repair = { history: this.history, manifest: this.next, revision: this.revision!, former: leaderless };
+        if (stuck.some(isDown) && (await takeBack(this.cluster, repair)))
+          error.message += `\nThe update has restored the former ${template}, with which the members ran without a quorum`;
+        return error;
+      }
       const way = await this.wayBack(pods);
       if (!way) return this.withAdvice(error, pods);
       const members = await this.goBack(way);

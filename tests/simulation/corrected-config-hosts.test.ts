@@ -1,7 +1,9 @@
 import "./world/hosts/commands";
 import "./world/quick";
 import { type HostGoal, HostsScenario } from "./world/hosts/scenario";
-import { crashFaulty } from "./world/mistakes";
+import { killEverywhere } from "./world/killed";
+import { crashFaulty, retire } from "./world/mistakes";
+import { THINNING } from "./world/search";
 
 const serving = ({ world }) => world.raft.members.filter((member) => world.available(member)).length;
 
@@ -92,4 +94,49 @@ test.each([{}, { ca: "a" }])("the new member of a replacement takes the correcti
   expect(await scenario.attempts({ ...goal, snapshotCount: 13 }, 1)).toEqual([expect.stringContaining("invalid flag")]);
   expect(scenario.world.raft.members.filter(({ isLearner }) => isLearner)).toHaveLength(1);
   await repairs(scenario, goal);
+});
+
+describe("members that run, and cannot reach each other", () => {
+  async function cutOff(goal: HostGoal, replicas = 3): Promise<HostsScenario> {
+    const scenario = new HostsScenario(replicas, []);
+    await scenario.until({ ...goal, snapshotCount: 7 });
+    retire(scenario.world, "--snapshot-count=7", "blind", []);
+    expect(serving(scenario)).toBe(0);
+    return scenario;
+  }
+
+  test.each(CHANGES)("get the corrected config, with %s", async (_, from, to) => {
+    const scenario = await cutOff(from);
+    await repairs(scenario, to);
+    expect(scenario.invariants.evictions.slice(0, 3)).toEqual(["db-2", "db-1", "db-0"]);
+  });
+
+  test.each([
+    ["is still wrong", 17, /run without a leader.*firewalls/, 3],
+    ["cannot start", 13, /cannot start.*restored the former unit/s, 6],
+  ])("are told so if the config %s", async (_, snapshotCount, message, restarts) => {
+    const scenario = await cutOff({ ca: "a" });
+    expect(await scenario.attempts({ ca: "a", snapshotCount }, 1)).toEqual([expect.stringMatching(message)]);
+    expect(scenario.invariants.evictions).toHaveLength(restarts);
+    await repairsAsPreviewed(scenario, { ca: "a" });
+  });
+
+  test("keep running if the config is unchanged, and the preview says what to correct", async () => {
+    const scenario = await cutOff({});
+    const { warnings } = await scenario.preview({ snapshotCount: 7 });
+    expect(warnings).toContainEqual(expect.stringMatching(/run without a leader.*firewalls.*etcd:extraArgs/));
+    await scenario.attempts({ snapshotCount: 7 }, 1);
+    expect(scenario.invariants.evictions).toEqual([]);
+  });
+
+  test("are repaired by the next update if one is killed anywhere", async () => {
+    const changes = await killEverywhere(async (kill) => {
+      const scenario = await cutOff({});
+      scenario.disturb([kill]);
+      await scenario.until({});
+      scenario.verify();
+      return scenario;
+    }, THINNING);
+    expect(changes).toBeGreaterThan(4);
+  }, 120_000);
 });

@@ -7,6 +7,7 @@ const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
 const SERVER_VERSION = /^etcd_server_version\{server_version="([\d.]+)"\} 1$/m;
 const CLUSTER_VERSION = /^etcd_cluster_version\{cluster_version="([\d.]+)"\} 1$/m;
 const IS_LEADER = /^etcd_server_is_leader 1$/m;
+const HAS_LEADER = /^etcd_server_has_leader ([01])$/m;
 const APPLIED = /^etcd_server_proposals_applied_total (\S+)$/m;
 const REVISION = /^etcd_debugging_mvcc_current_revision (\S+)$/m;
 const SNAPSHOTS = /^etcd_snap_fsync_duration_seconds_count (\d+)$/m;
@@ -30,8 +31,10 @@ export function idIn(metrics: string, { pod }: PodAddress, deadlineMs: number): 
 
 /** The state of a member that may refuse every client. */
 export function vitalsIn(metrics: string, health: string): Omit<Vitals, "id"> {
+  const hasLeader = HAS_LEADER.exec(metrics)?.[1];
   return {
     leads: IS_LEADER.test(metrics),
+    ...(hasLeader && { hasLeader: hasLeader === "1" }),
     version: SERVER_VERSION.exec(metrics)?.[1],
     alarm: ALARM.exec(health)?.[1],
     applied: Number(APPLIED.exec(metrics)?.[1] ?? 0),

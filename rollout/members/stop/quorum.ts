@@ -3,10 +3,11 @@ import { deletedClaim, keepsVolume } from "../../data";
 import { needsEveryVoter } from "../../plan";
 import { type LivePod, tolerate, type Vitals } from "../../ports";
 import { whyNotStop } from "../../scheduling";
-import { heirAmong } from "../ages";
+import { cachedForMs, heirAmong } from "../ages";
 import type { Verdict } from "../health";
-import { mayVote, votingHealth } from "../health-check";
-import { moveLeader } from "../leadership";
+import { type HealthCheck, mayVote, votingHealth } from "../health-check";
+import { moveLeader, moveLeaderWithoutDials } from "../leadership";
+import { proveCutOff } from "./cut-off";
 import { type Drain, LEADS, overridesBudget, type Restart, type StopObstacle } from "./reasons";
 
 /* The proofs that the cluster can do without a member that has a vote. */
@@ -28,14 +29,26 @@ export async function proveRestart(cluster: Cluster, restart: Restart): Promise<
 
 async function prepareLook(
   cluster: Cluster,
-  { reason, pod, health = votingHealth(cluster) }: Restart,
+  { reason, pod, watch, health = votingHealth(cluster) }: Restart,
 ): Promise<() => Promise<StopObstacle>> {
   if (reason === "trust-repair-with-pause") return async () => undefined;
   // The status of a pod lags behind its process.
   if (!mayVote(pod) && !(await vitalsOf(cluster, pod))) return () => proveDown(cluster, pod);
   if (reason === "trust-repair") return () => proveByMetrics(cluster, pod);
-  const verdict = await health.askWithout(pod.name, pod.ready ? undefined : pod.name);
+  if (reason === "cut-off") return () => proveCutOff(cluster, pod, watch);
+  const exempt = pod.ready ? undefined : pod.name;
+  const verdict = await (reason === "rejoined" ? askWithoutDials(health, exempt) : health.askWithout(pod.name, exempt));
   return async () => (typeof verdict === "string" ? verdict : proveQuorum(cluster, pod, verdict, true));
+}
+
+/**
+ * Members that cannot dial their peers would never pass the checks of connections and renewals. Those that have restarted can dial
+ * everybody once DNS has all addresses.
+ */
+async function askWithoutDials(health: HealthCheck, exempt: string | undefined): Promise<Verdict | string> {
+  const { cluster } = health;
+  if (cachedForMs(cluster, await cluster.pods()) > 0) return "DNS may still have the old address of a member";
+  return health.ask(exempt);
 }
 
 export async function proveDrain(cluster: Cluster, { pod, health }: Drain): Promise<StopObstacle> {
@@ -111,11 +124,23 @@ async function heirOf(cluster: Cluster, leader: LivePod): Promise<LivePod | unde
 }
 
 /** The stop needs a new proof afterwards, so this always returns something to wait for. */
-export async function handOver(cluster: Cluster, pod: LivePod, journal: Journal): Promise<string> {
+export async function handOver(cluster: Cluster, restart: Restart, journal: Journal): Promise<string> {
+  const { pod } = restart;
+  if (restart.reason === "rejoined") return handOverToRestarted(cluster, restart, journal);
   const heir = await heirOf(cluster, pod);
   if (!heir) return `${pod.name} leads, and cannot hand over now`;
   return (
     (await moveLeader(votingHealth(cluster), { member: pod.name, heir: heir.name }, journal)) ??
     `${pod.name} has just led`
   );
+}
+
+async function handOverToRestarted(cluster: Cluster, { pod, workload }: Restart, journal: Journal): Promise<string> {
+  const verdict = await votingHealth(cluster).ask();
+  const voters = typeof verdict === "string" ? [] : verdict.voters!;
+  const from = voters.find((voter) => voter.pod.name === pod.name);
+  const to = voters.find((voter) => voter.pod.revision === workload.updateRevision);
+  if (!from || !to) return `${pod.name} leads, and cannot hand over now`;
+  await moveLeaderWithoutDials(cluster, from, to, journal);
+  return `${pod.name} has just led`;
 }

@@ -3,19 +3,32 @@ import type { KubeObject } from "../../../manifests";
 import type { Journal } from "../../cluster";
 import type { LivePod, LiveWorkload } from "../../ports";
 import type { HealthCheck } from "../health-check";
+import type { LeaderWatch } from "../leaderless";
 
 /** What is to stop, and why. The reason decides what must be proven first. */
 export type Stop = Restart | Drain | (Target & { reason: NoVote | Pause });
 
 /** A member that may vote starts again on its data. With one or two voters, writes pause meanwhile, as the plan says. */
 export interface Restart {
-  /** In both repairs of trust, members refuse the update's client. In the one that pauses writes, they also refuse each other. */
-  reason: "rolling-restart" | "rollback" | "revival" | "trust-repair" | "trust-repair-with-pause";
+  /**
+   * In both repairs of trust, members refuse the update's client. In the one that pauses writes, they also refuse each other.
+   * `cut-off`: it runs without a leader. `rejoined`: it did so, until a member with the new template has dialled it.
+   */
+  reason:
+    | "rolling-restart"
+    | "rollback"
+    | "revival"
+    | "cut-off"
+    | "rejoined"
+    | "trust-repair"
+    | "trust-repair-with-pause";
   pod: LivePod;
   /** With the template on which it is to start. */
   workload: LiveWorkload;
   /** For a caller that asks more of the others than their votes, such as ready pods. */
   health?: HealthCheck;
+  /** For `cut-off`, which takes more than one look. */
+  watch?: LeaderWatch | undefined;
   /** Gets the handover of a member that leads. Without it, that member keeps running, and the caller plans again. */
   journal?: Journal | undefined;
 }
@@ -63,5 +76,8 @@ export function scaling({ object }: LiveWorkload, replicas: number, fieldManager
 
 /** A budget counts ready pods, so it could forbid the very restarts that make pods ready again. */
 export function overridesBudget(reason: Stop["reason"], { ready }: LivePod): boolean {
-  return reason === "trust-repair-with-pause" || (!ready && ["rollback", "revival", "learner"].includes(reason));
+  return (
+    reason === "trust-repair-with-pause" ||
+    (!ready && ["rollback", "revival", "cut-off", "rejoined", "learner"].includes(reason))
+  );
 }

@@ -12,7 +12,7 @@ import { LEADS, overridesBudget, type Stop, type StopObstacle } from "./reasons"
 export async function stopMember(cluster: Cluster, stop: Stop): Promise<{ done: "stopped" | "leads" } | string> {
   const objection = await prove(cluster, stop);
   if (objection !== LEADS) return objection ?? (await act(cluster, stop)) ?? { done: "stopped" };
-  return "journal" in stop && stop.journal ? handOver(cluster, stop.pod, stop.journal) : { done: "leads" };
+  return "journal" in stop && stop.journal ? handOver(cluster, stop, stop.journal) : { done: "leads" };
 }
 
 /** For a step that is repeated anyway. Returns what there is to wait for; undefined if the member was told to stop. */

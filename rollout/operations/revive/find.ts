@@ -9,6 +9,7 @@ import {
   hashOf,
   hasImage,
   imageOf,
+  isDown,
   isFailing,
   isStuck,
   mayGoBack,
@@ -20,8 +21,9 @@ import {
   silenceProblem,
   versionProblems,
 } from "../../restarts";
+import { type CutOff, findCutOff } from "./cut-off";
 
-/** Members that fail with another template than that of the config. */
+/** Members that fail, or cannot reach each other, with another template than that of the config. */
 export interface Revival {
   rolling: RollingRestart;
   rendering: Rendering;
@@ -29,6 +31,7 @@ export interface Revival {
   /** Whether the workload has another template yet. */
   isNew: boolean;
   failing: LivePod[];
+  cutOff: CutOff | undefined;
   /** The ordinals of members for which Kubernetes creates no pod. */
   absent: number[];
   /** The members that must keep their pods. */
@@ -40,7 +43,8 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
   const { cluster, workload, pods } = observation;
   const { spec } = cluster;
   if (!workload?.replicas || hasOtherData || 2 * pods.filter(hasNoData).length >= spec.replicas) return undefined;
-  if (!pods.some(isFailing) && pods.length >= spec.replicas) return undefined;
+  const isWhole = pods.length >= spec.replicas && pods.every(({ ready }) => ready);
+  if (isWhole && !update.review.ledger.cutOff) return undefined;
   const rendering = renderingFor(update, observation);
   const to = stageOf(workload.templateAnnotations) ?? PLAIN;
   const hash = hashOf(rendering, to);
@@ -51,16 +55,18 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
   const candidates = outdated.map(({ name }) => name).filter((name) => !spared.includes(name));
   const failing = pods.filter((pod) => isFailing(pod) && candidates.includes(pod.name)).reverse();
   const absent = isNew ? await absentMembers(observation, candidates) : [];
+  const cutOff = await findCutOff(update, candidates);
   const revival: Revival = {
     rolling: { reason: "repair", number: 1, of: 1, to },
     rendering,
     hash,
     isNew,
     failing,
+    cutOff,
     absent,
     spared,
   };
-  if (failing.length + absent.length === 0 || canWaitForTurn(observation, revival)) return undefined;
+  if (!cutOff && (failing.length + absent.length === 0 || canWaitForTurn(observation, revival))) return undefined;
   if ((await waitsForConfigMap(cluster, pods)) || (await waitsForCertificate(cluster, pods))) return undefined;
   return (await mayRunVersion(update, observation)) ? revival : undefined;
 }
@@ -127,6 +133,13 @@ export async function mayRunVersion(
     );
   if (isPrepared || mayGoBack(observation, spec) || pods.some(({ exit }) => exit === "older-than-cluster")) return true;
   return silenceProblem(spec, live, previous?.version).length === 0;
+}
+
+/** The members that a revival restarts, in their order. Those that vote come last. */
+export function plannedRestarts({ failing, cutOff }: Revival): LivePod[] {
+  const { leaderless = [], rejoined = [] } = cutOff ?? {};
+  const stuck = restartOrder(failing);
+  return [...new Set([...stuck.filter(isDown), ...leaderless, ...stuck, ...rejoined])];
 }
 
 /** Those that restart at once, and then those whose etcd serves beside a failing sidecar. */

@@ -1,5 +1,6 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
+import { explainFailure } from "../../checks";
 import {
   awaitTemplate,
   type Cluster,
@@ -10,11 +11,12 @@ import {
   watchingMemberProgress,
 } from "../../cluster";
 import { guardBootstrap, withAdvice } from "../../data";
-import { CACHED_MS, readHealth, tryStop, unreadyPods } from "../../members";
+import { CACHED_MS, mayVote, readHealth, tryStop, unreadyPods } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
 import {
   CannotStart,
   FailureWatch,
+  isDown,
   isFailing,
   Rollback,
   registerCutOff,
@@ -22,7 +24,10 @@ import {
   rollingStep,
 } from "../../restarts";
 import { awaitPodObjects } from "../../scheduling";
-import { type Revival, restartOrder } from "./find";
+import { recordCutOff } from "./cut-off";
+import { plannedRestarts, type Revival, restartOrder } from "./find";
+
+const AWAITED = "the members to be back";
 
 /** Carries out a revival. Members that crash in turns are restarted as soon as each is seen down. */
 export class Reviver {
@@ -30,6 +35,8 @@ export class Reviver {
   private readonly manifest: KubeObject;
   private readonly rollback: Rollback;
   private readonly failures: FailureWatch;
+  /** The pods that restart although their etcd runs. */
+  private readonly cutOff: LivePod[];
   /** When each member was restarted. */
   private readonly restarted = new Map<string, number>();
 
@@ -39,41 +46,57 @@ export class Reviver {
     previous: EtcdSpec | undefined,
     private readonly journal: Journal,
   ) {
-    const { rendering, rolling } = revival;
+    const { rendering, rolling, cutOff } = revival;
     this.cluster = cluster;
     this.manifest = renderStage(rendering, rolling.to, true);
     this.rollback = new Rollback(cluster, this.manifest, { rendering, previous, workload }, journal);
+    this.cutOff = cutOff ? [...cutOff.leaderless, ...cutOff.rejoined] : [];
     this.failures = new FailureWatch(cluster);
   }
 
   async run(): Promise<void> {
     const { cluster, journal } = this;
-    const { rolling, failing, isNew } = this.revival;
+    const { rolling, isNew, cutOff } = this.revival;
     await awaitPodObjects(cluster);
     journal.beginRollingRestart(
       rolling,
-      restartOrder(failing).map(({ name }) => name),
+      plannedRestarts(this.revival).map(({ name }) => name),
       "",
     );
     await guardBootstrap(cluster, rolling.to.peer);
+    if (this.cutOff.length > 0) await recordCutOff(cluster, this.cutOff);
     await cluster.platform.members.setTemplate(this.manifest);
     const workload = await awaitTemplate(cluster);
     if (isNew) journal.note(rollingStep(rolling, { kind: "template" }), "UpdateEtcdPetSet");
-    const what = "the members to be back";
     try {
-      await cluster.wait("ETCD_MEMBER_NOT_READY", what, () => this.advance(workload), watchingMemberProgress(cluster));
+      await this.restartAll(workload);
       // A member that stays unready beside a quorum is a matter for the steps that follow.
       const patience = { ...watchingMemberProgress(cluster), deadlineMs: CACHED_MS };
-      await cluster.wait("ETCD_MEMBER_NOT_READY", what, () => this.advance(workload, true), patience).catch(overdue);
+      await cluster.wait("ETCD_MEMBER_NOT_READY", AWAITED, () => this.advance(workload, true), patience).catch(overdue);
     } catch (error) {
-      throw await this.rollback.after(error);
+      const failure = await this.rollback.after(error, cutOff?.hasLeader ? [] : this.cutOff);
+      throw cutOff ? await explainFailure(cluster, failure) : failure;
     }
+    if (this.cutOff.length > 0) await recordCutOff(cluster, []);
     for (const [member, at] of this.restarted) {
       const durationMs = Math.round(cluster.ports.clock.monotonic() - at);
       const detail = `serving again after ${(durationMs / 1000).toFixed(1)} s`;
       const step = rollingStep(rolling, { kind: "restart", member });
       journal.note(step, "RestartEtcdPods", detail, { member, durationMs, wasLeader: false });
     }
+  }
+
+  /** Each restart is a step, and starts the deadline again. */
+  private async restartAll(workload: LiveWorkload): Promise<void> {
+    const { cluster, restarted } = this;
+    const { size } = restarted;
+    const look = async (): Promise<{ done: "all" | "some" } | string> => {
+      const outcome = await this.advance(workload);
+      if (typeof outcome !== "string") return { done: "all" };
+      return restarted.size > size ? { done: "some" } : outcome;
+    };
+    const done = await cluster.wait("ETCD_MEMBER_NOT_READY", AWAITED, look, watchingMemberProgress(cluster));
+    if (done === "some") await this.restartAll(workload);
   }
 
   /** `whole`: whether members that have not failed are awaited, too. */
@@ -88,14 +111,9 @@ export class Reviver {
     this.rollback.watch(updateRevision, all);
     const failed = this.failures.definite(pods.filter(({ revision }) => revision === updateRevision));
     if (failed.length > 0) throw new CannotStart(cluster, failed);
-    for (const pod of restartOrder(pods.filter(({ revision }) => revision !== updateRevision))) {
-      // The config may not end the failure of a sidecar, so the members that have restarted must show that first.
-      const awaited = pods.find((each) => each.revision === updateRevision && !each.ready);
-      if (pod.running && awaited) return `${awaited.name}: ${withAdvice(cluster, awaited)}`;
-      const obstacle = await this.restart(pod, workload);
-      if (obstacle) return obstacle;
-    }
+    const obstacle = await this.restartOutdated(pods, workload);
     await registerCutOff(cluster, pods);
+    if (obstacle) return obstacle;
     const names = [...Array(cluster.spec.replicas).keys()].map((ordinal) => memberName(cluster.spec, ordinal));
     const matters = (name: string, ordinal: number): boolean =>
       this.restarted.has(name) || absent.includes(ordinal) || pods.some((pod) => pod.name === name && isFailing(pod));
@@ -108,14 +126,46 @@ export class Reviver {
     return reasons.join("; ") || { done: undefined };
   }
 
-  /** Returns what there is to wait for; undefined if the member was told to stop. */
-  private async restart(pod: LivePod, workload: LiveWorkload): Promise<string | undefined> {
+  /** Members that serve nothing restart together, and then those that vote one at a time. Returns what there is to wait for. */
+  private async restartOutdated(pods: LivePod[], workload: LiveWorkload): Promise<string | undefined> {
+    const outdated = pods.filter(({ revision }) => revision !== workload.updateRevision);
+    const updated = pods.filter((pod) => !outdated.includes(pod));
+    const stuck = restartOrder(outdated);
+    const left = this.cutOff.flatMap(({ name }) => outdated.filter((pod) => pod.name === name && mayVote(pod)));
+    const report = left.length > 0 ? await this.revival.cutOff!.watch.look() : undefined;
+    const leaderless = left.filter(({ name }) => report!.leaderless.some((pod) => pod.name === name));
+    for (const pod of stuck.filter(isDown)) {
+      const obstacle = await this.restart([pod], workload, "revival");
+      if (obstacle) return obstacle;
+    }
+    // At the same moment, so that none finds a leader with the help of one that is back already.
+    const obstacle = await this.restart(leaderless, workload, "cut-off");
+    const voting = [...stuck, ...left].find((pod) => pod.running && !leaderless.includes(pod));
+    if (obstacle || !voting) return obstacle;
+    // The config may not end the failure of a sidecar, so the members that have restarted must show that first.
+    const awaited = updated.find(({ ready }) => !ready);
+    if (awaited) return `${awaited.name}: ${withAdvice(this.cluster, awaited)}`;
+    const reason = left.includes(voting) && updated.length > 0 ? "rejoined" : "revival";
+    return (await this.restart([voting], workload, reason)) ?? `${voting.name} restarts`;
+  }
+
+  /** Returns what there is to wait for; undefined if the members were told to stop. */
+  private async restart(
+    pods: LivePod[],
+    workload: LiveWorkload,
+    reason: "revival" | "cut-off" | "rejoined",
+  ): Promise<string | undefined> {
     const { cluster, journal } = this;
     const { clock, report } = cluster.ports;
-    const obstacle = await tryStop(cluster, { reason: "revival", pod, workload, journal });
-    if (obstacle || this.restarted.has(pod.name)) return obstacle;
-    report.progress?.(`repair: restarting ${pod.name}`);
-    this.restarted.set(pod.name, clock.monotonic());
-    return undefined;
+    const watch = this.revival.cutOff?.watch;
+    const stops = pods.map((pod) => tryStop(cluster, { reason, pod, workload, journal, watch }));
+    // No stop may outlast the failure of another.
+    for (const [index, stop] of (await Promise.allSettled(stops)).entries()) {
+      const { name } = pods[index]!;
+      if (stop.status === "rejected" || stop.value || this.restarted.has(name)) continue;
+      report.progress?.(`repair: restarting ${name}`);
+      this.restarted.set(name, clock.monotonic());
+    }
+    return (await Promise.all(stops)).find(Boolean);
   }
 }

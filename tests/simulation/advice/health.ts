@@ -1,4 +1,4 @@
-import { MISTAKES, needMemory } from "../world/mistakes";
+import { MISTAKES, needMemory, retire } from "../world/mistakes";
 import { ALL, type Edit, issuer, memory, type Operator, RESTART, type Stories } from "./operator";
 
 const V36 = { version: "3.6.17" };
@@ -50,6 +50,12 @@ export const HEALTH: Stories = {
       needMemory(operator.world, ALL, "2Gi");
       await operator.fails({ maintenance: { defragment: "1" } });
       await operator.succeeds(memory("4Gi"));
+    },
+    async "all members run, but a setting keeps them apart, and it is removed"(operator) {
+      await operator.begin({ extraArgs: { "snapshot-count": 7 } });
+      retire(operator.world, "--snapshot-count=7", "blind", ["db-1", "db-2"]);
+      expect(await operator.fails({ maintenance: { defragment: "1" } })).toContain("run without a leader");
+      await operator.succeeds({ extraArgs: undefined });
     },
   },
   ETCD_NO_ANSWER: {

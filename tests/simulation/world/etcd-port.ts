@@ -225,6 +225,7 @@ export class SimulatedEtcd implements EtcdPort {
       alarm: [...this.world.databases.alarms][0],
       revision: this.world.data.revisionOf(member),
       leads: this.world.raft.leader === member && this.world.raft.hasQuorum(),
+      hasLeader: this.world.raft.leaderSeenBy(member) !== undefined,
     };
   }
 
@@ -275,6 +276,9 @@ export class SimulatedEtcd implements EtcdPort {
     const found = this.reach(address);
     const denied = this.denied(address);
     if (denied) throw new Failure("no-answer", denied);
+    // A login goes through raft.
+    if (this.world.etcdUser && address.user && !this.world.raft.leaderSeenBy(found.member))
+      throw new Failure("no-answer", "etcdserver: request timed out");
     return found;
   }
 

@@ -6,7 +6,7 @@ import { LeafJudge } from "./leaf-judge";
 import { Leases } from "./leases";
 import { trusts } from "./leaves";
 import { bundleOf, secretsOf } from "./pods";
-import type { RaftMember } from "./raft";
+import type { EtcdProcess, RaftMember } from "./raft";
 import { BEGINNING } from "./timeline";
 import type { World } from "./world";
 
@@ -36,6 +36,7 @@ export class Invariants {
   /** Members that the engine took down and that are not back yet. */
   private readonly takenDown = new Set<RaftMember>();
   private readonly downSince = new Map<RaftMember, number>();
+  private readonly leaderlessSince = new WeakMap<EtcdProcess, number>();
   private majoritySince: number | undefined;
   /** When the engine last restarted a member while none was running, or all refused each other. */
   private revivedAllAt = Number.NEGATIVE_INFINITY;
@@ -54,7 +55,10 @@ export class Invariants {
 
   constructor(private readonly world: World) {
     this.leaves = new LeafJudge(world);
-    this.leases = new Leases(world, (member) => this.isRefused(member) || world.kubelet.showsReverted(member));
+    this.leases = new Leases(
+      world,
+      (member) => this.isRefused(member) || this.isHindered(member) || world.kubelet.showsReverted(member),
+    );
     this.copies = new CopyJudge(world, (what) => this.fail(what));
     world.onWrongStart = (what) => this.fail(what);
     world.onEmptyStart = (what) => this.fail(what);
@@ -109,6 +113,15 @@ export class Invariants {
       this.fail(`${name} is stopped although its next pod meets a ${closure}`);
     if (!raft.hasQuorum() && raft.voters.every((voter) => this.leaves.distrusts(voter)))
       this.revivedAllAt = this.world.now();
+    // It is no part of a quorum, and has been none for longer than an election takes.
+    if (this.world.now() - (this.leaderlessSince.get(target.process) ?? Number.POSITIVE_INFINITY) > UNKNOWABLE_MS) {
+      if (!raft.hasQuorum()) this.revivedAllAt = this.world.now();
+      if (!this.isRefused(target)) {
+        this.podsReplaced ||= raft.voters.filter((voter) => !this.world.available(voter)).length > 1;
+        this.takenDown.add(target);
+        return;
+      }
+    }
     if (this.isRefused(target)) return;
     this.checkHandover(target);
     if (
@@ -228,7 +241,7 @@ export class Invariants {
 
   private checkRenewals(deed: string, matters: (member: RaftMember) => boolean): void {
     if (this.isJustDisturbed()) return;
-    for (const { name } of this.leases.stalled().filter(matters))
+    for (const { name } of this.leases.stalled().filter((each) => matters(each) && !this.isHindered(each)))
       this.fail(`${deed} while ${name} cannot renew leases`);
   }
 
@@ -243,7 +256,12 @@ export class Invariants {
     const up = raft.voters.filter((voter) => voter.process?.servingFrom <= this.world.now() && !this.isRefused(voter));
     for (const [index, a] of up.entries())
       for (const b of up.slice(index + 1))
-        if (matters([a.name, b.name]) && !(a.isOld && b.isOld) && !raft.linked(a, b))
+        if (
+          matters([a.name, b.name]) &&
+          !(a.isOld && b.isOld) &&
+          !(this.isHindered(a) && this.isHindered(b)) &&
+          !raft.linked(a, b)
+        )
           this.fail(`${deed} while ${a.name} and ${b.name} are not connected`);
   }
 
@@ -268,6 +286,11 @@ export class Invariants {
     return this.ranOut || this.leaves.distrusts(member);
   }
 
+  /** Its own settings keep it from dialling the others. */
+  private isHindered({ process }: RaftMember): boolean {
+    return this.world.network.hinders(process?.flags);
+  }
+
   private stagesChanged(): boolean {
     const { raft, workload } = this.world;
     const same = this.seen?.topology === raft.topology && this.seen.workload === workload?.object;
@@ -286,6 +309,9 @@ export class Invariants {
 
   private noteAvailability(): void {
     for (const member of this.world.raft.voters) {
+      const { process } = member;
+      if (this.world.raft.leaderSeenBy(member)) this.leaderlessSince.delete(process);
+      else if (process && !this.leaderlessSince.has(process)) this.leaderlessSince.set(process, this.world.now());
       if (this.world.available(member)) this.downSince.delete(member);
       else if (!this.downSince.has(member)) this.downSince.set(member, this.world.now());
     }
@@ -307,7 +333,7 @@ export class Invariants {
     else this.majoritySince ??= now;
     if (this.majoritySince === undefined) return;
     // Members that refuse each other are what an update repairs.
-    if (raft.members.some((member) => this.isRefused(member))) this.majoritySince = now;
+    if (raft.members.some((member) => this.isRefused(member) || this.isHindered(member))) this.majoritySince = now;
     // A DNS cache alone is no excuse: the engine must wait for it.
     const { network, disturbedAt } = this.world;
     if (network.isCut || (network.isStale && now - disturbedAt <= network.dnsCacheMs)) this.majoritySince = now;
@@ -369,7 +395,8 @@ export class Invariants {
           this.fail(`${a.name} and ${b.name} are on stages that cannot talk`);
         const isLate = [a, b].some((member) => this.world.kubelet.showsReverted(member));
         const refused = this.podsReplaced || isLate || this.isRefused(a) || this.isRefused(b);
-        if (!refused && !this.world.raft.canDial(a, b)) this.fail(`${a.name} cannot reach ${b.name}`);
+        if (!refused && ![a, b].some((member) => this.isHindered(member)) && !this.world.raft.canDial(a, b))
+          this.fail(`${a.name} cannot reach ${b.name}`);
       }
     }
   }

@@ -69,3 +69,15 @@ export function failureOf({ phase, trouble, template, hasBrokenSidecar, ready }:
   const lastState = /^(Error|CrashLoopBackOff)$/.test(reason) ? { terminated } : {};
   return of({ containerStatuses: [{ name: "etcd", state: { waiting: { reason, message } }, lastState }] });
 }
+
+/**
+ * From now on, members with this flag can dial nobody, or with `isolating` not be dialled either. Those that are named restart, and
+ * the others lose their connections.
+ */
+export function retire(world: World, flag: string, kind: "blind" | "isolating", names: string[]): void {
+  world.network[`${kind}Flags`].add(flag);
+  for (const pod of world.pods.filter(({ name }) => names.includes(name))) world.deletePod(pod);
+  world.raft.changed();
+  world.disturbedAt = world.now();
+  world.timeline.advance(60_000);
+}

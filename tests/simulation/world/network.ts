@@ -8,6 +8,10 @@ export class Network {
   refusedJoins = 0;
   /** What becomes of connections to the Service of a member. etcd refuses a masqueraded one only with TLS. */
   service: (ordinal: number) => "forwarded" | "masqueraded" | "dropped" = () => "forwarded";
+  /** Members with one of these flags can dial nobody, as with a DNS server that is gone. */
+  readonly blindFlags = new Set(["--snapshot-count=17"]);
+  /** Members with one of these cannot be dialled either, as behind a NetworkPolicy. */
+  readonly isolatingFlags = new Set(["--snapshot-count=19"]);
   private readonly stale: number[] = [];
   private readonly cuts: number[][] = [];
 
@@ -35,6 +39,15 @@ export class Network {
     return (
       (byService || !this.stale.includes(to)) && !this.cuts.some((pair) => pair.includes(from) && pair.includes(to))
     );
+  }
+
+  /** Whether the flags of two processes let the first dial the second. */
+  admits(from: string[] = [], to: string[] = []): boolean {
+    return !this.hinders(from) && !to.some((flag) => this.isolatingFlags.has(flag));
+  }
+
+  hinders(flags: string[] = []): boolean {
+    return flags.some((flag) => this.blindFlags.has(flag) || this.isolatingFlags.has(flag));
   }
 
   get isCut(): boolean {

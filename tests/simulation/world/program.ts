@@ -99,6 +99,15 @@ export interface UpdateResult {
 /** One `pulumi up`: a preview, and then the update. */
 export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<UpdateResult> {
   const shown = await preview(ports, spec, state);
+  return { planned: shown.planned, preview: shown, ...(await upWithoutPreview(ports, spec, state)) };
+}
+
+/** One `pulumi up --skip-preview`. */
+export async function upWithoutPreview(
+  ports: Ports,
+  spec: EtcdSpec,
+  state: State,
+): Promise<Omit<UpdateResult, "planned" | "preview">> {
   const update = new Deployment(ports, state.dynamic, false);
   const former = state.formerTls(spec);
   await declareCluster(update, ports, spec, state);
@@ -109,7 +118,7 @@ export async function up(ports: Ports, spec: EtcdSpec, state: State): Promise<Up
   const { steps: recorded = [], restarts = [] } =
     update.changed.get("rollout") ?? update.changed.get("trustBundle") ?? {};
   const outcome = { restarts };
-  return { planned: shown.planned, preview: shown, warnings: update.warnings, recorded, outcome };
+  return { warnings: update.warnings, recorded, outcome };
 }
 
 /** One `pulumi preview`. */

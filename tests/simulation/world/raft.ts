@@ -11,6 +11,7 @@ const namesIn = remembered(String, subjectAltNames);
 /** A running etcd process: what it read when it started, and what it re-reads. */
 export interface EtcdProcess extends MemberVersion {
   stage: Stage;
+  flags?: string[] | undefined;
   /** CA certificates, read once at start. */
   trust: string;
   /** The leaf it shows to peers: re-read on every handshake, so it follows the mounted files. */
@@ -250,8 +251,11 @@ export class Raft {
     if (!dialler || !listener || from.stranded || to.stranded) return false;
     const scheme = listener.stage.peer === "tls" ? "https" : "http";
     if (!to.isOld && !to.peerUrls.includes(peerUrl(this.spec, to.ordinal, scheme))) return false;
+    if (!this.network.admits(dialler.flags, listener.flags)) return false;
     if (scheme === "http") return true;
+    // With TLS, the listener looks up the names in the certificate of the dialler.
     return (
+      !this.network.hinders(listener.flags) &&
       dialler.stage.peer !== "plain" &&
       this.handshakes.accepted(dialler.trust, listener.peerLeaf()) &&
       this.handshakes.accepted(listener.trust, dialler.peerLeaf())

@@ -40,6 +40,8 @@ export interface HostGoal {
   /** Another number: another service file. */
   snapshotCount?: number;
   quota?: string;
+  /** Further keys of the config. */
+  more?: Record<string, unknown>;
   /** Token of a defragmentation. */
   defragment?: string;
   /** The positions of the listed machines. Default: all. */
@@ -223,6 +225,7 @@ export class HostsScenario {
       ...(goal.quota && { settings: { quota: goal.quota } }),
       ...(defragment && { maintenance: { defragment } }),
       ...(snapshotCount && { extraArgs: { "snapshot-count": snapshotCount } }),
+      ...goal.more,
     };
     const { spec } = parseHosts(config, goal.shared ? ["server"] : ["server", "peer", "client"]);
     const leaves = spec.tls && Object.fromEntries(spec.tls.certificates.map((each) => leafOf(ca!, each, serial)));

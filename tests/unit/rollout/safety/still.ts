@@ -154,7 +154,12 @@ export class Still {
     const usual = { term: 2n, raftIndex: 9n, appliedIndex: 9n, alarms: [], errors: [], version: "3.7.3" };
     return {
       status: ({ pod }) => ({ ...usual, leader: this.leader ? `id-${this.leader}` : "0", ...own(this.status, pod) }),
-      vitals: ({ pod }) => ({ leads: pod === this.leader, applied: 9, ...own(this.vitals, pod) }),
+      vitals: ({ pod }) => ({
+        leads: pod === this.leader,
+        hasLeader: !!this.leader,
+        applied: 9,
+        ...own(this.vitals, pod),
+      }),
       memberList: ({ pod }) => own(this.status, pod) && this.members,
       alarms: () => this.alarms,
       peers: () => [],

@@ -1,6 +1,6 @@
-import { awaitStop, HealthCheck, scaling, stopMember, tryStop } from "../../../../rollout/members";
+import { awaitStop, HealthCheck, LeaderWatch, scaling, stopMember, tryStop } from "../../../../rollout/members";
 import { whyNotStop } from "../../../../rollout/scheduling";
-import { dated, Still } from "./still";
+import { BORN, dated, Still } from "./still";
 
 jest.mock("../../../../rollout/scheduling", () => ({ whyNotStop: jest.fn() }));
 beforeEach(() => whyNotStop.mockReset());
@@ -105,6 +105,108 @@ describe("a member whose pod has no process", () => {
     const still = new Still().crash(2);
     const pod = still.pods[2];
     await keeps(still, stop(still.edit(2, { running: true }), "revival", 2, { pod }), "db-2 runs again");
+  });
+});
+
+describe("a member that runs without a leader", () => {
+  /** Its caller has looked `ms` ago. */
+  async function watched(still, ms = 6000) {
+    const watch = new LeaderWatch(still.cluster);
+    await watch.look();
+    still.now += ms;
+    return { watch };
+  }
+  const leaderless = (replicas = 3, more = {}) => Object.assign(new Still(replicas, more), { leader: undefined });
+  const UNPROVEN = "db-2 has not shown that it stays without a leader";
+
+  test.each([
+    ["no member has one", () => {}],
+    [
+      "the others have one without it",
+      (still) => Object.assign(still, { leader: "db-0", vitals: { "db-2": { hasLeader: false } } }),
+    ],
+    ["a minority is silent", (still) => still.silence("db-0")],
+    ["the others have no process", (still) => still.crash(0).crash(1)],
+  ])("stops if %s", async (_, change) => {
+    const still = leaderless();
+    change(still);
+    await stops(still, "cut-off", 2, await watched(still));
+  });
+
+  test("stops beside silent members if another one follows their leader", async () => {
+    const still = leaderless(5).silence("db-0").silence("db-1").silence("db-3");
+    const more = await watched(still);
+    await keeps(still, stop(still, "cut-off", 2, more), "db-0, db-1, db-3 do not answer, and may have a quorum");
+    still.vitals["db-4"] = { hasLeader: true };
+    await stops(still, "cut-off", 2, more);
+  });
+
+  test("counts the old members of a migration", async () => {
+    const still = leaderless().withOld(3).silence("old-0").silence("old-1").silence("old-2").silence("db-0");
+    const more = await watched(still);
+    await keeps(still, stop(still, "cut-off", 2, more), "may have a quorum");
+    delete still.vitals["db-0"];
+    await stops(still, "cut-off", 2, more);
+  });
+
+  test("keeps running after a single look", async () => {
+    const still = leaderless();
+    await keeps(still, stop(still, "cut-off"), UNPROVEN);
+  });
+
+  test.each([
+    [{}, 5999],
+    [{ settings: { heartbeatInterval: "500ms", electionTimeout: "5s" } }, 29_999],
+  ])("keeps running while an election may be under way, with %j", async (config, ms) => {
+    const still = leaderless(3, config);
+    const more = await watched(still, ms);
+    await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
+    still.now += 1;
+    await stops(still, "cut-off", 2, more);
+  });
+
+  test.each([
+    ["has a leader now", { hasLeader: true }],
+    ["has applied an entry", { applied: 10 }],
+    ["loads a snapshot", { activity: "loading" }],
+    ["does not report its leader", { hasLeader: undefined }],
+    ["is silent", null],
+  ])("keeps running if it %s, and the time starts again", async (_, vitals) => {
+    const still = leaderless().edit(2, { ready: false });
+    const more = await watched(still);
+    still.vitals["db-2"] = vitals;
+    await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
+    delete still.vitals["db-2"];
+    await keeps(still, stop(still, "cut-off", 2, more), UNPROVEN);
+  });
+
+  test("keeps running if another pod was watched", async () => {
+    const still = leaderless();
+    const more = await watched(still);
+    await keeps(still, stop(still.edit(2, { uid: "next" }), "cut-off", 2, more), UNPROVEN);
+  });
+});
+
+describe("a member that has a leader again, but may be unable to dial it", () => {
+  test("stops although another cannot renew leases", () =>
+    stops(Object.assign(new Still(), { stalled: ["db-1"] }), "rejoined"));
+
+  test.each([
+    ["another is down", (still) => still.crash(1), "db-1: is not ready"],
+    ["another has no leader", (still) => Object.assign(still.status, { "db-1": { leader: "0" } }), "sees no leader"],
+    ["a pod is new", (still) => still.edit(1, { createdAt: BORN }), "DNS may still have the old address"],
+  ])("keeps running if %s", async (_, change, why) => {
+    const still = new Still();
+    change(still);
+    await keeps(still, stop(still, "rejoined"), why);
+  });
+
+  test("hands the leadership only to a member on the new template", async () => {
+    const still = new Still();
+    await keeps(still, stop(still, "rejoined", 0, { journal }), "db-0 leads, and cannot hand over");
+    await stop(still.edit(2, { revision: "new" }), "rejoined", 0, { journal });
+    await stop(still, "rejoined", 0, { journal });
+    expect(still.deeds).toEqual([["moveLeader", "db-2"], evicted("db-0")]);
   });
 });
 

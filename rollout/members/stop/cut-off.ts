@@ -1,0 +1,20 @@
+import type { Cluster } from "../../cluster";
+import type { LivePod } from "../../ports";
+import { LeaderWatch, mayHideQuorum } from "../leaderless";
+import type { StopObstacle } from "./reasons";
+
+/**
+ * The proof that a running member is no part of a quorum. Only the member itself can give it: one that is silent, or whose pod is
+ * not ready, may serve clients. The others must show that they have a leader without it, or that there is none.
+ */
+export async function proveCutOff(
+  cluster: Cluster,
+  { name, uid }: LivePod,
+  watch = new LeaderWatch(cluster),
+): Promise<StopObstacle> {
+  const report = await watch.look();
+  if (!report.cutOff.some((pod) => pod.name === name && pod.uid === uid))
+    return `${name} has not shown that it stays without a leader`;
+  if (!mayHideQuorum(report)) return undefined;
+  return `${report.silent.map((pod) => pod.name).join(", ")} do not answer, and may have a quorum`;
+}

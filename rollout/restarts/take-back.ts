@@ -1,0 +1,51 @@
+import { minorOf } from "../../config";
+import { type KubeObject, PLAIN, stageOf } from "../../manifests";
+import { awaitTemplate, type Cluster, refuseForeignTemplate } from "../cluster";
+import { tryStop } from "../members";
+import type { LivePod } from "../ports";
+import { formerTemplate, type History } from "./former-template";
+import { sameStage } from "./stages";
+
+/** A repair of members without a quorum, whose template does not start. */
+interface FailedRepair {
+  history: History;
+  manifest: KubeObject;
+  revision: string;
+  /** The pods that ran before. */
+  former: LivePod[];
+}
+
+/**
+ * Gives the members the template on which they ran. If the network has cost them their quorum, they then recover as soon as it
+ * does. Returns whether that template is known.
+ */
+export async function takeBack(cluster: Cluster, repair: FailedRepair): Promise<boolean> {
+  const manifest = templateBefore(cluster, repair);
+  if (!manifest) return false;
+  const { template } = cluster.platform.words;
+  refuseForeignTemplate(await cluster.workload(), repair.revision);
+  await cluster.retry(`the former ${template} to be set`, () => cluster.platform.members.setTemplate(manifest));
+  const workload = await awaitTemplate(cluster);
+  await cluster.wait("ETCD_MEMBER_NOT_READY", "the members to run again", async () => {
+    const pods = await cluster.pods();
+    // One that runs with the new template keeps it.
+    for (const pod of pods.filter((each) => each.revision === repair.revision && !each.running && !each.terminating))
+      await tryStop(cluster, { reason: "rollback", pod, workload });
+    const runs = ({ name }: LivePod): boolean =>
+      pods.some((pod) => pod.name === name && pod.running && !(pod.failure && pod.revision === repair.revision));
+    const down = repair.former.find((pod) => !runs(pod));
+    return down ? `${down.name} does not run` : { done: undefined };
+  });
+  return true;
+}
+
+/** Another stage would need other peer URLs, and another release of etcd may have migrated the data. */
+function templateBefore({ spec }: Cluster, { history, manifest, former }: FailedRepair): KubeObject | undefined {
+  const { previous, workload } = history;
+  if (previous && minorOf(previous.version) !== minorOf(spec.version)) return undefined;
+  const stage = stageOf(workload?.templateAnnotations) ?? PLAIN;
+  return former
+    .filter(({ annotations }) => sameStage(stageOf(annotations) ?? PLAIN, stage))
+    .map((pod) => formerTemplate(history, pod, manifest))
+    .find(Boolean);
+}

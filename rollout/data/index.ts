@@ -56,5 +56,5 @@ export {
   type VolumeState,
   volumeState,
 } from "./volume-class";
-export { checkVolumes, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
+export { checkVolumes, hasLeft, isVerified, markLeft, markVolumes, PEER_SCHEME, usedVolumes } from "./volumes";
 export { hasWritten } from "./written";

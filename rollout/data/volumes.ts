@@ -39,6 +39,10 @@ export async function markLeft(cluster: KubeCluster, ordinal: number): Promise<v
   await writeClaimMetadata(cluster, ordinal, { [LEFT]: new Date(cluster.ports.clock.now()).toISOString() });
 }
 
+export function hasLeft(claim: KubeObject): boolean {
+  return claim.metadata.annotations?.[LEFT] !== undefined;
+}
+
 /**
  * The problem that new members would get volumes with the data of members that have left. `from`: the ordinal of the
  * first new member. `pods`: number of pods that the workload runs.

@@ -49,6 +49,7 @@ import {
 } from "../tls";
 import { casNotIn, mergeTrust, type Trust } from "../x509";
 import { shareFieldOwnership } from "./field-managers";
+import { mentionCutOff, refuseScaledDown } from "./lost-quorum";
 
 /*
  * The order of an update, the same for `pulumi preview`, `pulumi up` and GitOps. It has two halves, between which Pulumi writes
@@ -57,6 +58,7 @@ import { shareFieldOwnership } from "./field-managers";
 
 /** The first half. Returns the CAs that members trust in the end; undefined if a preview cannot know them. */
 export async function beforeCertificates(update: Update): Promise<Trust | undefined> {
+  await update.check(refuseScaledDown, REQUEST_RULES);
   // Members without TLS are not restarted in this half, so their requests can wait for the next, which knows the last config.
   if (hasTlsMembers((await update.look()).observation)) {
     if ((await update.reviewRequests(DESTRUCTIVE)).ends) return undefined;
@@ -69,11 +71,13 @@ export async function beforeCertificates(update: Update): Promise<Trust | undefi
 
 /** The second half. `renewed`: whether certificates that cert-manager does not make are new. */
 export async function afterCertificates(update: Update, finalCas: Trust | undefined, renewed = false): Promise<void> {
+  await update.check(refuseScaledDown, REQUEST_RULES);
   const hasNewCertificates = (await issueCertificates(update, finalCas)) || renewed;
   if ((await prepareData(update, finalCas)) === "stop") return;
   await bringMembersUp(update);
   await update.check(checkApplications, finalCas);
   await prepareRestarts(update, finalCas);
+  await update.check(mentionCutOff);
 
   const keptCas = await keptTrust(update, finalCas);
   const { observation, bundle } = await update.look();

@@ -12,7 +12,7 @@ import { sizeProblems } from "./problems";
 export { sizePlanStep } from "./next-step";
 export { planSize, TWO_MEMBERS } from "./plan";
 export { learnerProblem } from "./problems";
-export { scaleBack } from "./scale-back";
+export { scaleBack, scaledDownProblems } from "./scale-back";
 
 /** Adds and removes members, one at a time, until there are as many as the spec has. */
 export const resize: KubeOperation<SizePlan> = {

@@ -1,6 +1,8 @@
-import { memberName } from "../../../config";
+import { type CodedProblem, codedProblem, memberName } from "../../../config";
+import { shutsOut } from "../../../manifests";
 import type { KubeOperation } from "../../action";
-import { ordinalOf, watchingMemberProgress } from "../../cluster";
+import { type KubeObservation, MOST_MEMBERS, ordinalOf, watchingMemberProgress } from "../../cluster";
+import { hasLeft, readClaims } from "../../data";
 import type { PlanStep } from "../../plan";
 import type { LivePod } from "../../ports";
 import { scale } from "../restore";
@@ -61,3 +63,20 @@ export const scaleBack: KubeOperation<Shortfall> = {
     journal.note(step, "UpdateEtcdPetSet");
   },
 };
+
+/** The problem that no member answers, and that the workload has fewer pods than the cluster has members. */
+export async function scaledDownProblems({ cluster, workload, members }: KubeObservation): Promise<CodedProblem[]> {
+  if (!workload || members) return [];
+  const { spec } = cluster;
+  const bootstrap = await cluster.platform.members.bootstrap!(spec);
+  const beyond = [...Array(MOST_MEMBERS).keys()].slice(workload.replicas);
+  const known = beyond.filter((ordinal) => shutsOut(spec, bootstrap, ordinal));
+  if (known.length === 0) return [];
+  // The bootstrap settings name a member that has left until the end of that update.
+  const left = (await readClaims(cluster)).filter(({ claim }) => hasLeft(claim)).map(({ ordinal }) => ordinal);
+  const count = Math.max(0, ...known.flatMap((ordinal) => (left.includes(ordinal) ? [] : ordinal + 1)));
+  if (count === 0) return [];
+  const rule = `the cluster has ${count === 1 ? "1 member" : `${count} members`}, but somebody has scaled its ${workload.kind} to ${workload.replicas}, and no member answers`;
+  const fix = `Run \`kubectl -n ${spec.namespace} scale ${workload.kind.toLowerCase()} ${spec.name} --replicas=${count}\`, and then the update again. Leave the config as it is`;
+  return [codedProblem("ETCD_NO_ANSWER", "name", spec.name, rule, fix)];
+}

@@ -150,6 +150,18 @@ test.each([
   await operator.verify();
 });
 
+test.each([
+  ["--tls-min-version=TLS1.3", { minVersion: "TLS1.3" }, { minVersion: undefined }],
+  ["--peer-cert-allowed-hostname=", { peer: { membersOnly: true } }, { peer: { membersOnly: false } }],
+])("%s may be the cause, although a repair keeps the certificates", async (prefix, before, after) => {
+  const operator = new Operator(true);
+  await operator.begin({ tls: before });
+  const { world } = operator;
+  const cause = world.raft.members[0].process.flags.find((each) => each.startsWith(prefix));
+  retire(world, cause, "isolating", ["db-1", "db-2"]);
+  expect(repairsIn((await repairs(operator, { tls: after })).planned)).toEqual(["db-2", "db-1", "db-0"]);
+});
+
 test.each([undefined, "process", "leader"])(
   "with pod.liveness %s, a probe may have restarted them",
   async (liveness) => {

@@ -1,4 +1,5 @@
-import { memberName, minorOf, versionInTag, withoutToken } from "../../../config";
+import { isDeepStrictEqual } from "node:util";
+import { type EtcdSpec, memberName, minorOf, versionInTag, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import { hasTlsMembers, type Update } from "../../action";
 import { lastingProblem, type Observation, readReplacement } from "../../cluster";
@@ -46,6 +47,32 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
   const isWhole = pods.length >= spec.replicas && pods.every(({ ready }) => ready);
   if (isWhole && !update.review.ledger.cutOff) return undefined;
   const rendering = renderingFor(update, observation);
+  const forPeers = withPeerFlags(rendering, update.request.spec);
+  const revival = forPeers && (await revivalWith(update, observation, forPeers));
+  return revival?.cutOff ? revival : revivalWith(update, observation, rendering);
+}
+
+/**
+ * The keys of `tls` that decide whether members accept each other, and need no other certificate. Admitting only members may
+ * need one, so that is never added. Undefined if they are unchanged.
+ */
+function withPeerFlags(rendering: Rendering, { tls: wanted }: EtcdSpec): Rendering | undefined {
+  if (!rendering.tls || !wanted) return undefined;
+  const { peer, minVersion, cipherSuites, ...others } = rendering.tls;
+  const flags = { peer: wanted.peer && peer, minVersion: wanted.minVersion, cipherSuites: wanted.cipherSuites };
+  if (isDeepStrictEqual(flags, { peer, minVersion, cipherSuites })) return undefined;
+  const present = Object.entries(flags).filter(([, value]) => value !== undefined);
+  return { ...rendering, tls: { ...others, ...Object.fromEntries(present) } };
+}
+
+async function revivalWith(
+  update: Update,
+  observation: Observation,
+  rendering: Rendering,
+): Promise<Revival | undefined> {
+  const { cluster, pods } = observation;
+  const { spec } = cluster;
+  const workload = observation.workload!;
   const to = stageOf(workload.templateAnnotations) ?? PLAIN;
   const hash = hashOf(rendering, to);
   if (hash === undefined) return undefined;

@@ -81,6 +81,7 @@ export function isSplit({ hasLeader, leaderless, silent, voters }: LeaderReport)
 
 /** What to do about members that cannot reach each other; undefined if that is not what they show. */
 export async function splitAdvice(cluster: Cluster): Promise<string | undefined> {
+  if (!(await cluster.pods()).some(({ running, ready }) => running && !ready)) return undefined;
   const report = await new LeaderWatch(cluster).look();
   if (!isSplit(report) || mayHideQuorum(report)) return undefined;
   const names = report.leaderless.map(({ name }) => name);

@@ -4,6 +4,7 @@ import { explainFailure } from "../../checks";
 import {
   awaitTemplate,
   type Cluster,
+  failedStep,
   type Journal,
   type Observation,
   overdue,
@@ -160,9 +161,9 @@ export class Reviver {
     const watch = this.revival.cutOff?.watch;
     const stops = pods.map((pod) => tryStop(cluster, { reason, pod, workload, journal, watch }));
     // No stop may outlast the failure of another.
-    for (const [index, stop] of (await Promise.allSettled(stops)).entries()) {
-      const { name } = pods[index]!;
-      if (stop.status === "rejected" || stop.value || this.restarted.has(name)) continue;
+    const obstacles = await Promise.all(stops.map((stop) => stop.catch(failedStep)));
+    for (const [index, { name }] of pods.entries()) {
+      if (obstacles[index] || this.restarted.has(name)) continue;
       report.progress?.(`repair: restarting ${name}`);
       this.restarted.set(name, clock.monotonic());
     }

@@ -73,7 +73,7 @@ describe("the defaults of the liveness probe and of the volume for snapshots", (
     return [liveness, backupSize];
   }
 
-  async function running(spec = plainSpec()) {
+  async function running(spec = plainSpec(3, { defaults: undefined })) {
     const scenario = await Scenario.settled(spec);
     const claim = { metadata: { name: "db-backups" }, spec: { resources: { requests: { storage: "16Gi" } } } };
     scenario.world.surroundings.set("PersistentVolumeClaim/db-backups", claim);

@@ -3,7 +3,7 @@ export { causeLines, remedyAmong, remedyFor } from "./causes";
 export { NO_SPACE, readHealth, unreadyPods, type Verdict, type Voter } from "./health";
 export { HealthCheck, mayVote, votingHealth } from "./health-check";
 export { addLearner, letJoin, notJoined, promote } from "./joining";
-export { isSplit, LeaderWatch, mayHideQuorum, splitAdvice } from "./leaderless";
+export { isSplit, LeaderWatch, mayHideQuorum, splitAdvice, withSplitAdvice } from "./leaderless";
 export { moveLeader } from "./leadership";
 export { awaitNames, awaitPeerResolvable } from "./links";
 export { type Members, memberAt, readMembers } from "./read";

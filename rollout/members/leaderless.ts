@@ -1,6 +1,6 @@
 import { electionTimes } from "../../config";
-import type { Cluster } from "../cluster";
-import { type LivePod, tolerate, type Vitals } from "../ports";
+import { type Cluster, DeadlineError } from "../cluster";
+import { ANY_FAILURE, type LivePod, tolerate, type Vitals } from "../ports";
 import { mayVote } from "./health-check";
 
 /*
@@ -90,4 +90,15 @@ export async function splitAdvice(cluster: Cluster): Promise<string | undefined>
     : ["DNS and NetworkPolicies", "etcd:pod, etcd:extraArgs or etcd:extraEnv"];
   const state = names.length > 1 ? "run without a leader, so they" : "runs without a leader, so it";
   return `${names.join(", ")} ${state} cannot reach a majority on port 2380. Check ${causes}. If a setting is the cause, such as ${keys}, correct it: an update restarts such members only if it has other settings for them`;
+}
+
+const advised = new WeakSet<Error>();
+
+/** Adds that advice to the error of a wait, once. */
+export async function withSplitAdvice(cluster: Cluster, error: unknown): Promise<unknown> {
+  if (!(error instanceof DeadlineError) || advised.has(error)) return error;
+  advised.add(error);
+  const advice = await splitAdvice(cluster).catch(tolerate(...ANY_FAILURE));
+  if (advice) error.message += `\n${advice}`;
+  return error;
 }

@@ -10,6 +10,7 @@ import {
 } from "../action";
 import { explainFailure } from "../checks";
 import { Cluster, Journal, lastingProblem, type Observation, Refusal, type UpdateRecord, withLease } from "../cluster";
+import { withSplitAdvice } from "../members";
 import type { KubePorts } from "../ports";
 import { NO_REQUESTS, type RequestKind, type Review, recordReview, reviewRequests } from "../requests";
 import { REQUEST_RULES } from "./order";
@@ -100,6 +101,7 @@ export async function execute<T>(
       run(new Execution(new Cluster(guarded, spec), request, previous, new Journal(guarded, spec, firstRecord))),
     );
   } catch (error) {
+    await withSplitAdvice(new Cluster(ports, spec), error);
     await explainFailure(new Cluster(ports, spec), error);
     const message = (error as Error).message.replaceAll("\n", "; ");
     // Pulumi may end this process immediately afterwards.

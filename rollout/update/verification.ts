@@ -2,7 +2,7 @@ import { certificateOf, endpointsOf, memberHost, memberName, peerUrl, withoutPee
 import { finalStage, peerScheme, TEMPLATE_HASH } from "../../manifests";
 import { explainFailure } from "../checks";
 import { CALL_DEADLINE_MS, type Cluster, FatalError, type KubeCluster, ordinalOf, readBundle } from "../cluster";
-import { readHealth } from "../members";
+import { readHealth, withSplitAdvice } from "../members";
 import { explainHang, startMembers } from "../operations/create";
 import type { LivePod, LiveWorkload, MemberAddress, ProbeTarget } from "../ports";
 
@@ -30,7 +30,7 @@ export interface MembershipFacts {
  */
 export function verifyMembership(cluster: Cluster, knocks = true): Promise<MembershipFacts> {
   return awaitVerified(cluster, knocks).catch(async (error) => {
-    throw await explainFailure(cluster, error);
+    throw await explainFailure(cluster, await withSplitAdvice(cluster, error));
   });
 }
 

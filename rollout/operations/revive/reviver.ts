@@ -1,6 +1,5 @@
 import { type EtcdSpec, memberName } from "../../../config";
 import type { KubeObject } from "../../../manifests";
-import { explainFailure } from "../../checks";
 import {
   awaitTemplate,
   type Cluster,
@@ -12,7 +11,7 @@ import {
   watchingMemberProgress,
 } from "../../cluster";
 import { guardBootstrap, withAdvice } from "../../data";
-import { CACHED_MS, mayVote, readHealth, tryStop, unreadyPods } from "../../members";
+import { CACHED_MS, mayVote, readHealth, tryStop, unreadyPods, withSplitAdvice } from "../../members";
 import type { LivePod, LiveWorkload } from "../../ports";
 import {
   CannotStart,
@@ -76,7 +75,7 @@ export class Reviver {
       await cluster.wait("ETCD_MEMBER_NOT_READY", AWAITED, () => this.advance(workload, true), patience).catch(overdue);
     } catch (error) {
       const failure = await this.rollback.after(error, cutOff?.hasLeader ? [] : this.cutOff);
-      throw cutOff ? await explainFailure(cluster, failure) : failure;
+      throw cutOff ? await withSplitAdvice(cluster, failure) : failure;
     }
     if (this.cutOff.length > 0) await recordCutOff(cluster, []);
     for (const [member, at] of this.restarted) {

@@ -1,4 +1,5 @@
-import { memberName, minorOf, versionInTag, withoutToken } from "../../../config";
+import { isDeepStrictEqual } from "node:util";
+import { type EtcdSpec, memberName, minorOf, versionInTag, withoutToken } from "../../../config";
 import { PLAIN, peerScheme, stageOf, TEMPLATE_HASH, TRUST_REVISION } from "../../../manifests";
 import { hasTlsMembers, type Update } from "../../action";
 import { lastingProblem, type Observation, readReplacement } from "../../cluster";
@@ -9,6 +10,7 @@ import {
   hashOf,
   hasImage,
   imageOf,
+  isDown,
   isFailing,
   isStuck,
   mayGoBack,
@@ -20,8 +22,9 @@ import {
   silenceProblem,
   versionProblems,
 } from "../../restarts";
+import { type CutOff, findCutOff } from "./cut-off";
 
-/** Members that fail with another template than that of the config. */
+/** Members that fail, or cannot reach each other, with another template than that of the config. */
 export interface Revival {
   rolling: RollingRestart;
   rendering: Rendering;
@@ -29,6 +32,7 @@ export interface Revival {
   /** Whether the workload has another template yet. */
   isNew: boolean;
   failing: LivePod[];
+  cutOff: CutOff | undefined;
   /** The ordinals of members for which Kubernetes creates no pod. */
   absent: number[];
   /** The members that must keep their pods. */
@@ -40,8 +44,35 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
   const { cluster, workload, pods } = observation;
   const { spec } = cluster;
   if (!workload?.replicas || hasOtherData || 2 * pods.filter(hasNoData).length >= spec.replicas) return undefined;
-  if (!pods.some(isFailing) && pods.length >= spec.replicas) return undefined;
+  const isWhole = pods.length >= spec.replicas && pods.every(({ ready }) => ready);
+  if (isWhole && !update.review.ledger.cutOff) return undefined;
   const rendering = renderingFor(update, observation);
+  const forPeers = withPeerFlags(rendering, update.request.spec);
+  const revival = forPeers && (await revivalWith(update, observation, forPeers));
+  return revival?.cutOff ? revival : revivalWith(update, observation, rendering);
+}
+
+/**
+ * The keys of `tls` that decide whether members accept each other, and need no other certificate. Admitting only members may
+ * need one, so that is never added. Undefined if they are unchanged.
+ */
+function withPeerFlags(rendering: Rendering, { tls: wanted }: EtcdSpec): Rendering | undefined {
+  if (!rendering.tls || !wanted) return undefined;
+  const { peer, minVersion, cipherSuites, ...others } = rendering.tls;
+  const flags = { peer: wanted.peer && peer, minVersion: wanted.minVersion, cipherSuites: wanted.cipherSuites };
+  if (isDeepStrictEqual(flags, { peer, minVersion, cipherSuites })) return undefined;
+  const present = Object.entries(flags).filter(([, value]) => value !== undefined);
+  return { ...rendering, tls: { ...others, ...Object.fromEntries(present) } };
+}
+
+async function revivalWith(
+  update: Update,
+  observation: Observation,
+  rendering: Rendering,
+): Promise<Revival | undefined> {
+  const { cluster, pods } = observation;
+  const { spec } = cluster;
+  const workload = observation.workload!;
   const to = stageOf(workload.templateAnnotations) ?? PLAIN;
   const hash = hashOf(rendering, to);
   if (hash === undefined) return undefined;
@@ -51,16 +82,18 @@ export async function findRevival(update: Update): Promise<Revival | undefined> 
   const candidates = outdated.map(({ name }) => name).filter((name) => !spared.includes(name));
   const failing = pods.filter((pod) => isFailing(pod) && candidates.includes(pod.name)).reverse();
   const absent = isNew ? await absentMembers(observation, candidates) : [];
+  const cutOff = await findCutOff(update, candidates);
   const revival: Revival = {
     rolling: { reason: "repair", number: 1, of: 1, to },
     rendering,
     hash,
     isNew,
     failing,
+    cutOff,
     absent,
     spared,
   };
-  if (failing.length + absent.length === 0 || canWaitForTurn(observation, revival)) return undefined;
+  if (!cutOff && (failing.length + absent.length === 0 || canWaitForTurn(observation, revival))) return undefined;
   if ((await waitsForConfigMap(cluster, pods)) || (await waitsForCertificate(cluster, pods))) return undefined;
   return (await mayRunVersion(update, observation)) ? revival : undefined;
 }
@@ -127,6 +160,13 @@ export async function mayRunVersion(
     );
   if (isPrepared || mayGoBack(observation, spec) || pods.some(({ exit }) => exit === "older-than-cluster")) return true;
   return silenceProblem(spec, live, previous?.version).length === 0;
+}
+
+/** The members that a revival restarts, in their order. Those that vote come last. */
+export function plannedRestarts({ failing, cutOff }: Revival): LivePod[] {
+  const { leaderless = [], rejoined = [] } = cutOff ?? {};
+  const stuck = restartOrder(failing);
+  return [...new Set([...stuck.filter(isDown), ...leaderless, ...stuck, ...rejoined])];
 }
 
 /** Those that restart at once, and then those whose etcd serves beside a failing sidecar. */

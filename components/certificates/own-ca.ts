@@ -13,6 +13,7 @@ import {
   wrapWarning,
 } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
+import { warnIfLogged } from "../resources/logged-secrets";
 import { ownChild } from "../resources/own-child";
 import { withLastSettings } from "./last-settings";
 
@@ -52,6 +53,7 @@ export class OwnCa {
     opts: pulumi.CustomResourceOptions,
     leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
   ) {
+    warnIfLogged("private keys");
     this.#opts = ownChild(opts);
     const title = `${name}-ca-${ca.generation}`;
     this.#key = new tls.PrivateKey(title, keyArgs(ca.privateKey), this.#opts);

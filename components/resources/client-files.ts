@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdSpec, LeafAlias } from "../../config";
 import { type DynamicOptions, EtcdDynamicResource } from "./dynamic-base";
+import { warnIfLogged } from "./logged-secrets";
 
 /** The certificate and the key of an application, as its Secret has them after the update. Both are Pulumi secrets. */
 export class ClientFiles extends EtcdDynamicResource {
@@ -8,6 +9,7 @@ export class ClientFiles extends EtcdDynamicResource {
     // The provider's check fills these in. It cannot mark a value as secret, but Pulumi keeps the mark of an input.
     const empty = { certificate: pulumi.secret(""), key: pulumi.secret("") };
     super("clientFiles", "ClientFiles", name, { ...args, ...empty }, opts);
+    warnIfLogged("private keys");
   }
 
   get certificate(): pulumi.Output<string> {

@@ -4,6 +4,7 @@ import { runError } from "../arguments/run-error";
 import type { Connection, ProviderRef } from "../providers";
 import { settingText } from "../state/provider-settings";
 import { ifPresent, knownOf } from "./known";
+import { warnIfKubeconfigIsLogged } from "./logged-secrets";
 
 const NAMESPACE = "kubernetes:core/v1:Namespace";
 
@@ -47,6 +48,7 @@ async function settingsOf(provider: pulumi.ProviderResource): Promise<Omit<Conne
   const texts = given.map(({ value }) => settingText(value) || undefined);
   const [kubeconfig, context, cluster, folder, clusterIdentifier, deleteUnreachable] = texts;
   if (folder) throw runError(`provider: must not have renderYamlToDirectory, ${RENDERS}`);
+  warnIfKubeconfigIsLogged(kubeconfig);
   const guessed = given.slice(0, 3).some(({ known }) => !known) || undefined;
   return { kubeconfig, context, cluster, clusterIdentifier, deleteUnreachable, guessed };
 }

@@ -1,0 +1,39 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+/** Earlier releases of `@pulumi/pulumi` log every response of the engine as a debug event, with its secrets in plaintext. */
+export const FIXED_SDK = "3.278.0";
+
+export interface SdkCopy {
+  folder: string;
+  version: string;
+}
+
+const IN_SDK = /^.*[\\/]@pulumi[\\/]pulumi(?=[\\/])/;
+
+/**
+ * The copies of the SDK in this process that log secrets. Each package registers its resources through the copy that it resolves,
+ * and a secret can be passed to a resource of any package, so every loaded copy counts.
+ */
+export function loggingSdks(files: string[] = Object.keys(require.cache ?? {})): SdkCopy[] {
+  // A link may lead to a folder of another name.
+  const own = dirname(require.resolve("@pulumi/pulumi"));
+  const folders = new Set([own, ...files.flatMap((file) => IN_SDK.exec(file)?.[0] ?? [])]);
+  return [...folders].flatMap((folder) => copyIn(folder) ?? []).filter(({ version }) => logsSecrets(version));
+}
+
+function copyIn(folder: string): SdkCopy | undefined {
+  try {
+    const { name, version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    return name === "@pulumi/pulumi" ? { folder, version: String(version).replace(/^v/, "") } : undefined;
+  } catch {
+    // A bundled program has no package.json for its libraries. That must not fail an update.
+    return undefined;
+  }
+}
+
+function logsSecrets(version: string): boolean {
+  const [release = "", ...prerelease] = version.split("-");
+  const order = release.localeCompare(FIXED_SDK, "en", { numeric: true });
+  return order < 0 || (order === 0 && prerelease.length > 0);
+}

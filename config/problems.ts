@@ -1,3 +1,5 @@
+import { containsPrivateKey } from "./pem";
+
 /** A reason to refuse the config or the update, or to warn. */
 export interface ConfigProblem {
   /** Config key as `pulumi config set --path` takes it: `etcd:tls.certificates[1].duration`. */
@@ -54,8 +56,14 @@ export function refuse(problems: Iterable<ConfigProblem>): void {
 
 /** One problem in one line: config path, value, rule, fix. */
 export function describeProblem({ path, value, rule, fix }: ConfigProblem): string {
-  const found = value === undefined ? "" : ` = ${shortened(JSON.stringify(value))}`;
+  const isShown = value !== undefined && !containsPrivateKey(value);
+  const found = isShown ? ` = ${shortened(withoutLogins(JSON.stringify(value)))}` : "";
   return `${path}${found}: ${rule}. ${fix}`;
+}
+
+/** Hides the user and the password of URLs. Such a password may contain unescaped slashes, as keys for S3 do. */
+function withoutLogins(text: string): string {
+  return text.replace(/(?<=:\/\/)[^\s"/:]*:[^\s"]*@/g, "[secret]@");
 }
 
 /** A certificate in PEM would hide the rest of the line. */

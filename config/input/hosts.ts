@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
+import { containsPrivateKey } from "../pem";
 import { backup as clusterBackup } from "./backup";
 import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
 import { DEFAULT_VERSION } from "./constants";
@@ -32,7 +33,7 @@ const FOLDER: Check<string> = {
 };
 
 const LOCAL_PATH: Check<string> = {
-  test: (v) => v.trim() !== "" && !/PRIVATE KEY/.test(v),
+  test: (v) => v.trim() !== "" && !/PRIVATE KEY/.test(v) && !containsPrivateKey(v),
   rule: "must be the path of a file, not its content",
   fix: "Write a path such as `~/.ssh/id_ed25519`. The file is read when needed, and never stored",
 };

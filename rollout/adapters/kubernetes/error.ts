@@ -70,7 +70,8 @@ export class KubeError extends Failure {
   constructor(details: KubeErrorDetails, options?: ErrorOptions) {
     const { server, verb, object, reason, status, detail } = details;
     const kind = status === undefined ? reason : `${reason} (${status})`;
-    const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${server}: ${verb} ${object}: ${kind}: `;
+    const withoutLogin = server.replace(/(?<=:\/\/)[^/]*@/, "");
+    const where = reason === "Kubeconfig" ? "" : `Kubernetes API server ${withoutLogin}: ${verb} ${object}: ${kind}: `;
     const next = status === 502 || status === 503 ? UNAVAILABLE : advice[reason];
     super(kindOf(details), `${where}${sentence(detail)} ${next}`, { ...options, code: CODES[reason] });
     this.reason = reason;

@@ -56,8 +56,8 @@ export class Login {
       // As for kubectl, any certificate of the kubeconfig is an anchor, and without one those of the system are.
       ca: caOf(cluster) ?? systemCas(),
       allowPartialTrustChain: true,
-      cert: pem(user["client-certificate-data"], user["client-certificate"]),
-      key: pem(user["client-key-data"], user["client-key"]),
+      cert: pem("client-certificate", user["client-certificate-data"], user["client-certificate"]),
+      key: pem("client-key", user["client-key-data"], user["client-key"]),
       ...(cluster["tls-server-name"] && { servername: cluster["tls-server-name"] }),
       ...(cluster.server.includes("://[") && { checkServerIdentity: checkIdentity }),
       ...(cluster["insecure-skip-tls-verify"] === true && { rejectUnauthorized: false }),
@@ -100,13 +100,26 @@ async function pluginFor(user: User, prompt: (line: string) => void): Promise<Au
   return undefined;
 }
 
-function pem(data: string | undefined, path: string | undefined): string | undefined {
+function pem(field: string, data: string | undefined, path: string | undefined): string | undefined {
   if (data) return Buffer.from(data, "base64").toString();
-  return path ? readFileSync(path, "utf8") : undefined;
+  try {
+    return path ? readFileSync(path, "utf8") : undefined;
+  } catch (error) {
+    throw unreadable(field, path!, `cannot be read: ${(error as NodeJS.ErrnoException).code}`);
+  }
+}
+
+/** PEM, also in base64, a JWT, or anything as long as a key. */
+const CONTENT = /\n|-----BEGIN|LS0tLS1CRUdJT|eyJ[\w-]+\.eyJ|[^/\\]{256}/;
+
+/** The error quotes the path, unless somebody has put the credential itself in its place. */
+function unreadable(field: string, path: string, why: string): KubeError {
+  const fault = CONTENT.test(path) ? "must be the path of a file, not its content" : `${path} ${why}`;
+  return invalid(`the kubeconfig's ${field} ${fault}`);
 }
 
 function caOf(cluster: KubeCluster): string | undefined {
-  return pem(cluster["certificate-authority-data"], cluster["certificate-authority"]);
+  return pem("certificate-authority", cluster["certificate-authority-data"], cluster["certificate-authority"]);
 }
 
 let system: string | undefined;
@@ -133,7 +146,7 @@ function tokenOf({ token, tokenFile, "token-file": former }: KubeUser): string |
     return read;
   } catch (error) {
     if (token) return token;
-    throw invalid(`the kubeconfig's tokenFile ${path} has no token: ${(error as Error).message}`);
+    throw unreadable("tokenFile", path, `has no token: ${(error as Error).message}`);
   }
 }
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { loadKubeConfig } from "../../../../rollout/adapters";
+import { KubeError, loadKubeConfig } from "../../../../rollout/adapters";
 
 const serverOf = ({ address }) => address;
 
@@ -97,4 +97,30 @@ test.each([
 ])("a kubeconfig %s is refused without being quoted", (_, kubeconfig, says) => {
   expect(() => loadKubeConfig({ kubeconfig })).toThrow(says);
   expect(() => loadKubeConfig({ kubeconfig })).not.toThrow(/token-of-a|eyJ/);
+});
+
+const KEY = "-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----\n";
+const withUser = (user: object): string => content(["a"], "a").replace('{"token":"token-of-a"}', JSON.stringify(user));
+
+test.each([
+  ["client-key", "in PEM", KEY],
+  ["client-key", "in base64", Buffer.from(KEY).toString("base64")],
+  ["tokenFile", "a token", "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhIn0.hunter2"],
+])("a %s that is %s instead of a path is not quoted", async (field, _, value) => {
+  for (const kubeconfig of [withUser({ [field]: value }), file("config", withUser({ [field]: value }))]) {
+    const asked = loadKubeConfig({ kubeconfig }).login.credentials();
+    await expect(asked).rejects.toThrow(`the kubeconfig's ${field} must be the path of a file, not its content`);
+    await expect(asked).rejects.not.toThrow(/hunter2|LS0t/);
+  }
+});
+
+test("the path of a missing client key is shown", async () => {
+  const kubeconfig = withUser({ "client-key": join(folder, "missing.key") });
+  await expect(loadKubeConfig({ kubeconfig }).login.credentials()).rejects.toThrow(/client-key .*missing\.key/);
+});
+
+test("an error does not show the password in the server's URL", () => {
+  const details = { reason: "Unreachable", verb: "get", object: "Pod", detail: "refused" } as const;
+  const { message } = new KubeError({ ...details, server: "https://bob:hunter2@a:6443" });
+  expect(message).toContain("API server https://a:6443:");
 });

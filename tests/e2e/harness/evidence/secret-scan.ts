@@ -1,3 +1,5 @@
+import { createPublicKey } from "node:crypto";
+
 /** A value that must not appear in a text. */
 export interface SecretValue {
   /** Names the value in a finding, such as `Secret db/etcd-server-cert tls.key`. */
@@ -21,10 +23,16 @@ const SHORTEST = 12;
 
 /** Finds secrets in a text: verbatim, in JSON, in hexadecimal, or within the base64 of something larger. */
 export function findSecrets(text: string, secrets: SecretValue[]): Finding[] {
+  // Many forms are the same, and the text may have megabytes.
+  const searched = new Map<string, boolean>();
+  const appears = (needle: string): boolean => {
+    if (!searched.has(needle)) searched.set(needle, text.includes(needle));
+    return searched.get(needle)!;
+  };
   return secrets.flatMap((secret) => {
     const hit = units(secret.bytes)
       .flatMap(needles)
-      .find((needle) => text.includes(needle.text));
+      .find((needle) => appears(needle.text));
     return hit ? [{ secret: secret.name, form: hit.form }] : [];
   });
 }
@@ -35,19 +43,40 @@ function units(bytes: Buffer): Buffer[] {
   const body = text.includes("-----BEGIN ")
     ? text.split(/\r?\n/).filter((line) => /^[A-Za-z0-9+/=]{32,}$/.test(line))
     : [];
-  return [bytes, ...body.map((line) => Buffer.from(line, "latin1"))].filter((unit) => unit.length >= SHORTEST);
+  const known = publicPart(text);
+  const lines = body.filter((line) => !known?.includes(Buffer.from(line, "base64")));
+  return [bytes, ...lines.map((line) => Buffer.from(line, "latin1"))].filter((unit) => unit.length >= SHORTEST);
+}
+
+/** Some lines of an RSA key have only its modulus, which is also in its public key. */
+function publicPart(pem: string): Buffer | undefined {
+  try {
+    return pem.includes("PRIVATE KEY") ? createPublicKey(pem).export({ type: "spki", format: "der" }) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function needles(unit: Buffer): Needle[] {
   const raw = unit.toString("utf8");
+  const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
+  const inJson = [escaped(raw), escapedByGo(escaped(raw))];
   const encoded = [0, 1, 2].map((shift) => base64At(unit, shift));
   return [
     { form: "raw", text: raw },
-    { form: "JSON", text: JSON.stringify(raw).slice(1, -1) },
+    ...inJson.map((text) => ({ form: "JSON", text })),
+    ...inJson
+      .flatMap((text) => [escaped(text), escapedByGo(escaped(text))])
+      .map((text) => ({ form: "JSON within JSON", text })),
     { form: "hexadecimal", text: unit.toString("hex") },
     ...encoded.map((text) => ({ form: "base64", text })),
     ...encoded.map((text) => ({ form: "base64url", text: text.replaceAll("+", "-").replaceAll("/", "_") })),
   ];
+}
+
+/** Pulumi's JSON is that of Go, which also escapes the characters of HTML. */
+function escapedByGo(json: string): string {
+  return json.replace(/[<>&]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`);
 }
 
 /** The base64 characters that depend on these bytes alone, if `shift` bytes precede them in a group of three. */
@@ -82,4 +111,10 @@ export function secretsOfKubeconfig(text: string): SecretValue[] {
     { name: `kubeconfig ${field}`, bytes: Buffer.from(value) },
     ...(field.endsWith("-data") ? [{ name: `kubeconfig ${field}`, bytes: Buffer.from(value, "base64") }] : []),
   ]);
+}
+
+/** The private keys in a text, such as a decrypted state, in which they are JSON within JSON. */
+export function privateKeysIn(name: string, text: string): SecretValue[] {
+  const blocks = text.replace(/\\+n/g, "\n").match(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]+-----/g);
+  return [...new Set(blocks)].map((block) => ({ name, bytes: Buffer.from(block) }));
 }

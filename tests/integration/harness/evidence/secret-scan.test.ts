@@ -1,6 +1,7 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import {
   findSecrets,
+  privateKeysIn,
   type SecretValue,
   secretsOfKubeconfig,
   secretsOfObject,
@@ -9,6 +10,7 @@ import {
 const pem = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ type: "pkcs8", format: "pem" });
 const key: SecretValue = { name: "key", bytes: Buffer.from(pem) };
 const token: SecretValue = { name: "token", bytes: Buffer.from(randomBytes(24).toString("base64url")) };
+const password: SecretValue = { name: "password", bytes: Buffer.from('tom&jerry"<3-forever') };
 const text = token.bytes.toString();
 
 const encode = (before: string) => Buffer.from(`${before}${text}, and more`).toString("base64");
@@ -20,6 +22,9 @@ const LEAKS: [string, string, SecretValue][] = [
   ["a token in base64, after two bytes", encode("xy"), token],
   ["a token in base64url", Buffer.from(`xyz${text}`).toString("base64url"), token],
   ["a token in hexadecimal", token.bytes.toString("hex"), token],
+  ["a password in Go's JSON", String.raw`tom\u0026jerry\"\u003c3-forever`, password],
+  ["a password in JSON within Go's JSON", String.raw`tom\u0026jerry\\\"\u003c3-forever`, password],
+  ["a password in Go's JSON within JSON", String.raw`tom\\u0026jerry\\\"\\u003c3-forever`, password],
   ["a verbatim key", String(pem), key],
   ["a key in JSON", JSON.stringify({ key: pem }), key],
   ["a key in JSON within JSON", JSON.stringify(JSON.stringify({ key: pem })), key],
@@ -65,4 +70,18 @@ test("keys and tokens of a kubeconfig are secret, verbatim and decoded, in YAML 
     const secrets = secretsOfKubeconfig(config);
     expect(secrets.map((secret) => secret.bytes.toString())).toEqual([encoded, String(pem), text]);
   }
+});
+
+test("each key of a decrypted state is found once", () => {
+  const state = JSON.stringify({ plaintext: JSON.stringify({ key: pem }), again: pem });
+  expect(privateKeysIn("key", state).map(({ bytes }) => `${bytes}\n`)).toEqual([pem]);
+});
+
+test("the public modulus of an RSA key is no finding, but its private lines are", () => {
+  const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const written = String(privateKey.export({ type: "pkcs8", format: "pem" }));
+  const rsa = { name: "key", bytes: Buffer.from(written) };
+  const der = publicKey.export({ type: "spki", format: "der" });
+  expect(findSecrets([0, 1, 2].map((shift) => der.subarray(shift).toString("base64")).join(" "), [rsa])).toEqual([]);
+  expect(findSecrets(written.split("\n")[10]!, [rsa])).toHaveLength(1);
 });

@@ -1,4 +1,5 @@
 import { createPublicKey } from "node:crypto";
+import ssh2 from "ssh2";
 
 /** A value that must not appear in a text. */
 export interface SecretValue {
@@ -44,12 +45,19 @@ function units(bytes: Buffer): Buffer[] {
     ? text.split(/\r?\n/).filter((line) => /^[A-Za-z0-9+/=]{32,}$/.test(line))
     : [];
   const known = publicPart(text);
-  const lines = body.filter((line) => !known?.includes(Buffer.from(line, "base64")));
+  // With the 70 columns of ssh-keygen, a line may begin within a group of four characters.
+  const isPublic = (line: string): boolean =>
+    [0, 2].some((skip) => known?.includes(Buffer.from(line.slice(skip), "base64")));
+  const lines = body.filter((line) => !isPublic(line));
   return [bytes, ...lines.map((line) => Buffer.from(line, "latin1"))].filter((unit) => unit.length >= SHORTEST);
 }
 
-/** Some lines of an RSA key have only its modulus, which is also in its public key. */
+/** Some lines of a private key have only a part of its public key, such as the modulus of RSA. */
 function publicPart(pem: string): Buffer | undefined {
+  if (pem.includes("OPENSSH PRIVATE KEY")) {
+    const parsed = ssh2.utils.parseKey(pem);
+    return parsed instanceof Error ? undefined : parsed.getPublicSSH();
+  }
   try {
     return pem.includes("PRIVATE KEY") ? createPublicKey(pem).export({ type: "spki", format: "der" }) : undefined;
   } catch {

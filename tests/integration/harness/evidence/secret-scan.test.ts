@@ -1,4 +1,5 @@
 import { generateKeyPairSync, randomBytes } from "node:crypto";
+import { utils } from "ssh2";
 import {
   findSecrets,
   privateKeysIn,
@@ -84,4 +85,12 @@ test("the public modulus of an RSA key is no finding, but its private lines are"
   const der = publicKey.export({ type: "spki", format: "der" });
   expect(findSecrets([0, 1, 2].map((shift) => der.subarray(shift).toString("base64")).join(" "), [rsa])).toEqual([]);
   expect(findSecrets(written.split("\n")[10]!, [rsa])).toHaveLength(1);
+});
+
+test("the same holds for a key in the format of OpenSSH", () => {
+  const pair = utils.generateKeyPairSync("rsa", { bits: 2048 });
+  const ssh = { name: "key", bytes: Buffer.from(pair.private) };
+  const blob = Buffer.from(pair.public.split(" ")[1]!, "base64");
+  expect(findSecrets([0, 1, 2].map((shift) => blob.subarray(shift).toString("base64")).join(" "), [ssh])).toEqual([]);
+  expect(findSecrets(pair.private.split("\n")[15]!, [ssh])).toHaveLength(1);
 });

@@ -52,6 +52,7 @@ export const RUNBOOKS = {
     "ETCD_HOST_MISMATCH",
     "ETCD_HOST_DATA_LOST",
     "ETCD_TWO_CLUSTERS",
+    "ETCD_MACHINE_AT_RISK",
   ],
 } as const;
 

@@ -34,6 +34,8 @@ import { findOwner, readLastUpdate } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
 import { handedCa, handedLeaves } from "./handed-pem";
+import { findMachines, machineInputs } from "./machine-inputs";
+import { requireHostRollout } from "./skipped-rollout";
 
 export interface HostCertificate {
   /** PEM, with the intermediate certificates in any order. */
@@ -102,6 +104,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const { protect } = hosts.shape.access;
     const argument = keys.protect == null ? undefined : Boolean(protect);
     const protection = (protectOf(this, argument) ?? protect) && { protect: true };
+    const machines = findMachines(args.hosts, opts?.dependsOn);
     const rollout = new HostRollout(
       name,
       {
@@ -114,6 +117,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         ownServer,
         ca,
         defaultVersion: offeredVersion(keys),
+        ...machineInputs(machines, hosts.shape.spec.replicas),
       },
       {
         parent: this,
@@ -127,7 +131,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
       [rollout],
     );
     this.httpEndpoints = dependingOn(mapInput(spec, httpEndpointsOf), [rollout]);
-    this.members = rollout.members;
+    const included = machines && requireHostRollout(rollout, hosts.real, machines);
+    this.members = included ? pulumi.all([rollout.members, included]).apply(([members]) => members) : rollout.members;
     this.caBundle = (former ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);

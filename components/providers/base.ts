@@ -201,7 +201,7 @@ export function provider<I extends CommonInputs, P>(
   };
 }
 
-type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
+export type CheckResult = { inputs: Record<string, unknown>; failures: { property: string; reason: string }[] };
 
 /** Inputs that do not reach the state. */
 const ONLY_FOR_CHECK = ["dryRun", "createsNoObjects", "coming", "recorded", "ownServer", "former"];
@@ -210,7 +210,7 @@ const NEW_FORM =
   "the update rewrites the state of this cluster's resources in the format of this release; that changes nothing in the cluster";
 
 /** Throws the error as Pulumi is to print it. A stack trace helps only with a fault of this package. */
-function failWithCode(cause: Error): never {
+export function failWithCode(cause: Error): never {
   const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
   // A new error, because several resources can fail with the same one.
   throw Object.assign(new Error(failureText(cause), { cause }), { stack: isForeseen ? "" : cause.stack });

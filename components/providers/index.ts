@@ -1,9 +1,12 @@
+import { hosts as hostRollout } from "./hosts";
 import { kubernetesProviders } from "./kubernetes";
+import { guardingMachines } from "./machines/guard";
+import { surroundings } from "./machines/surroundings";
 import { portsFor } from "./ports";
 
 export type { ExistingObject, ExistingObjects, RecordedObjects } from "../../rollout";
 export type { Connection } from "./connection";
-export { hosts } from "./hosts";
+export const hosts = guardingMachines(hostRollout, surroundings);
 export const {
   authentication,
   certificateSecret,

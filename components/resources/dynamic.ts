@@ -367,6 +367,14 @@ export class HostRollout extends RolloutResource {
     super("hosts", "HostRollout", name, { ...args, ...outputs }, { ...opts, hideDiffs: ["cost"] });
   }
 
+  get spec(): pulumi.Output<EtcdSpec> {
+    return this.output("spec");
+  }
+
+  get access(): pulumi.Output<HostsAccess> {
+    return this.output("access");
+  }
+
   /** Only with `tls.pauseCAChange`: the CAs that members accept, PEM. */
   get caBundle(): pulumi.Output<string> {
     return this.output("caBundle");

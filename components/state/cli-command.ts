@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { basename, isAbsolute } from "node:path";
 
 /*
  * With `--run-program`, a refresh and a destroy give the program the old outputs of every resource, exactly as `up --target`
@@ -22,6 +22,13 @@ export function appliesNothing(processes = listProcesses(), pid = process.pid): 
   const has = ({ args }: RunningProcess, words: string[]): boolean => args.some((arg) => words.includes(arg));
   const clis = clisOf(processes, pid);
   return clis.length > 0 && clis.every((cli) => has(cli, NOT_APPLYING) && !has(cli, APPLYING));
+}
+
+/** The CLI that has started this process. The Automation API may have installed it outside of the PATH. */
+export function cliProgram(processes = listProcesses(), pid = process.pid): string {
+  const [cli] = clisOf(processes, pid);
+  if (cli && existsSync(`/proc/${cli.pid}/exe`)) return realpathSync(`/proc/${cli.pid}/exe`);
+  return cli && isAbsolute(cli.args[0]!) ? cli.args[0]! : "pulumi";
 }
 
 /** The CLI starts an ordinary program. Inline programs of the Automation API start their CLIs, and share one process. */

@@ -16,6 +16,7 @@ const TESTED_ELSEWHERE: Record<string, [string, string]> = {
   ETCD_HOST_UNREACHABLE: ["hosts/faults/members-full", "a dead machine is replaced by one with another address"],
   ETCD_HOST_DATA_LOST: ["hosts/faults/lost-data-full", "if all data is gone, each loss must be given up by itself"],
   ETCD_HOST_SSH_REFUSED: ["hosts/faults/lost-state-full", "a destroy uses the SSH settings of the last update"],
+  ETCD_MACHINE_AT_RISK: ["e2e/machines-full", "the printed remedy moves the members to the new machines"],
   ETCD_HOST_MISMATCH: ["hosts/faults/lost-state-full", "an update starts from the data that a destroy has kept"],
 };
 

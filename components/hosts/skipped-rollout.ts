@@ -1,0 +1,45 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type HostsAccess, type ParsedHosts, withCode } from "../../config";
+import { runError } from "../arguments/run-error";
+import type { HostRollout } from "../resources/dynamic";
+import { ifPresent } from "../resources/known";
+import { appliesNothing } from "../state/cli-command";
+import type { Machine } from "../state/machines";
+
+type Hosts = Pick<ParsedHosts, "spec" | "access">;
+
+/**
+ * Fails the program if a host has a new machine, but `--target` or `--exclude` has left HostRollout out. Nothing has checked that
+ * machine then, and Pulumi would go on to delete the previous one.
+ */
+export async function requireHostRollout(
+  rollout: HostRollout,
+  wanted: pulumi.Input<Hosts>,
+  found: Promise<Machine[]>,
+): Promise<void> {
+  const [spec, access, next, machines] = await Promise.all([
+    ifPresent(rollout.spec),
+    ifPresent(rollout.access),
+    ifPresent(pulumi.output(wanted) as pulumi.Output<Hosts>),
+    found,
+  ]);
+  if (!spec?.hosts || !access) return;
+  // If HostRollout runs with arguments that a preview does not know, its outputs are unknown, too.
+  const isNew = (name: string, { fate }: Machine): boolean =>
+    next ? identityOf(next, name) !== identityOf({ spec, access }, name) : fate === "replaced";
+  const skipped = spec.hosts.members
+    .map(({ name }) => name)
+    .filter((name) => machines.some((machine) => machine.hosts.includes(name) && isNew(name, machine)));
+  if (skipped.length === 0 || appliesNothing()) return;
+  throw runError(
+    withCode(
+      "ETCD_PARTIAL_UPDATE",
+      `${skipped.join(", ")}: the machine is replaced, but this update leaves its member out, so Pulumi would delete the previous machine with the member's data. Run the update for the whole stack, without --target or --exclude`,
+    ),
+  );
+}
+
+function identityOf({ spec, access }: Hosts, host: string): string {
+  const named = ({ name }: Pick<HostsAccess["hosts"][number], "name">): boolean => name === host;
+  return `${spec.hosts!.members.find(named)?.address} ${access.hosts.find(named)?.hostKey}`;
+}

@@ -1,0 +1,101 @@
+import { hostChanges } from "../../../config";
+import type { ExportedState, StateEntry } from "../../state/exported";
+import { holdsNoData, looksLikeMachine, type Machine } from "../../state/machines";
+import { hostsIn, type Identities, identitiesOf } from "./identities";
+import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";
+
+/** A resource that was replaced, and that Pulumi deletes at the end of the next successful update. */
+export interface Pending {
+  entry: StateEntry;
+  /** Whether the hosts depend on it, also through other resources. */
+  isLinked: boolean;
+  /** The hosts for which the config still has this machine. */
+  staying: string[];
+  /** The hosts whose members ran on it at the last update, and for which the config has another one. */
+  leaving: string[];
+}
+
+/** What a successful update may delete of the resources under the members. */
+export interface Doomed {
+  /** Undefined if the state cannot be read. */
+  stack: string | undefined;
+  pending: Pending[];
+  /** The machines of the last update that the hosts no longer use. Pulumi deletes those that have left the program. */
+  dropped: Machine[];
+}
+
+export async function findDoomed(
+  olds: GuardedInputs,
+  news: GuardedInputs,
+  { state: read, resolve }: Surroundings,
+): Promise<Doomed> {
+  const unused = (olds.machines ?? []).filter((machine) => !isAmong(machine, news.machines));
+  const state = await read(news.owner);
+  if (!state) return { stack: undefined, pending: [], dropped: unused };
+  const deletable = state.entries.filter(isDeletable);
+  const dependencies = state.entries.find(({ urn }) => urn === olds.resourceUrn)?.dependencies ?? [];
+  // The state of an earlier release has no list of machines.
+  const unlisted = olds.machines
+    ? []
+    : deletable.filter((entry) => dependencies.includes(entry.urn) && !isAmong(entry, news.machines));
+  const waiting = deletable.filter((entry) => entry.delete);
+  if (waiting.length + unused.length + unlisted.length === 0) return { stack: state.stack, pending: [], dropped: [] };
+  const [before, after] = await Promise.all([identitiesOf(olds, resolve), identitiesOf(news, resolve)]);
+  const linked = withDependencies(state, [...dependencies, ...(news.machines ?? []).map(({ urn }) => urn)]);
+  const pending = waiting
+    .map((entry) => ({
+      entry,
+      isLinked: linked.has(entry.urn),
+      ...hostsOn(entry, state, { ...olds, identities: before }, { ...news, identities: after }),
+    }))
+    .filter(
+      (each) => each.isLinked || each.staying.length + each.leaving.length > 0 || looksLikeMachine(each.entry.urn),
+    );
+  const former = unlisted
+    .map((entry) => ({ urn: entry.urn, id: entry.id, hosts: hostsIn(before, entry) }))
+    .filter(({ hosts }) => hosts.length === 1);
+  const exposed = deletable.filter((entry) => !entry.delete && !entry.protect);
+  return { stack: state.stack, pending, dropped: [...unused, ...former].filter((each) => isAmong(each, exposed)) };
+}
+
+type Identified = GuardedInputs & { identities: Identities };
+
+function hostsOn(
+  entry: StateEntry,
+  { entries }: ExportedState,
+  olds: Identified,
+  news: Identified,
+): Pick<Pending, "staying" | "leaving"> {
+  const successor = entries.find((each) => each.urn === entry.urn && !each.delete);
+  const isKept = (name: string): boolean => namesOf(news.spec).includes(name) && namesOf(olds.spec).includes(name);
+  const listed = ({ machines = [] }: GuardedInputs): string[] =>
+    machines.find(({ urn }) => urn === entry.urn)?.hosts ?? [];
+  const arrived = hostsIn(news.identities, successor, entry);
+  const moved = hostChanges(olds.spec, news.spec).moved.map(({ name }) => name);
+  // The outputs need not show on which of the two machines a member runs, as with a DNS name that only the hosts can resolve.
+  const setBack = listed(olds).filter((name) => ![...listed(news), ...arrived, ...moved].includes(name));
+  const assumed = looksLikeMachine(entry.urn) ? listed(news).filter((name) => !arrived.includes(name)) : [];
+  const staying = [...hostsIn(news.identities, entry, successor), ...setBack.filter(isKept)];
+  const leaving = [...hostsIn(olds.identities, entry, successor), ...assumed];
+  return { staying, leaving: leaving.filter((name) => isKept(name) && !staying.includes(name)) };
+}
+
+function isDeletable({ urn, custom, external, retainOnDelete, pendingReplacement }: StateEntry): boolean {
+  return custom === true && !external && !retainOnDelete && !pendingReplacement && !holdsNoData(urn);
+}
+
+type Instance = Pick<Machine, "urn" | "id">;
+
+/** A preview does not know the ID of a new resource, and a component has none. */
+function isAmong({ urn, id }: Instance, others: Instance[] = []): boolean {
+  return others.some((each) => each.urn === urn && (each.id === undefined || each.id === id));
+}
+
+function withDependencies({ entries }: ExportedState, urns: string[]): Set<string> {
+  const found = new Set(urns);
+  // A set also visits what is added on the way.
+  for (const urn of found)
+    for (const entry of entries.filter((each) => each.urn === urn))
+      for (const dependency of entry.dependencies ?? []) found.add(dependency);
+  return found;
+}

@@ -1,0 +1,87 @@
+import type { CodedProblem } from "../../../config";
+import { ANY_FAILURE, Refusal, tolerate } from "../../../rollout";
+import { appliesNothing } from "../../state/cli-command";
+import { markerOf } from "../../state/machines";
+import { fromWire } from "../../state/wire";
+import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
+import { logged } from "../engine-log";
+import { failureText } from "../failure-text";
+import { EngineReport } from "../report";
+import { findDoomed } from "./doomed";
+import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";
+import { caution, droppedWarning, emptyProblems, pendingProblems, type Stakes } from "./pending";
+import { DeletionVeto } from "./veto";
+import { replacementWarning } from "./warning";
+
+type Provider = ReturnType<typeof provider>;
+
+/** The provider of HostRollout, which also keeps Pulumi from deleting machines that the cluster needs. See docs/adr/0035. */
+export function guardingMachines(inner: Provider, surroundings: Surroundings): Provider {
+  const veto = new DeletionVeto(surroundings);
+  const checked = new Set<string>();
+  return {
+    ...inner,
+
+    // A failed check ends the update before Pulumi's deletions, also with `--continue-on-error`.
+    async check(before, after) {
+      const [olds, news] = [parse(before), parse(after)];
+      checked.add(news.resourceUrn);
+      const check = (): Promise<CheckResult> => inner.check(before, after);
+      if (!olds.spec?.hosts) return check();
+      const warning = news.dryRun && replacementWarning(olds, news);
+      if (warning) new EngineReport(news.resourceUrn).warn(warning);
+      if (isUnknown([news.spec, news.access, news.owner])) return check();
+      const stakes = { olds, news, ...(await findDoomed(olds, news, surroundings)) };
+      const failures = failuresOf(pendingProblems(stakes));
+      const result = failures.length > 0 ? { inputs: { ...after }, failures } : await check();
+      const judged = failures.length > 0 ? result : await judge(result, stakes, surroundings);
+      await logged();
+      return judged;
+    },
+
+    // Pulumi asks without a check what the deletion of another resource would replace. `destroy --target` is meant to delete.
+    async diff(id, before, after) {
+      const [last, stored] = [parse(before), parse(after)];
+      if (checked.has(stored.resourceUrn) || !last.spec?.hosts) return inner.diff(id, before, after);
+      const machines = stored.machines?.filter((_, index) => isUnknown(stored[markerOf(index, last.spec.replicas)]));
+      // Up to release 0.4.0, the spec has kept the dependencies of all arguments.
+      const isAsked = Boolean(machines?.length) || (isUnknown(stored.spec) && !isUnknown(stored.owner));
+      const refusal = isAsked && !appliesNothing() && (await veto.refusal(last, machines ?? []));
+      return refusal ? failWithCode(refusal) : inner.diff(id, before, after);
+    },
+  };
+}
+
+/** Adds to the result of the other checks, which have waited for new hosts to start. */
+async function judge(result: CheckResult, stakes: Stakes, surroundings: Surroundings): Promise<CheckResult> {
+  const { olds, news, pending, dropped } = stakes;
+  if (result.failures.length > 0) {
+    const first = caution(stakes);
+    return { ...result, failures: [...failuresOf(first ? [first] : []), ...result.failures] };
+  }
+  if (pending.length + dropped.length === 0) return result;
+  const discards = fromWire(result.inputs).discarded !== olds.discarded;
+  const failures = failuresOf(emptyProblems(stakes, await emptyHosts(stakes, surroundings), discards));
+  const warning = failures.length === 0 && droppedWarning(stakes);
+  if (warning) new EngineReport(news.resourceUrn).warn(warning);
+  return { ...result, failures };
+}
+
+/** The hosts that show no data. A preview leaves hosts that do not answer yet to the update. */
+async function emptyHosts({ news }: Stakes, surroundings: Surroundings): Promise<string[]> {
+  const ports = surroundings.open(news.spec, news.access);
+  const facts = await ports.hosts
+    .survey()
+    .catch(tolerate(...ANY_FAILURE))
+    .finally(ports.close);
+  if (!facts && news.dryRun) return [];
+  return namesOf(news.spec).filter((name) => !facts?.some((host) => host.name === name && host.hasData));
+}
+
+function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {
+  return problems.map((problem) => ({ property: "", reason: failureText(new Refusal([problem])) }));
+}
+
+function parse(fields: object): GuardedInputs {
+  return fromWire(fields) as GuardedInputs;
+}

@@ -1,0 +1,99 @@
+import { type CodedProblem, codedProblem, hostChanges, isRestore, withoutToken } from "../../../config";
+import { type Machine, partsOf } from "../../state/machines";
+import type { Doomed, Pending } from "./doomed";
+import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
+
+const WAY_OUT = "docs/hosts-recovery.md (Machines that are pending deletion)";
+
+/** An update of a running cluster, and what Pulumi may delete after it. */
+export interface Stakes extends Doomed {
+  olds: GuardedInputs;
+  news: GuardedInputs;
+}
+
+/** Refuses an update after which Pulumi would delete a machine on which a member still runs. It needs no host. */
+export function pendingProblems(stakes: Stakes): CodedProblem[] {
+  const isMoved = (name: string): boolean => name === replacedMember(stakes);
+  const needed = stakes.pending.filter(({ staying, leaving }) => staying.length > 0 || !leaving.every(isMoved));
+  if (needed.length === 0) return [];
+  const hosts = stakes.pending.flatMap(({ staying, leaving }) => [...staying, ...leaving]);
+  return [pendingProblem(stakes, hosts, needed)];
+}
+
+/**
+ * Refuses an update that would succeed although hosts have no data, while their previous machines may have it.
+ * `discards`: whether the update uses up the value of `discardData`.
+ */
+export function emptyProblems(stakes: Stakes, empty: string[], discards: boolean): CodedProblem[] {
+  const { olds, news, pending, dropped } = stakes;
+  const lost = empty.filter((name) => namesOf(olds.spec).includes(name) && name !== replacedMember(stakes));
+  if (lost.length === 0) return [];
+  const linked = pending.filter(({ isLinked }) => isLinked);
+  if (linked.length > 0) return [pendingProblem(stakes, lost, linked)];
+  if (discards || isRestore(olds.spec, news.spec) || pending.length + dropped.length === 0) return [];
+  const rule = `there is no data on ${lost.join(", ")}, and after this update Pulumi may delete resources that have it: ${listed([...pending.map(({ entry }) => entry), ...dropped])}`;
+  const fix = `Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace. See ${WAY_OUT}`;
+  return [codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)];
+}
+
+/** What must precede any other advice, because that leads to a successful update. */
+export function caution({ stack, pending, dropped, olds, news }: Stakes): CodedProblem | undefined {
+  const problem = (rule: string, fix: string): CodedProblem =>
+    codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${WAY_OUT}`);
+  if (pending.length > 0)
+    return problem(
+      `the next successful update deletes resources that Pulumi has replaced: ${listed(pending.map(({ entry }) => entry))}`,
+      `If one is a machine with a member's data, keep it before you follow any other advice: \`${retainCommand(stack!)}\``,
+    );
+  if (stack === undefined && (olds.awaits || news.awaits))
+    return problem(
+      "`pulumi stack export` has failed, so it is not known whether machines are pending deletion. The next successful update would delete them, with their data",
+      "If Pulumi has replaced a machine, keep the previous one before you follow any other advice",
+    );
+  if (dropped.length === 0) return undefined;
+  return problem(
+    `the hosts no longer use ${listed(dropped)}. The next successful update deletes those that have left the program, with their data`,
+    "Keep them in the program, with the option protect, before you follow any other advice",
+  );
+}
+
+/** For members that stay on machines which Pulumi may delete, although no check can tell. */
+export function droppedWarning(stakes: Stakes): string | undefined {
+  const { olds, news, dropped, stack } = stakes;
+  const moved = [...hostChanges(olds.spec, news.spec).moved.map(({ name }) => name), replacedMember(stakes)];
+  const stays = (name: string): boolean => namesOf(news.spec).includes(name) && !moved.includes(name);
+  const used = dropped.filter(({ hosts }) => hosts.some(stays));
+  if (used.length === 0) return undefined;
+  const when = stack === undefined ? "has left the program or is pending deletion" : "has left the program";
+  return `etcd:hosts: no longer depends on ${listed(used)}. If a machine ${when}, this update deletes it with its member's data. See ${WAY_OUT}`;
+}
+
+/** The member that this update takes off its machine. The only member of a cluster cannot be replaced. */
+function replacedMember({ olds, news }: Stakes): string | undefined {
+  const { replace } = news.spec.rollout;
+  const isNew = replace !== undefined && replace !== olds.spec.rollout.replace;
+  return isNew && news.spec.replicas > 1 ? withoutToken(replace) : undefined;
+}
+
+function pendingProblem({ olds, stack, pending: all }: Stakes, hosts: string[], pending: Pending[]): CodedProblem {
+  const members = olds.spec.hosts!.members.filter(({ name }) => hosts.includes(name));
+  const names = [...new Set(hosts)].sort();
+  const rule = `Pulumi has replaced ${listed(pending.map(({ entry }) => entry))}, and would delete the previous machines at the end of this update, with the data of ${names.join(", ")}. Neither a revert nor the options protect and retainOnDelete prevent that now`;
+  const places = members.map(({ name, address }) => `${name}: ${address}`).join(", ");
+  const canMove = names.length === 1 && canSpareOne(olds.spec) && all.every(({ staying }) => staying.length === 0);
+  const next = canSpareOne(olds.spec) ? "move one member per update" : "add hosts until there are three";
+  const fix = canMove
+    ? `Name ${names[0]} in etcd:rollout.replace, with a value that is new: the update then moves the member first`
+    : `First keep the previous machines: \`${retainCommand(stack!)}\`. Then let the hosts lead to them again (${places}), and ${next}`;
+  return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${WAY_OUT}`);
+}
+
+/** Pulumi has no command that changes a resource which is pending deletion. */
+function retainCommand(stack: string): string {
+  const edit = "(.deployment.resources[] | select(.delete)).retainOnDelete = true";
+  return `pulumi stack export --stack ${stack} | jq '${edit}' | pulumi stack import --stack ${stack}`;
+}
+
+function listed(resources: Pick<Machine, "urn" | "id">[]): string {
+  return resources.map(({ urn, id }) => partsOf(urn).name + (id ? ` (ID ${id})` : "")).join(", ");
+}

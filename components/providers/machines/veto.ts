@@ -1,0 +1,117 @@
+import { randomUUID } from "node:crypto";
+import { codedProblem, type EtcdSpec } from "../../../config";
+import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../rollout";
+import { type Machine, partsOf } from "../../state/machines";
+import { hostsIn, identitiesOf } from "./identities";
+import { canSpareOne, type GuardedInputs, namesOf, ROLL_OUT, type Surroundings } from "./inputs";
+
+/** As long as an election takes. */
+const LOOKS = 3;
+const PAUSE_MS = 1000;
+
+/**
+ * Decides whether Pulumi may delete machines before it creates their replacements. One command may delete the machine of one
+ * member. A retry is a new command, so the other members must also be healthy.
+ */
+export class DeletionVeto {
+  /** The host or resource that this command has let go, by the ID of the cluster's owner. */
+  readonly #released = new Map<string, string>();
+
+  constructor(private readonly surroundings: Surroundings) {}
+
+  /** `last`: the hosts as the last update has left them. `machines`: empty if the state does not tell which resource goes. */
+  async refusal(last: GuardedInputs, machines: Machine[]): Promise<Refusal | undefined> {
+    const leaving = await this.#leaving(last, machines);
+    if (leaving.length === 0) return undefined;
+    const key = `${last.owner} ${last.spec.name}`;
+    const objection = await this.#objection(last, leaving, this.#released.get(key));
+    if (!objection) return void this.#released.set(key, leaving[0]!);
+    const hosts = leaving.filter((each) => namesOf(last.spec).includes(each));
+    const what = hosts.length > 0 ? `the machine of ${hosts.join(", ")}` : "a resource that may be a host's machine";
+    const names = machines.map(({ urn }) => partsOf(urn).name).join(", ");
+    const rule = `Pulumi would delete ${what}${names && ` (resource ${names})`} with the member's data before it creates the replacement, and the cluster would lose its quorum: ${objection.why}`;
+    const fix = machines.length > 0 ? objection.fix : "Run pulumi up once without that change, and then make it";
+    return new Refusal([codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${ROLL_OUT}`)]);
+  }
+
+  /** The names of the hosts that lose their machines. Any other text stands for a host that cannot be told. */
+  async #leaving(last: GuardedInputs, machines: Machine[]): Promise<string[]> {
+    const gone = last.access.hosts.filter((host) => host.gone).map(({ name }) => name);
+    if (gone.length === last.spec.replicas) return [];
+    if (machines.length === 0) return [randomUUID()];
+    const { state, resolve } = this.surroundings;
+    const { entries = [] } = (await state(last.owner)) ?? {};
+    const leaving = machines.map(async ({ urn, id, hosts }): Promise<string[]> => {
+      const entry = entries.find((each) => each.urn === urn && !each.delete);
+      // An earlier update has deleted it already. Pulumi asks again, and must be able to create the replacement.
+      if (entry?.pendingReplacement) return [];
+      const found = hosts.length > 0 ? hosts : hostsIn(await identitiesOf(last, resolve), entry);
+      // A component may have several machines, so each question counts.
+      return found.length > 0 ? found : [id === undefined ? randomUUID() : urn];
+    });
+    return [...new Set((await Promise.all(leaving)).flat())].filter((name) => !gone.includes(name));
+  }
+
+  async #objection(last: GuardedInputs, leaving: string[], released?: string): Promise<Objection | undefined> {
+    const [first] = leaving;
+    if (!canSpareOne(last.spec))
+      return {
+        why: `it has only ${last.spec.replicas === 1 ? "one member" : "two members"}`,
+        fix: "Revert that change. Add hosts until there are three, and then replace one machine per update",
+      };
+    if (leaving.length > 1)
+      return {
+        why: "several members depend on this resource",
+        fix: "Revert that change. Give each host a resource of its own, and replace one per update",
+      };
+    if (released !== undefined && released !== first) {
+      const isHost = namesOf(last.spec).includes(released);
+      const other = isHost ? `the machine of ${released}` : "another machine";
+      return {
+        why: `this update replaces ${other}, too`,
+        fix: `Revert the change for every machine but that one, and name ${isHost ? released : "its member"} in etcd:rollout.replace, with a value that is new`,
+      };
+    }
+    const why = await this.#unhealthy(last, first!);
+    if (why === undefined) return undefined;
+    const fix =
+      "Revert the change for this machine until the other members are healthy. If one of them has a new machine, name it in etcd:rollout.replace, with a value that is new";
+    return { why: `the other members are not all healthy (${why})`, fix };
+  }
+
+  /** The machine that goes may be dead already, so it is not asked. */
+  async #unhealthy({ spec, access }: GuardedInputs, leaving: string): Promise<string | undefined> {
+    const hosts = access.hosts.map((host) => (host.name === leaving ? { ...host, gone: true } : host));
+    const ports = this.surroundings.open(spec, { ...access, hosts });
+    try {
+      for (let look = 1; ; look++) {
+        const why = await whyNoQuorum(new Cluster(ports, spec), spec, leaving);
+        if (why === undefined || look === LOOKS) return why;
+        await ports.clock.sleep(PAUSE_MS);
+      }
+    } catch (error) {
+      return expected(error, ...ANY_FAILURE).message.replaceAll("\n", "; ");
+    } finally {
+      await ports.close();
+    }
+  }
+}
+
+interface Objection {
+  why: string;
+  fix: string;
+}
+
+/** A member is ready only while it can serve a linearizable read. etcd's own list counts, because the state may lag behind. */
+async function whyNoQuorum(cluster: Cluster, spec: EtcdSpec, leaving: string): Promise<string | undefined> {
+  const ready = (await cluster.pods()).filter((pod) => pod.ready && pod.name !== leaving);
+  const isDown = (name: string): boolean => name !== leaving && !ready.some((pod) => pod.name === name);
+  const down = namesOf(spec).filter(isDown);
+  if (down.length > 0) return `${down.join(", ")}: not ready`;
+  const voters = (await cluster.members(ready)).filter(({ isLearner }) => !isLearner).map(({ name }) => name);
+  if (voters.some(isDown)) return `etcd has voters that the stack's state lacks: ${voters.filter(isDown).join(", ")}`;
+  const left = voters.length - (voters.includes(leaving) || !namesOf(spec).includes(leaving) ? 1 : 0);
+  const learners = ready.map(({ name }) => name).filter((name) => !voters.includes(name));
+  if (learners.length > 0) return `${learners.join(", ")}: not a voter`;
+  return 2 * left > voters.length ? undefined : `etcd has only ${voters.length} voters`;
+}

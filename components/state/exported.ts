@@ -1,0 +1,58 @@
+import { execFile } from "node:child_process";
+import { cliProgram } from "./cli-command";
+
+/** A resource in the output of `pulumi stack export`. */
+export interface StateEntry {
+  urn: string;
+  id?: string;
+  custom?: boolean;
+  external?: boolean;
+  /** Pending deletion: it was replaced, and the next successful update deletes it. */
+  delete?: boolean;
+  /** It was deleted, and its replacement has not been created yet. */
+  pendingReplacement?: boolean;
+  protect?: boolean;
+  retainOnDelete?: boolean;
+  dependencies?: string[];
+  /** Secrets stay encrypted. */
+  outputs?: Record<string, unknown>;
+}
+
+export interface ExportedState {
+  /** The name under which the CLI has found the stack. */
+  stack: string;
+  entries: StateEntry[];
+}
+
+const TIMEOUT_MS = 60_000;
+
+/**
+ * The stack's state, or undefined if it cannot be read. Only the CLI shows the resources that are pending deletion: what a program
+ * can read of the state leaves them out. `stack`: organization, project and stack.
+ */
+export async function exportState(stack: string): Promise<ExportedState | undefined> {
+  // Backends of Pulumi's first layout know a stack only by its last name.
+  for (const name of [stack, stack.split("/").at(-1)!]) {
+    const entries = await entriesOf(name);
+    if (entries) return { stack: name, entries };
+  }
+  return undefined;
+}
+
+function entriesOf(stack: string): Promise<StateEntry[] | undefined> {
+  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
+  const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
+  return new Promise((resolve) => {
+    execFile(cliProgram(), args, { env, timeout: TIMEOUT_MS, maxBuffer: Number.POSITIVE_INFINITY }, (error, stdout) =>
+      resolve(error ? undefined : parse(stdout)),
+    );
+  });
+}
+
+function parse(text: string): StateEntry[] | undefined {
+  try {
+    return JSON.parse(text).deployment.resources;
+  } catch {
+    return undefined;
+  }
+}

@@ -24,9 +24,9 @@ export function partsOf(urn: string): { type: string; name: string } {
   return { type: types.split("$").at(-1)!, name: names.join("::") };
 }
 
-/** Providers, keys and random values exist only in the state. */
+/** Providers, stack references, keys and random values exist only in the state. */
 export function holdsNoData(urn: string): boolean {
-  return /^(pulumi:providers|tls|random):/.test(partsOf(urn).type);
+  return /^(pulumi|tls|random):/.test(partsOf(urn).type);
 }
 
 /** Goes by the type, such as `aws:ec2/instance:Instance` or `hcloud:index/server:Server`. */

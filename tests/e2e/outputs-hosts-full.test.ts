@@ -9,8 +9,9 @@ const UPDATE_MS = 300_000;
 const program = ({ address, access }: TestHost): string => `${ORIGIN}
 import { EtcdHosts } from "pulumi-etcd";
 
-const address = from("${address}");
-const ssh = { port: ${access.port}, privateKeyFile: from("${access.privateKeyFile}"), hostKey: from("${access.hostKey}") };
+const ofMachine = (value: string) => (process.env.PLAIN === "true" ? value : from(value));
+const address = ofMachine("${address}");
+const ssh = { port: ${access.port}, privateKeyFile: from("${access.privateKeyFile}"), hostKey: ofMachine("${access.hostKey}") };
 const protect = process.env.PROTECT === "true";
 export const { completedAt } = new EtcdHosts("etcd", { hosts: [{ name: "a", address, ssh }], tls: { ca: {} }, protect }, { protect }).lastOperation;
 `;
@@ -51,7 +52,15 @@ function describeHosts(): void {
   for (const PROTECT of ["true", "false"]) {
     for (const fate of FATES) {
       step(`keeps its member, CA and certificates if that is ${fate} (protect: ${PROTECT})`, async () => {
-        project = project.with({ PROTECT, FATE: `${fate} ${PROTECT}` });
+        const changed = { PROTECT, FATE: `${fate} ${PROTECT}` };
+        const isVetoed = fate === "deleted first";
+        if (isVetoed) {
+          // The resource might be the machine. This is the runbook's way out if it is not.
+          const { stdout } = await project.with(changed).try("up", "--yes", "--skip-preview");
+          expect(stdout).toContain("ETCD_MACHINE_AT_RISK");
+          await project.with({ PLAIN: "true" }).pulumi("up", "--yes", "--skip-preview");
+        }
+        project = project.with({ ...changed, PLAIN: `${isVetoed}` });
         expect(await doomed(project)).toEqual([]);
         await project.pulumi("up", "--yes", "--skip-preview");
         expect(await state()).toEqual(created);

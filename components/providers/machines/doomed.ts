@@ -33,7 +33,8 @@ export async function findDoomed(
   const state = await read(news.owner);
   if (!state) return { stack: undefined, pending: [], dropped: unused };
   const deletable = state.entries.filter(isDeletable);
-  const dependencies = state.entries.find(({ urn }) => urn === olds.resourceUrn)?.dependencies ?? [];
+  const dependencies =
+    state.entries.find(({ urn }) => withoutStack(urn) === withoutStack(olds.resourceUrn))?.dependencies ?? [];
   // The state of an earlier release has no list of machines.
   const unlisted = olds.machines
     ? []
@@ -78,6 +79,11 @@ function hostsOn(
   const staying = [...hostsIn(news.identities, entry, successor), ...setBack.filter(isKept)];
   const leaving = [...hostsIn(olds.identities, entry, successor), ...assumed];
   return { staying, leaving: leaving.filter((name) => isKept(name) && !staying.includes(name)) };
+}
+
+/** A new name of the stack or the project changes the URNs in the state, but not those in our inputs. */
+function withoutStack(urn: string): string {
+  return urn.split("::").slice(2).join("::");
 }
 
 function isDeletable({ urn, custom, external, retainOnDelete, pendingReplacement }: StateEntry): boolean {

@@ -32,11 +32,12 @@ export function guardingMachines(inner: Provider, surroundings: Surroundings): P
       if (warning) new EngineReport(news.resourceUrn).warn(warning);
       if (isUnknown([news.spec, news.access, news.owner])) return check();
       const stakes = { olds, news, ...(await findDoomed(olds, news, surroundings)) };
-      const failures = failuresOf(pendingProblems(stakes));
-      const result = failures.length > 0 ? { inputs: { ...after }, failures } : await check();
-      const judged = failures.length > 0 ? result : await judge(result, stakes, surroundings);
+      const failures = failuresOf(await foreseenProblems(stakes, surroundings));
+      const result =
+        failures.length > 0 ? { inputs: { ...after }, failures } : await judge(await check(), stakes, surroundings);
+      // The CLI ends this process after the last check of a preview.
       await logged();
-      return judged;
+      return result;
     },
 
     // Pulumi asks without a check what the deletion of another resource would replace. `destroy --target` is meant to delete.
@@ -52,6 +53,13 @@ export function guardingMachines(inner: Provider, surroundings: Surroundings): P
   };
 }
 
+/** These take the place of the other checks, whose advice would lead to the deletion. */
+async function foreseenProblems(stakes: Stakes, surroundings: Surroundings): Promise<CodedProblem[]> {
+  const problems = pendingProblems(stakes);
+  if (problems.length > 0 || !stakes.pending.some(({ isLinked }) => isLinked)) return problems;
+  return emptyProblems(stakes, (await emptyHosts(stakes, surroundings)) ?? [], false);
+}
+
 /** Adds to the result of the other checks, which have waited for new hosts to start. */
 async function judge(result: CheckResult, stakes: Stakes, surroundings: Surroundings): Promise<CheckResult> {
   const { olds, news, pending, dropped } = stakes;
@@ -61,21 +69,22 @@ async function judge(result: CheckResult, stakes: Stakes, surroundings: Surround
   }
   if (pending.length + dropped.length === 0) return result;
   const discards = fromWire(result.inputs).discarded !== olds.discarded;
-  const failures = failuresOf(emptyProblems(stakes, await emptyHosts(stakes, surroundings), discards));
+  // A preview leaves hosts that do not answer yet to the update.
+  const empty = (await emptyHosts(stakes, surroundings)) ?? (news.dryRun ? [] : namesOf(news.spec));
+  const failures = failuresOf(emptyProblems(stakes, empty, discards));
   const warning = failures.length === 0 && droppedWarning(stakes);
   if (warning) new EngineReport(news.resourceUrn).warn(warning);
   return { ...result, failures };
 }
 
-/** The hosts that show no data. A preview leaves hosts that do not answer yet to the update. */
-async function emptyHosts({ news }: Stakes, surroundings: Surroundings): Promise<string[]> {
+/** The hosts that show no data; undefined if one does not answer. */
+async function emptyHosts({ news }: Stakes, surroundings: Surroundings): Promise<string[] | undefined> {
   const ports = surroundings.open(news.spec, news.access);
   const facts = await ports.hosts
     .survey()
     .catch(tolerate(...ANY_FAILURE))
     .finally(ports.close);
-  if (!facts && news.dryRun) return [];
-  return namesOf(news.spec).filter((name) => !facts?.some((host) => host.name === name && host.hasData));
+  return facts && namesOf(news.spec).filter((name) => !facts.some((host) => host.name === name && host.hasData));
 }
 
 function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {

@@ -1,4 +1,4 @@
-import { type CodedProblem, codedProblem, hostChanges, isRestore, withoutToken } from "../../../config";
+import { type CodedProblem, codedProblem, type HostSpec, hostChanges, isRestore, withoutToken } from "../../../config";
 import { type Machine, partsOf } from "../../state/machines";
 import type { Doomed, Pending } from "./doomed";
 import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
@@ -75,17 +75,26 @@ function replacedMember({ olds, news }: Stakes): string | undefined {
   return isNew && news.spec.replicas > 1 ? withoutToken(replace) : undefined;
 }
 
-function pendingProblem({ olds, stack, pending: all }: Stakes, hosts: string[], pending: Pending[]): CodedProblem {
+function pendingProblem(
+  { olds, news, stack, pending: all }: Stakes,
+  hosts: string[],
+  pending: Pending[],
+): CodedProblem {
   const members = olds.spec.hosts!.members.filter(({ name }) => hosts.includes(name));
   const names = [...new Set(hosts)].sort();
   const rule = `Pulumi has replaced ${listed(pending.map(({ entry }) => entry))}, and would delete the previous machines at the end of this update, with the data of ${names.join(", ")}. Neither a revert nor the options protect and retainOnDelete prevent that now`;
-  const places = members.map(({ name, address }) => `${name}: ${address}`).join(", ");
+  const places = members.map((host) => previousPlace(host, olds, news)).join(", ");
   const canMove = names.length === 1 && canSpareOne(olds.spec) && all.every(({ staying }) => staying.length === 0);
   const next = canSpareOne(olds.spec) ? "move one member per update" : "add hosts until there are three";
   const fix = canMove
     ? `Name ${names[0]} in etcd:rollout.replace, with a value that is new: the update then moves the member first`
-    : `First keep the previous machines: \`${retainCommand(stack!)}\`. Then let the hosts lead to them again (${places}), and ${next}`;
+    : `First keep the previous machines: \`${retainCommand(stack!)}\`. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
   return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${WAY_OUT}`);
+}
+
+function previousPlace({ name, address }: HostSpec, ...updates: GuardedInputs[]): string {
+  const [before, after] = updates.map(({ access }) => access.hosts.find((host) => host.name === name)?.hostKey);
+  return `${name}: ${address}${before === undefined || before === after ? "" : ` with ssh.hostKey "${before.trim()}"`}`;
 }
 
 /** Pulumi has no command that changes a resource which is pending deletion. */

@@ -1,12 +1,17 @@
 import { lookup } from "node:dns";
 import { openHosts } from "../../../rollout/adapters";
 import { exportState } from "../../state/exported";
+import { fromWire } from "../../state/wire";
 import { engineAddress } from "../engine-connection";
 import type { Surroundings } from "./inputs";
 
 export const surroundings: Surroundings = {
-  // An owner is the name of its stack and an ID. Without an engine there is no stack.
-  state: async (owner) => (engineAddress() ? exportState(owner.split(" ")[0]!) : undefined),
+  async state(owner) {
+    const [stack, id] = owner.split(" ");
+    const state = engineAddress() ? await exportState(stack!) : undefined;
+    // The CLI may have found a stack of that name in another backend.
+    return state?.entries.some(({ outputs = {} }) => fromWire(outputs).ownerId === id) ? state : undefined;
+  },
 
   resolve: (name) =>
     new Promise((resolve) =>

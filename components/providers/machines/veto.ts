@@ -61,8 +61,8 @@ export class DeletionVeto {
       };
     if (leaving.length > 1)
       return {
-        why: "several members depend on this resource",
-        fix: "Revert that change. Give each host a resource of its own, and replace one per update",
+        why: "the machines of several members go at once",
+        fix: "Revert that change, and replace one machine per update",
       };
     if (released !== undefined && released !== first) {
       const isHost = namesOf(last.spec).includes(released);

@@ -60,7 +60,8 @@ test.each([
   ["tls.ca", (from) => cluster(from, { ca: {} })],
   ["tls.secrets", (from) => cluster(from, { secrets: { server: from("a"), peer: "b", client: "c" } })],
   ["EtcdIssuer", issuer],
-  ["EtcdHosts", (from) => hosts(from("192.0.2.1"), from("key"))],
+  // An address also tells the machine, whose marker depends on it.
+  ["EtcdHosts", (from) => hosts("192.0.2.1", from("key"))],
 ])("%s: resources follow the origin of an argument, but none of their properties depends on it", async (_, program) => {
   const all = await declare(program);
   expect(all.length).toBeGreaterThan(3);
@@ -75,6 +76,11 @@ test("Pulumi asks each component before it deletes the Namespace, also one that 
     new EtcdIssuer("ca", { namespace: new EtcdCluster("db", { namespace: metadata.name }).namespace });
   });
   expect(all.flatMap(({ bound }) => bound)).toEqual(["__replacesNamespace", "__replacesNamespace"]);
+});
+
+test("of EtcdHosts, only a marker depends on the origin of an address", async () => {
+  const all = await declare((from) => hosts(from("192.0.2.1"), from("key")));
+  expect(all.flatMap(({ bound }) => bound)).toEqual(["__machine0"]);
 });
 
 test("a preview takes the last namespace and StorageClass for unknown ones", async () => {

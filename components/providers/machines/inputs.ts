@@ -4,8 +4,6 @@ import type { ExportedState } from "../../state/exported";
 import type { Machine } from "../../state/machines";
 import type { AwaitingInputs } from "../base";
 
-export const ROLL_OUT = "docs/hosts.md (Roll out a new image)";
-
 /** The hosts as one update has them. */
 export interface Hosts {
   spec: EtcdSpec;

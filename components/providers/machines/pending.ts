@@ -26,20 +26,24 @@ export function pendingProblems(stakes: Stakes): CodedProblem[] {
  */
 export function emptyProblems(stakes: Stakes, empty: string[], discards: boolean): CodedProblem[] {
   const { olds, news, pending, dropped } = stakes;
-  const lost = empty.filter((name) => namesOf(olds.spec).includes(name) && name !== replacedMember(stakes));
+  const members = empty.filter((name) => namesOf(olds.spec).includes(name));
+  const lost = members.filter((name) => name !== replacedMember(stakes));
   if (lost.length === 0) return [];
   const linked = pending.filter(({ isLinked }) => isLinked);
-  if (linked.length > 0) return [pendingProblem(stakes, lost, linked)];
-  if (discards || isRestore(olds.spec, news.spec) || pending.length + dropped.length === 0) return [];
+  if (linked.length > 0) return [pendingProblem(stakes, members, linked)];
+  const isGone = (name: string): boolean => news.access.hosts.some((host) => host.name === name && host.gone);
+  const isGivenUp = discards || isRestore(olds.spec, news.spec) || lost.every(isGone);
+  if (isGivenUp || pending.length + dropped.length === 0) return [];
   const rule = `there is no data on ${lost.join(", ")}, and after this update Pulumi may delete resources that have it: ${listed([...pending.map(({ entry }) => entry), ...dropped])}`;
-  const fix = `Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace. See ${WAY_OUT}`;
+  const fix =
+    "Give these hosts their previous machines again, and move one member per update. If a member has lost its data, name it in etcd:rollout.replace";
   return [codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)];
 }
 
 /** What must precede any other advice, because that leads to a successful update. */
 export function caution({ stack, pending, dropped, olds, news }: Stakes): CodedProblem | undefined {
   const problem = (rule: string, fix: string): CodedProblem =>
-    codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${WAY_OUT}`);
+    codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
   if (pending.length > 0)
     return problem(
       `the next successful update deletes resources that Pulumi has replaced: ${listed(pending.map(({ entry }) => entry))}`,
@@ -89,7 +93,7 @@ function pendingProblem(
   const fix = canMove
     ? `Name ${names[0]} in etcd:rollout.replace, with a value that is new: the update then moves the member first`
     : `First keep the previous machines: \`${retainCommand(stack!)}\`. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
-  return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${WAY_OUT}`);
+  return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
 }
 
 function previousPlace({ name, address }: HostSpec, ...updates: GuardedInputs[]): string {

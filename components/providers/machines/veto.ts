@@ -3,7 +3,7 @@ import { codedProblem, type EtcdSpec } from "../../../config";
 import { ANY_FAILURE, Cluster, expected, Refusal } from "../../../rollout";
 import { type Machine, partsOf } from "../../state/machines";
 import { hostsIn, identitiesOf } from "./identities";
-import { canSpareOne, type GuardedInputs, namesOf, ROLL_OUT, type Surroundings } from "./inputs";
+import { canSpareOne, type GuardedInputs, namesOf, type Surroundings } from "./inputs";
 
 /** As long as an election takes. */
 const LOOKS = 3;
@@ -31,7 +31,7 @@ export class DeletionVeto {
     const names = machines.map(({ urn }) => partsOf(urn).name).join(", ");
     const rule = `Pulumi would delete ${what}${names && ` (resource ${names})`} with the member's data before it creates the replacement, and the cluster would lose its quorum: ${objection.why}`;
     const fix = machines.length > 0 ? objection.fix : "Run pulumi up once without that change, and then make it";
-    return new Refusal([codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, `${fix}. See ${ROLL_OUT}`)]);
+    return new Refusal([codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix)]);
   }
 
   /** The names of the hosts that lose their machines. Any other text stands for a host that cannot be told. */

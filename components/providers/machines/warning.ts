@@ -1,5 +1,7 @@
 import { partsOf } from "../../state/machines";
-import { canSpareOne, type GuardedInputs, namesOf, ROLL_OUT } from "./inputs";
+import { canSpareOne, type GuardedInputs, namesOf } from "./inputs";
+
+const ROLL_OUT = "docs/hosts.md (Roll out a new image)";
 
 /**
  * For a preview that may replace the machines of running members. Pulumi does not ask before it creates a replacement, and the

@@ -91,6 +91,15 @@ describe.each([
   });
 });
 
+test("a host that is given up may lose its machine", async () => {
+  replace([]);
+  const news = inputsOf(OLD, machinesOf([]).slice(1));
+  guard.empty = ["etcd-0"];
+  expect(await guard.check(inputsOf(OLD, machinesOf([])), news)).toContain("there is no data on etcd-0");
+  news.access.hosts[0]!.gone = true;
+  expect(await guard.check(inputsOf(OLD, machinesOf([])), news)).toBe("");
+});
+
 test("the only member cannot be moved", async () => {
   replace([0]);
   const news = inputsOf(NEW.slice(0, 1), machinesOf([0]).slice(0, 1), replacing("etcd-0"));

@@ -6,7 +6,7 @@ import { repository } from "./harness/cluster/environment";
 import type { Order } from "./machines/cloud";
 import { MachineStack } from "./machines/stack";
 
-const LONG_MS = 600_000;
+const LONG_MS = 900_000;
 const AT_RISK = "ETCD_MACHINE_AT_RISK";
 
 const UNPROTECTED = { ", { protect });": ");" };
@@ -20,6 +20,12 @@ describeOnCluster("a new image", () => {
   describeWithHosts("where machines are deleted first", describeDeleteFirst);
   describeWithHosts("where new machines take over the addresses", describeStable);
 });
+
+/** Each step runs Pulumi several times. */
+function longSteps(): (name: string, body: () => Promise<void>) => void {
+  const step = steps();
+  return (name, body) => step(name, body, LONG_MS);
+}
 
 function withCluster(network: string, order: Order, edits: Record<string, string> = {}): void {
   beforeAll(async () => {
@@ -40,7 +46,7 @@ const deletedAddresses = (): string[] => stack.cloud.deleted.map(({ address }) =
 const deletedNames = (): string[] => stack.cloud.deleted.map(({ name }) => name);
 
 function describeCreateFirst(): void {
-  const step = steps();
+  const step = longSteps();
   withCluster("127.0.86", "create-first");
   let previous: TestHost[];
   let deleted: string[];
@@ -63,9 +69,11 @@ function describeCreateFirst(): void {
     const [first] = stack.cloud.newest();
     stack.setImages(13, 12, 12);
     await stack.setReplace("etcd-0/debian-13");
-    const printed = await stack.up();
+    const printed = await stack.project.pulumi("preview");
     expect(printed).toContain("Name its member in etcd:rollout.replace");
     expect(printed).not.toContain("AT STAKE");
+    stack.project.changedSincePreview("it did not know the new address, which the certificates get");
+    await stack.up("--skip-preview");
     expect(deletedAddresses()).toEqual([first!.address]);
     await expectData(stack.cloud.newest());
   });
@@ -99,29 +107,25 @@ function describeCreateFirst(): void {
     await expectData(previous);
   });
 
-  step(
-    "the printed remedy moves the members to the new machines",
-    async () => {
-      await stack.shell(/`(pulumi stack export .*?)`/.exec(refusal)![1]!);
-      const printed = [...refusal.matchAll(/(etcd-\d): (127[\d.]+)/g)].map(([, name, address]) => [name!, address!]);
-      const addresses: Record<string, string> = Object.fromEntries(printed);
-      for (const name of Object.keys(addresses)) {
-        delete addresses[name];
-        keepAddresses(addresses);
-        await stack.setReplace(`${name}/debian-14`);
-        await stack.up("--skip-preview");
-      }
-      expect(deletedAddresses()).toEqual(deleted);
-      await Promise.all(previous.map((machine) => machine.stop()));
-      await expectData(stack.cloud.newest());
-      await stack.project.pulumi("preview", "--expect-no-changes");
-    },
-    LONG_MS,
-  );
+  step("the printed remedy moves the members to the new machines", async () => {
+    await stack.shell(/`(pulumi stack export .*?)`/.exec(refusal)![1]!);
+    const printed = [...refusal.matchAll(/(etcd-\d): (127[\d.]+)/g)].map(([, name, address]) => [name!, address!]);
+    const addresses: Record<string, string> = Object.fromEntries(printed);
+    for (const name of Object.keys(addresses)) {
+      delete addresses[name];
+      keepAddresses(addresses);
+      await stack.setReplace(`${name}/debian-14`);
+      await stack.up("--skip-preview");
+    }
+    expect(deletedAddresses()).toEqual(deleted);
+    await Promise.all(previous.map((machine) => machine.stop()));
+    await expectData(stack.cloud.newest());
+    await stack.project.pulumi("preview", "--expect-no-changes");
+  });
 }
 
 function describeDeleteFirst(): void {
-  const step = steps();
+  const step = longSteps();
   withCluster("127.0.87", "delete-first", { ...UNPROTECTED, ...WITHOUT_TLS });
   let refusal: string;
 
@@ -143,14 +147,9 @@ function describeDeleteFirst(): void {
   step("without a preview one machine goes, and a retry takes no other", async () => {
     stack.setImages(13, 13, 13);
     refusal = await stack.refused("--skip-preview");
-    expect(refusal).toContain(AT_RISK);
-    // Pulumi may stop before it has deleted the first one.
-    for (let retry = 0; retry < 2; retry++) {
-      const again = await stack.refused("--skip-preview", "--continue-on-error");
-      expect(again).toContain(AT_RISK);
-      if (deletedNames().length === 0 || /in etcd:rollout.replace/.test(again)) refusal = again;
-    }
-    expect(deletedNames().length).toBeLessThanOrEqual(1);
+    const retry = await stack.refused("--skip-preview", "--continue-on-error");
+    expect(retry).toMatch(RegExp(`${AT_RISK}.*not all healthy \\(${deletedNames()[0]}: `));
+    expect(deletedNames()).toHaveLength(1);
     await expectData(stack.cloud.newest().filter(({ name }) => !deletedNames().includes(name)));
   });
 
@@ -176,7 +175,7 @@ function describeDeleteFirst(): void {
 }
 
 function describeStable(): void {
-  const step = steps();
+  const step = longSteps();
   const fromMachine = "address: machine.ipv4Address, ssh: { hostKey: key.publicKeyFingerprintSha256 }";
   const plainAddress = 'address: "127.0.88." + (Number(name.at(-1)) + 1)';
   withCluster("127.0.88", "stable", {

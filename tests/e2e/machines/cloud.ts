@@ -96,7 +96,11 @@ interface Wanted {
 
 function providerSource(url: string, order: Order): string {
   return `const pulumi = require("@pulumi/pulumi");
-const call = async (path, body) => (await fetch("${url}/" + path, { method: "POST", body: JSON.stringify(body) })).json();
+async function call(path, body) {
+  const response = await fetch("${url}/" + path, { method: "POST", body: JSON.stringify(body) });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
 const provider = {
   async create(inputs) {
     const { id, outs } = await call("create", inputs);

@@ -1,0 +1,22 @@
+import { lookup } from "node:dns";
+import { openHosts } from "../../../rollout/adapters";
+import { exportState } from "../../state/exported";
+import { fromWire } from "../../state/wire";
+import { engineAddress } from "../engine-connection";
+import type { Surroundings } from "./inputs";
+
+export const surroundings: Surroundings = {
+  async state(owner) {
+    const [stack, id] = owner.split(" ");
+    const state = engineAddress() ? await exportState(stack!) : undefined;
+    // The CLI may have found a stack of that name in another backend.
+    return state?.entries.some(({ outputs = {} }) => fromWire(outputs).ownerId === id) ? state : undefined;
+  },
+
+  resolve: (name) =>
+    new Promise((resolve) =>
+      lookup(name, { all: true }, (error, found) => resolve(error ? [] : found.map(({ address }) => address))),
+    ),
+
+  open: (spec, access) => ({ ...openHosts(spec, access), report: { step: () => {} } }),
+};

@@ -1,5 +1,6 @@
 import { type CodedProblem, codedProblem, type EtcdSpec } from "../../config";
 import { type Cluster, DeadlineError, FatalError, type HostsCluster, lastingProblem } from "../cluster";
+import { withAdvice } from "../data";
 import { ANY_FAILURE, type HostFacts, type HostsPorts, isFailure, tolerate } from "../ports";
 import { type Request, unused } from "../requests";
 import { isForming, isJoining } from "./bootstrap";
@@ -78,9 +79,10 @@ export async function memberTroubles(cluster: Cluster, seen: Seen): Promise<stri
     const pods = (await cluster.pods()).filter(({ name, ready }) => !ready && !lost.includes(name));
     return pods.length > 0 ? pods : undefined;
   });
-  const lines = (down ?? []).map(
-    ({ name, trouble = "it runs, but does not serve" }) => `${name}: is down (${trouble})`,
-  );
+  const lines = (down ?? []).map((pod) => {
+    const hasAdvice = pod.exit === "full-volume" || pod.exit === "data-differs";
+    return `${pod.name}: is down (${hasAdvice ? withAdvice(cluster, pod) : (pod.trouble ?? "it runs, but does not serve")})`;
+  });
   return [...lossLines(spec, seen), ...lines];
 }
 

@@ -16,7 +16,7 @@ test.each([
 ])(
   "the program of %s previews no restart of its etcd %s",
   async (release, version) => {
-    const scenario = await Scenario.settled(tlsSpec(3, { version }));
+    const scenario = await Scenario.settled(tlsSpec(3, { version, defaults: undefined }));
     const { declared, outputs, rollout, warnings } = await previewProgram(
       () => require(`./${release}/program`),
       scenario,
@@ -47,7 +47,7 @@ test.each([
 ])(
   "with %s, members and backups of etcd 3.6.16 get %s",
   async (_, version, chosen, restarts) => {
-    const scenario = await Scenario.settled(tlsSpec(3, { version: "3.6.16", tls: undefined }));
+    const scenario = await Scenario.settled(tlsSpec(3, { version: "3.6.16", tls: undefined, defaults: undefined }));
     const args = { name: "db", namespace: "data", replicas: 3, backup: { schedule: "@daily" }, ...chosen };
     const { declared, rollout } = await previewProgram(() => ({ urn: new EtcdCluster("db", args).urn }), scenario);
     expect(rollout.cost.restarts).toBe(restarts);

@@ -122,6 +122,18 @@ function describeCreateFirst(): void {
     await expectData(stack.cloud.newest());
     await stack.project.pulumi("preview", "--expect-no-changes");
   });
+
+  step("a single machine stays until the printed remedy has moved its member", async () => {
+    const before = deletedAddresses();
+    const { address } = stack.cloud.newest()[1]!;
+    stack.edit({ ...UNPROTECTED, '"etcd-1": "debian-12"': '"etcd-1": "debian-15"' });
+    expect(await stack.refused("--skip-preview")).toContain("Name etcd-1 in etcd:rollout.replace");
+    expect(deletedAddresses()).toEqual(before);
+    await stack.setReplace("etcd-1/debian-15");
+    await stack.up("--skip-preview");
+    expect(deletedAddresses()).toEqual([...before, address]);
+    await expectData(stack.cloud.newest());
+  });
 }
 
 function describeDeleteFirst(): void {
@@ -171,6 +183,22 @@ function describeDeleteFirst(): void {
     await stack.up();
     expect(deletedNames()).toEqual([done, next]);
     await expectData(stack.cloud.newest());
+  });
+
+  step("targeting machines that do not change is no deletion", async () => {
+    const before = deletedNames();
+    await stack.up("--skip-preview", "--target", "**:Server::*");
+    expect(deletedNames()).toEqual(before);
+  });
+
+  step("the machines of hosts that are given up may all go", async () => {
+    const before = deletedNames().length;
+    stack.edit({ ...UNPROTECTED, "return { name,": "return { name, gone: true," });
+    await stack.up("--skip-preview");
+    stack.edit({ "return { name,": "return { name," });
+    stack.setImages(15, 15, 15);
+    expect(await stack.refused("--skip-preview")).toContain("ETCD_HOST_DATA_LOST");
+    expect(deletedNames()).toHaveLength(before + 3);
   });
 }
 

@@ -123,7 +123,9 @@ export class Clients {
 
   #run(name: ClientName, inPod: string[]): BackgroundCommand {
     const compilerOptions = JSON.stringify({ module: "commonjs", moduleResolution: "node10" });
-    const env = { ...this.#scenario.environment.variables, TS_NODE_COMPILER_OPTIONS: compilerOptions };
+    // ts-node cannot require the guide's ES module, but Node can.
+    const tsNode = { TS_NODE_COMPILER_OPTIONS: compilerOptions, TS_NODE_IGNORE: "node_modules/,[.]mts$" };
+    const env = { ...this.#scenario.environment.variables, ...tsNode };
     return new BackgroundCommand(
       [...inPod, ...programOf(name), this.#configure(name)],
       env,

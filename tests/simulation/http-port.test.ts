@@ -25,7 +25,7 @@ test("Services, the NetworkPolicy and the URLs have the port", () => {
   const admitted = (number) =>
     renderNetworkPolicy(spec)[0].spec.ingress.find(({ ports }) => ports[0].port === number).from;
   expect(admitted(2383)).toEqual(admitted(2379));
-  expect(httpEndpointsOf(spec).map((url) => new URL(url).port)).toEqual(["2383", "2383"]);
+  expect(httpEndpointsOf(spec).map((url) => new URL(url).port)).toEqual(["2383"]);
 });
 
 test.each([

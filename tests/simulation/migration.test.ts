@@ -45,8 +45,9 @@ describe("the etcd of another StatefulSet", () => {
     expect(removed.recorded).toEqual(removed.planned);
     scenario.checkReached(moving(true, to));
     await scenario.checkQuiet(moving(true, to));
-    // Now the key may go.
-    expect((await scenario.once(plainSpec(to))).recorded).toEqual([]);
+    // Now the key may go. That restarts members only because it turns on the default compaction.
+    const uncompacted = plainSpec(to, { settings: { autoCompaction: { retention: 0 } } });
+    expect((await scenario.once(uncompacted)).recorded).toEqual([]);
     expect(scenario.world.old!.replicas).toBe(0);
     expect(scenario.world.raft.committed).toBeGreaterThan(before);
     expect(scenario.invariants.evictions).toEqual([]);

@@ -23,11 +23,9 @@ test.each(Object.keys(CLIENT_CHANGES).filter((change) => !CLIENT_CHANGES[change]
   "%s pauses between the two restarts of the members",
   async (change) => {
     const story = await paused(change);
-    // With `tls.issuer`, peers are admitted by name. That can begin only when they have their new certificates.
-    const more = change === "tls.ca to tls.issuer" ? 3 : 0;
-    expect(story.restarts.members).toBe(3 + more);
+    expect(story.restarts.members).toBe(3);
     await complete(story);
-    expect(story.restarts.members).toBe(6 + more);
+    expect(story.restarts.members).toBe(6);
     if (!story.transition.needsPause) expect(story.restarts.applications).toEqual([1]);
   },
 );

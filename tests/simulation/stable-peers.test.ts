@@ -105,7 +105,7 @@ test("turning it off right after a restart waits for DNS", async () => {
 });
 
 test("clients that name the pods still get their time to change the scheme", async () => {
-  const more = { service: { stablePeers: true } };
+  const more = { service: { stablePeers: true, stableEndpoints: false } };
   const scenario = await Scenario.settled(plainSpec(3, more));
   const { world, invariants, faults } = scenario;
   world.network.dnsCacheMs = 30_000;

@@ -47,7 +47,7 @@ export function caution({ stack, pending, dropped, olds, news }: Stakes): CodedP
   if (pending.length > 0)
     return problem(
       `the next successful update deletes resources that Pulumi has replaced: ${listed(pending.map(({ entry }) => entry))}`,
-      `If one is a machine with a member's data, keep it before you follow any other advice: \`${retainCommand(stack!)}\``,
+      `If one is a machine with a member's data, keep it before you follow any other advice: ${retainCommand(stack!)}`,
     );
   if (stack === undefined && (olds.awaits || news.awaits))
     return problem(
@@ -92,7 +92,7 @@ function pendingProblem(
   const next = canSpareOne(olds.spec) ? "move one member per update" : "add hosts until there are three";
   const fix = canMove
     ? `Name ${names[0]} in etcd:rollout.replace, with a value that is new: the update then moves the member first`
-    : `First keep the previous machines: \`${retainCommand(stack!)}\`. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
+    : `First keep the previous machines: ${retainCommand(stack!)}. Then give the hosts these machines again (${places}; point a DNS name or a floating IP back to its machine), and ${next}`;
   return codedProblem("ETCD_MACHINE_AT_RISK", "hosts", undefined, rule, fix);
 }
 
@@ -104,7 +104,7 @@ function previousPlace({ name, address }: HostSpec, ...updates: GuardedInputs[])
 /** Pulumi has no command that changes a resource which is pending deletion. */
 function retainCommand(stack: string): string {
   const edit = "(.deployment.resources[] | select(.delete)).retainOnDelete = true";
-  return `pulumi stack export --stack ${stack} | jq '${edit}' | pulumi stack import --stack ${stack}`;
+  return `\`pulumi stack export --stack ${stack} | jq '${edit}' | pulumi stack import --stack ${stack}\``;
 }
 
 function listed(resources: Pick<Machine, "urn" | "id">[]): string {

@@ -10,7 +10,7 @@ const backup = { schedule: "@daily" };
 const restart = { rollout: { restart: "1" } };
 const limits = { limits: { cpu: "1", memory: "1Gi" } };
 const refusal = (text: string) =>
-  new KubeError({ reason: "Forbidden", detail: `pods "db-dry-run" is forbidden: ${text}` });
+  new KubeError({ server: "simulated", reason: "Forbidden", detail: `pods "db-dry-run" is forbidden: ${text}` });
 const containersOf = ({ spec }) => [...(spec.initContainers ?? []), ...spec.containers];
 
 function quota(pod) {

@@ -61,7 +61,11 @@ test("restarts on the running release keep its flags, wherever the next config s
   const previous = plainSpec(3, { version: "3.6.17", ...quota });
   const next = plainSpec(3, { version: "3.7.3", settings: { quota: "2Gi", corruptionCheck: { initial: true } } });
   const workload = { object: renderWorkload(previous, { stage: PLAIN }) } as unknown as LiveWorkload;
-  expect(chosenFlags(runningRelease(workload, next, previous))).toEqual(quota.extraArgs);
+  expect(chosenFlags(runningRelease(workload, next, previous))).toEqual({
+    ...quota.extraArgs,
+    "auto-compaction-mode": "periodic",
+    "auto-compaction-retention": "1h",
+  });
   expect(runningRelease(workload, next, { ...previous, version: "3.7.0" })).toBe(next);
 });
 

@@ -14,7 +14,7 @@ export function withoutObjects(world, ...names) {
   world.room.admit = (pod) => {
     const { serviceAccountName, priorityClassName } = pod.spec;
     const refuse = (detail) => {
-      throw new KubeError({ reason: "Forbidden", detail });
+      throw new KubeError({ server: "simulated", reason: "Forbidden", detail });
     };
     if (absent.has(serviceAccountName)) refuse(`error looking up service account data/${serviceAccountName}`);
     if (absent.has(priorityClassName)) refuse(`no PriorityClass with name ${priorityClassName} was found`);

@@ -24,7 +24,7 @@ export const at = (key, value) => ({
   nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }],
 });
 export const refusing = (reason, detail, status?) => () => {
-  throw new KubeError({ reason, detail, status, method: "PATCH" });
+  throw new KubeError({ server: "simulated", reason, detail, status, method: "PATCH" });
 };
 
 /** Three members on the nodes a, b and c. Returns what is said against stopping those in `stopped`. */

@@ -60,7 +60,7 @@ function describeProduction() {
         "--",
         "sh",
         "-c",
-        "ls /data/backups",
+        `ls /data/backups/${scenario.namespace}/etcd`,
       );
       const snapshots = listed.match(/\S+\.db$/gm);
       expect(snapshots).toHaveLength(1);

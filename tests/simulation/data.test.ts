@@ -36,6 +36,15 @@ test("a recovery is declined in the preview too, if a restore that clients have 
     { accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 },
   ]));
 
+test("a recovery with another template stops no pod before the controller has seen that template", () =>
+  liveStory({
+    replicas: 3,
+    tls: false,
+    migrates: true,
+    durations: [0, 18],
+    episodes: [{ accident: ["quorum lost", 0], edit: ["recover", 0], cron: 0 }],
+  }).then(({ scenario }) => expect(scenario.invariants.broken).toEqual([])));
+
 test("a defragmentation is not forgotten when a restore follows an unfinished recovery", () =>
   expectPromisesKept([
     { accident: ["quorum lost", 10], edit: ["recover", 4], kill: 12, cron: 0 },

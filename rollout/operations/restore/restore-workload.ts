@@ -87,8 +87,12 @@ export async function startFirst(observation: KubeObservation, spec: EtcdSpec): 
     const [pod] = await cluster.pods();
     if (!pod || pod.terminating) return "it has no pod yet";
     if (pod.ready) return { done: await cluster.members([pod]) };
-    const isOutdated = pod.annotations[TEMPLATE_HASH] !== templateHash(wanted);
-    return (isOutdated && (await tryStop(cluster, { reason: "restore", pod }))) || pod.trouble || "it is not ready yet";
+    const trouble = pod.trouble || "it is not ready yet";
+    if (pod.annotations[TEMPLATE_HASH] === templateHash(wanted)) return trouble;
+    // Until then, the next pod could get the previous template again.
+    const { observedGeneration, generation } = await demandWorkload(cluster);
+    if (observedGeneration < generation) return "the workload's controller has not seen its latest change yet";
+    return (await tryStop(cluster, { reason: "restore", pod })) || trouble;
   };
   await cluster.wait(
     "ETCD_RESTORE_INCOMPLETE",

@@ -5,7 +5,7 @@ import { caOf } from "./harness/certificates/issuers";
 import { etcdctl } from "./harness/load/etcdctl";
 import { underLoad } from "./harness/operations/under-load";
 
-const ROOT = { name: "root", password: "correct-horse-battery-staple" };
+const ROOT = { name: "root", password: "9b1d7e3c5a8f2c4e6b0d7a9f3f9c1e7a5b2d8c4f6e0a4c21" };
 
 /** The Secrets have fixed names, so Pulumi deletes one before it creates it with another password. */
 const PROGRAM = `
@@ -32,7 +32,8 @@ describeOnCluster("three members in a program that declares its own Secrets", ()
   const options = { name: "own-secrets", replicas: 3, issuerKind: "Issuer", program: PROGRAM } as const;
   const { step, current } = onScenario(options, (scenario) => {
     scenario.user = ROOT;
-    return scenario.stack.set({ "shop:season": "spring" });
+    // As docs/clients.md says for clients with a password, which these need while there is no TLS.
+    return scenario.stack.set({ "shop:season": "spring", "etcd:extraArgs": JSON.stringify({ "bcrypt-cost": "4" }) });
   });
   const identities = (...further: string[]): Promise<string[]> =>
     current().kube.identities(current().namespace, [

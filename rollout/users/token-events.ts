@@ -6,6 +6,7 @@ import type { Signing } from "./token-signing";
  *
  * A simple token is only in the memory of the members that ran when it was issued, and each of them drops it after five minutes
  * without a request. So it does not survive a restart, nor a move of its client to another member.
+ * It also contains a Raft index, for which a member waits before it answers. A restore starts that index again.
  *
  * A JWT has the revision of the auth store, which every change of any user or role raises.
  */
@@ -15,11 +16,13 @@ export interface TokenEvent {
   cause: string;
   /** Absent: the tokens of all users. */
   user?: string;
+  /** etcd holds requests with an old token, so clients get no error that would make them sign in again. */
+  hangs?: boolean;
 }
 
 /** How a step invalidates tokens; undefined if it does not. */
 export function tokenEventOf(step: PlanStep, signing: Signing): TokenEvent | undefined {
-  if (effectOf(step) === "replace-data") return { cause: "replacing the data" };
+  if (effectOf(step) === "replace-data") return { cause: "replacing the data", hangs: signing === "simple" };
   if (step.during === "users") {
     if (signing !== "simple") return { cause: "a change of any user or role" };
     return step.kind === "set-password" ? { cause: "a new password", user: step.user } : undefined;

@@ -73,7 +73,11 @@ function hits({ user }: TokenEvent, users: string[]): boolean {
 function lockoutOf(events: TokenEvent[], { users, unlisted }: Holders): Lockout | undefined {
   const losing = users.filter((name) => events.some((event) => hits(event, [name])));
   if (losing.length === 0) return undefined;
-  const { cause } = events.find(({ user }) => user === undefined) ?? events[0]!;
+  const { cause, hangs } =
+    events.find((event) => event.hangs) ?? events.find(({ user }) => user === undefined) ?? events[0]!;
+  const effect = hangs
+    ? "Requests with an old token then time out, even for clients that sign in again after an error: restart these clients"
+    : "Clients that do not sign in again lose their leases and watches: restart them";
   const shown = losing
     .slice(0, MAX_NAMES)
     .map((name) => (unlisted.includes(name) ? `${name} (if it has a password)` : name));
@@ -82,6 +86,6 @@ function lockoutOf(events: TokenEvent[], { users, unlisted }: Holders): Lockout 
     kind: "tokens",
     workloads: [],
     summary: `clients with a password must sign in again: ${names}`,
-    warning: `${cause} invalidates the tokens of the user${losing.length > 1 ? "s" : ""} ${names}. Clients that do not sign in again lose their leases and watches: restart them afterwards, or give them certificates instead of passwords. See docs/clients.md#passwords-and-tokens`,
+    warning: `${cause} invalidates the tokens of the user${losing.length > 1 ? "s" : ""} ${names}. ${effect} afterwards, or give them certificates instead of passwords. See docs/clients.md#passwords-and-tokens`,
   };
 }

@@ -143,6 +143,7 @@ test.each([undefined, JWT])("a restore gives one warning (jwt: %j)", async (jwt)
   const restore = stack.snapshot();
   const run = await stack.succeed({ restore });
   expect(aboutTokens(run)).toEqual([expect.stringContaining(ALL)]);
+  expect(aboutTokens(run)[0].includes("Requests with an old token then time out")).toBe(!jwt);
 });
 
 test("an issuer that hides its CA does not make the plan say that no client loses access", async () => {

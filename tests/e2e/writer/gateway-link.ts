@@ -8,6 +8,8 @@ export class GatewayLink {
   readonly #agent: Agent;
   readonly #calls = new Set<Promise<unknown>>();
   #token: Promise<string> | undefined;
+  /** The last time at which a member gave or accepted a token. */
+  #acceptedAt = 0;
 
   constructor(
     private readonly config: WriterConfig,
@@ -32,18 +34,27 @@ export class GatewayLink {
   }
 
   /** All writes share one sign-in, and only the first that a token fails replaces it. */
-  async #put(key: string, value: string, signal: AbortSignal): Promise<unknown> {
-    this.#token ??= this.#post("auth/authenticate", this.config.user!, signal).then(({ token }) => token!);
+  async #put(key: string, value: string, signal: AbortSignal): Promise<void> {
+    this.#token ??= this.#signIn(signal);
     const used = this.#token;
     let token: string | undefined;
     try {
       token = await used;
-      return await this.#post("kv/put", { key: btoa(key), value: btoa(value) }, signal, token);
+      await this.#post("kv/put", { key: btoa(key), value: btoa(value) }, signal, token);
+      this.#acceptedAt = Date.now();
     } catch (error) {
       const isInvalid = token === undefined || (error as Error).message.startsWith("401 ");
-      if (isInvalid && this.#token === used) this.#token = undefined;
+      // After a restore, etcd holds requests with an old token instead of refusing them.
+      const isHeld = signal.aborted && Date.now() - this.#acceptedAt > 2 * this.config.retry.attemptMs;
+      if ((isInvalid || isHeld) && this.#token === used) this.#token = undefined;
       throw error;
     }
+  }
+
+  async #signIn(signal: AbortSignal): Promise<string> {
+    const { token } = await this.#post("auth/authenticate", this.config.user!, signal);
+    this.#acceptedAt = Date.now();
+    return token!;
   }
 
   async #post(path: string, body: object, signal: AbortSignal, token?: string): Promise<{ token?: string }> {

@@ -106,6 +106,7 @@ export {
 export * from "./ports";
 export { deployedVersion, type Plan, readPodDefaults, reportedVersion } from "./restarts";
 export { copyGiven, issuersOf, wantedCopy } from "./sources";
+export * from "./summary";
 export {
   carryOutHosts,
   certManagerObjects,

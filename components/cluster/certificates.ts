@@ -4,6 +4,7 @@ import {
   certificateOf,
   commonMetadataUnder,
   type EtcdSpec,
+  issuedFor,
   type LeafAlias,
   ownCertificates,
   secretMetadata,
@@ -26,7 +27,6 @@ import {
 } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
-import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
 import { withForceOnConflict } from "./force-on-conflict";
 import { onlyIf } from "./only-if";

@@ -5,6 +5,7 @@ import {
   type Claim,
   Cluster,
   codeOf,
+  failureText,
   isNeededLater,
   missingPrerequisites,
   type Ports,
@@ -17,7 +18,6 @@ import { fromWire, isOldForm, toWire, wireName } from "../state/wire";
 import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
 import { logged } from "./engine-log";
-import { failureText } from "./failure-text";
 import { isGivenUp } from "./given-up";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";

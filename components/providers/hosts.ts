@@ -12,8 +12,11 @@ import {
   type HostsPorts,
   type HostsRequest,
   previewHosts,
+  printWarnings,
   Refusal,
   readBundle,
+  summarizePlan,
+  summaryLines,
   unforeseenCost,
   verifyMembership,
   warnOfKnownBugs,
@@ -26,7 +29,6 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites,
 import { endWithEngine } from "./engine-connection";
 import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOfOtherUpdate } from "./other-update";
-import { printWarnings, summarizePlan, summaryLines } from "./plan-text";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
 

@@ -14,6 +14,7 @@ import {
   type ExistingObjects,
   early,
   ForeignOwner,
+  failureText,
   findExisting,
   foreignClaimsWarning,
   keepForeignFields,
@@ -29,7 +30,6 @@ import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";
 import { type Clearance, checkRoute, claimPlace, reviewWorkload } from "./clearance";
 import { type Corrections, findCorrections, seededLine } from "./corrections";
-import { failureText } from "./failure-text";
 import { demandUnmoved } from "./moved";
 import type { ProviderPorts } from "./ports";
 import { namespaceRefusal, oldDependenciesRefusal } from "./replacements";

@@ -8,10 +8,13 @@ import {
   claimDrift,
   closeBootstrap,
   deletedObjects,
+  dueOf,
   early,
+  type FoundHorizon,
   guardBootstrap,
   inspectMembership,
   isMigrating,
+  isStale,
   issuerWarnings,
   type KubeCluster,
   type LeafTerm,
@@ -23,6 +26,7 @@ import {
   readableLifetimes,
   reconcilePeerServices,
   removeBackupAccount,
+  reportTrustExpiry,
   supportingObjectsOf,
   tolerate,
   trustOutputs,
@@ -38,7 +42,6 @@ import { deleteMarks, mark, readMarks } from "./migration-marks";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
-import { dueOf, type FoundHorizon, isStale, reportTrustExpiry } from "./trust-expiry";
 
 interface MembershipInputs extends CommonInputs {
   spec: EtcdSpec;

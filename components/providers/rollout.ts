@@ -9,10 +9,13 @@ import {
   type KubeCluster,
   previewReadOnly,
   previewRollout,
+  printWarnings,
   type RolloutRequest,
   readPodDefaults,
   recordedText,
   runRollout,
+  summarizePlan,
+  summaryLines,
   unforeseenCost,
   warnOfKnownBugs,
   withLiveBackupClaim,
@@ -26,7 +29,7 @@ import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";
 import { foresee } from "./foresight";
-import { type LastRun, lastRun, printWarnings, summarizePlan, summaryLines } from "./plan-text";
+import { type LastRun, lastRun } from "./last-run";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import { oldDependenciesRefusal } from "./replacements";

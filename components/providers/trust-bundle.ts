@@ -1,4 +1,4 @@
-import { trustBundleName } from "../../config";
+import { issuedFor, trustBundleName } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   awaitOwnIssuer,
@@ -7,16 +7,15 @@ import {
   extendTrust,
   markInstance,
   previewTrust,
+  printWarnings,
   readBundle,
   releaseTrustBundle,
   type TrustRequest,
   withLiveBackupClaim,
 } from "../../rollout";
-import { issuedFor } from "../state/issued-for";
 import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";
-import { printWarnings } from "./plan-text";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";

@@ -1,11 +1,10 @@
 import type { CodedProblem } from "../../../config";
-import { ANY_FAILURE, Refusal, tolerate } from "../../../rollout";
+import { ANY_FAILURE, failureText, Refusal, tolerate } from "../../../rollout";
 import { appliesNothing } from "../../state/cli-command";
 import { markerOf } from "../../state/machines";
 import { fromWire } from "../../state/wire";
 import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
 import { logged } from "../engine-log";
-import { failureText } from "../failure-text";
 import { EngineReport } from "../report";
 import { findDoomed } from "./doomed";
 import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";

@@ -1,4 +1,4 @@
-import { failureText } from "../../../components/providers/failure-text";
+import { failureText } from "../../../rollout";
 import { EngineKilled } from "./faults";
 import type { Invariants } from "./invariants";
 

@@ -1,11 +1,11 @@
 import { identity, rollout, trustBundle } from "../../../components/providers";
 import { demandSameCluster, WrongGuess } from "../../../components/providers/connection";
-import { lastRun, summarizePlan, summaryLines } from "../../../components/providers/plan-text";
+import { lastRun } from "../../../components/providers/last-run";
 import { Command } from "../../../components/providers/session";
 import { toWire } from "../../../components/state/wire";
 import { finalStage } from "../../../manifests";
 import type { Ports } from "../../../rollout";
-import { joinHalves } from "../../../rollout";
+import { joinHalves, summarizePlan, summaryLines } from "../../../rollout";
 import { OWNER, plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { override } from "../../simulation/world/override";
 

@@ -1,6 +1,6 @@
-import { summarizePlan, summaryLines } from "../../../components/providers/plan-text";
 import type { EtcdSpec } from "../../../config";
 import { wrap, wrapWarning } from "../../../config";
+import { summarizePlan, summaryLines } from "../../../rollout";
 import { displayText } from "../../../rollout/plan";
 import { plainSpec, Scenario, tlsSpec } from "../../simulation/world";
 import { up } from "../../simulation/world/program";

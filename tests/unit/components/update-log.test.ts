@@ -3,12 +3,11 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { rootCertificates } from "node:tls";
 import { provider } from "../../../components/providers/base";
 import { log } from "../../../components/providers/engine-log";
-import { printWarnings } from "../../../components/providers/plan-text";
 import { EngineReport } from "../../../components/providers/report";
 import { Command } from "../../../components/providers/session";
 import { componentOf, UpdateLog } from "../../../components/providers/update-log";
 import { toWire } from "../../../components/state/wire";
-import { dueOnHosts, dueSentence } from "../../../rollout";
+import { dueOnHosts, dueSentence, printWarnings } from "../../../rollout";
 
 jest.mock("../../../components/providers/engine-log");
 beforeEach(() => log.mockClear());

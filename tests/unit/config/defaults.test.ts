@@ -1,7 +1,7 @@
 import { planRestarts } from "../../../commands/synth/walk";
-import { summarizePlan, summaryLines } from "../../../components/providers/plan-text";
 import { accessAfter, changeLines, classify, parseFormerSpec, parseHosts, parseSpec } from "../../../config";
 import { settledObjects } from "../../../construct/objects";
+import { summarizePlan, summaryLines } from "../../../rollout";
 import { problemsOf } from "./problems-of";
 
 const specOf = (config) => parseSpec({ defaults: 2, ...config }).spec;

@@ -1,10 +1,9 @@
 import { isBesideMembers, withStandIns } from "../../../../components/arguments/stand-ins";
 import { commonPart, withLastValues } from "../../../../components/arguments/variants";
-import { summarizePlan, summaryLines } from "../../../../components/providers/plan-text";
-import { issuedFor } from "../../../../components/state/issued-for";
-import { isDeciding, NOT_KNOWN, parseSpec } from "../../../../config";
+import { isDeciding, issuedFor, NOT_KNOWN, parseSpec } from "../../../../config";
 import { schemaOf, schemas } from "../../../../config/input";
 import { finalStage, renderWorkload } from "../../../../manifests";
+import { summarizePlan, summaryLines } from "../../../../rollout";
 import { valueKeys } from "../../docs/effects/keys";
 import { filled } from "./holes";
 import { CLUSTERS } from "./samples";

@@ -1,5 +1,5 @@
 import { ConfigError, describeProblem, withCode } from "../../config";
-import { codeOf, Refusal } from "../../rollout";
+import { codeOf, Refusal } from "../cluster";
 
 /** The message of an error with its code and its section of the runbook. Each problem of a refusal has its own. */
 export function failureText(error: unknown): string {

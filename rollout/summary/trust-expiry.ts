@@ -9,8 +9,9 @@ import {
   unrenewedNote,
   WARN_MS,
   withCopies,
-} from "../../rollout";
-import type { ProviderPorts } from "./ports";
+} from "../checks";
+import type { Clock } from "../ports";
+import type { PlanReport } from "./plan-report";
 
 /** When the trust ends, and when that was found, in milliseconds since 1970. */
 export interface FoundHorizon {
@@ -23,7 +24,7 @@ export interface FoundHorizon {
  * that are near and that no update prevents. They count as drift, so that an update with nothing else to do fails with them.
  */
 export async function reportTrustExpiry(
-  ports: ProviderPorts,
+  ports: { clock: Clock; report: PlanReport },
   { spec, dryRun, copied }: { spec: EtcdSpec; dryRun?: boolean; copied?: LeafAlias[] },
   terms: LeafTerm[],
   dead: Promise<string[]>,
@@ -54,7 +55,7 @@ export function isStale(stored: string | undefined, found: FoundHorizon | undefi
 
 /** When the next update is due; undefined if the certificates cannot be read. */
 export function dueOf(
-  { clock }: ProviderPorts,
+  { clock }: { clock: Clock },
   { spec, copied }: { spec: EtcdSpec; copied?: LeafAlias[] },
   terms: LeafTerm[],
 ): string | undefined {

@@ -1,4 +1,5 @@
-import { certificateSource, type EtcdSpec, ownCertificates } from "../../config";
+import { certificateSource, ownCertificates } from "./source";
+import type { EtcdSpec } from "./types";
 
 /** The part of a spec that determines the issued certificates, and so the CAs that members must trust before. */
 export function issuedFor({ tls }: EtcdSpec): unknown {

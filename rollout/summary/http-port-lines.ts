@@ -1,5 +1,5 @@
 import { type EtcdSpec, electionTimes } from "../../config";
-import type { Findings } from "../../rollout";
+import type { Findings } from "../update";
 
 /*
  * A member that stops drains its gRPC port first, for as long as a stream is open or up to its request timeout. A separate HTTP

@@ -8,19 +8,10 @@ import {
   type EtcdSpec,
   showingUnknown,
 } from "../../config";
-import {
-  type Cost,
-  costLine,
-  costOf,
-  type Findings,
-  leaseRisks,
-  lossWarnings,
-  rollingRestartsIn,
-  stepLines,
-} from "../../rollout";
-import type { Timeline } from "../state/outputs";
+import { type Cost, costLine, costOf, leaseRisks, lossWarnings, rollingRestartsIn, stepLines } from "../plan";
+import type { Findings } from "../update";
 import { httpPortNotes, httpPortRisks } from "./http-port-lines";
-import type { EngineReport } from "./report";
+import type { PlanReport } from "./plan-report";
 
 /** The preview of one cluster: the plan of all its resources, and the cost. */
 export interface PlanSummary extends Findings {
@@ -157,7 +148,7 @@ function isMereAnnotation(path: string, { service }: EtcdSpec): boolean {
 
 /** Prints the warnings, loss of data and of access first. An update ends with who has lost access, and not with that warning. */
 export function printWarnings(
-  report: Pick<EngineReport, "warn">,
+  report: Pick<PlanReport, "warn">,
   { steps, warnings = [], lockouts = [] }: Pick<Findings, "steps" | "warnings" | "lockouts">,
   isPreview: boolean | undefined,
 ): void {
@@ -167,24 +158,4 @@ export function printWarnings(
     ...warnings,
   ]))
     report.warn(line, isPreview ? undefined : lockouts.find(({ warning }) => warning === line)?.summary);
-}
-
-/** The duration of the last operation, as an estimate for the next one; undefined if it had no restarts. */
-export function lastRun({ operation, completedAt, __timeline, ...own }: LastRun): string | undefined {
-  // In records of earlier releases, at most the timeline has the rolling restart of TrustBundle.
-  const steps = __timeline?.steps ?? [];
-  const restarts = Math.max(steps.filter(({ restart }) => restart).length, own.restarts?.length ?? 0);
-  if (restarts === 0 || own.durationMs === undefined || completedAt === undefined) return undefined;
-  const wholeMs = steps[0] ? Date.parse(completedAt) - Date.parse(steps[0].startedAt) : own.durationMs;
-  const seconds = Math.round(wholeMs / 1000);
-  const kind = operation === "template" ? "restart" : operation;
-  return `the last operation (${kind}, ${completedAt.slice(0, 10)}) took ${seconds} s for ${restarts} restart${restarts > 1 ? "s" : ""}`;
-}
-
-export interface LastRun {
-  operation?: string;
-  restarts?: unknown[];
-  durationMs?: number;
-  completedAt?: string;
-  __timeline?: Timeline;
 }

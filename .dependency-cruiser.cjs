@@ -75,7 +75,7 @@ const MAY_USE = {
     ...FOR_ACTIONS,
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
-  "rollout/summary": ["config", ...engine("cluster", "checks", "update")],
+  "rollout/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
   "rollout/adapters": ["config", "manifests"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   "components/state": ["config", "manifests"],
@@ -111,10 +111,11 @@ const MAY_USE = {
     "components/certificates",
     "components/issuer",
   ],
-  "commands/shared": ["config"],
+  "commands/shared": ["config", "construct"],
   // Of components, only the types of the arguments.
   construct: ["config", "manifests", "rollout", "components"],
   "commands/synth": ["config", "manifests", "rollout", "construct", "commands/shared"],
+  "commands/update": ["config", "manifests", "rollout", "construct", "commands/shared", "commands/synth"],
   "commands/timeline": ["components", "commands/shared"],
 };
 
@@ -184,7 +185,7 @@ module.exports = {
     {
       name: "what decides knows neither Pulumi nor the network",
       severity: "error",
-      from: { path: "^(config|manifests|rollout|construct|commands)/", pathNot: "^rollout/adapters/" },
+      from: { path: "^(config|manifests|rollout|construct|commands)/", pathNot: "^(rollout/adapters/|commands/update/shell[.]ts)" },
       to: {
         path: "node_modules/(@pulumi|@kubernetes|@grpc|etcd3|ssh2)|^(node:)?(https?|tls|dgram|child_process)$",
         // Types load nothing at run time.

@@ -54,6 +54,7 @@ export const RUNBOOKS = {
     "ETCD_TWO_CLUSTERS",
     "ETCD_MACHINE_AT_RISK",
   ],
+  "docs/gitops.md": ["ETCD_LOCK_FILE", "ETCD_NOT_APPLIED"],
 } as const;
 
 export type FailureCode = (typeof RUNBOOKS)[keyof typeof RUNBOOKS][number];

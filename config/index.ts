@@ -67,6 +67,7 @@ export {
 } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
 export { electionTimes, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
+export { same } from "./same";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";
 export {

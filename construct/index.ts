@@ -1,3 +1,3 @@
 /** The entry point `pulumi-etcd/cdk8s`. */
 export { EtcdCluster, type EtcdClusterProps } from "./etcd-cluster";
-export type { MissingObject } from "./objects";
+export type { ClusterWarning, MissingObject } from "./types";

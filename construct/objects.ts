@@ -1,8 +1,11 @@
 import {
+  applicationSecrets,
   ConfigError,
   certificateOf,
   certificateSource,
   type EtcdSpec,
+  endpointsOf,
+  httpEndpointsOf,
   ownCertificates,
   problem,
   roleOf,
@@ -28,14 +31,8 @@ import {
   renderTrustBundle,
 } from "../manifests";
 import { type ChangingObjects, certManagerObjects, finalWorkload } from "../rollout";
-
-/** An object that the cluster needs, but whose content only the cluster or the Pulumi state has. */
-export interface MissingObject {
-  kind: "ConfigMap" | "Secret";
-  name: string;
-  /** What it must hold, and where that comes from, to follow `It`. */
-  why: string;
-}
+import { forAppliers } from "./appliers";
+import type { MissingObject } from "./types";
 
 /** The objects after an update to this spec. `trusted`: the CAs that members accept, PEM; absent if not known. */
 export function settledObjects(spec: EtcdSpec, trusted: string | undefined): ChangingObjects {
@@ -50,8 +47,8 @@ export function settledObjects(spec: EtcdSpec, trusted: string | undefined): Cha
 /** Only the running cluster tells whether a change of the CA is paused, and so which Secret the members mount. */
 function refusePause({ tls }: EtcdSpec): void {
   if (!tls?.pauseCAChange) return;
-  const rule = "works only with `pulumi up`, which reads from the cluster how far the change has got";
-  const fix = "Leave it out, and move the clients between two stages of --walk (docs/gitops.md, Clients and a new CA)";
+  const rule = "needs a command that reads from the cluster how far the change has got";
+  const fix = "Leave it out, or set it after you have moved to pulumi-etcd-update (docs/gitops.md)";
   throw new ConfigError([problem("tls.pauseCAChange", true, rule, fix)]);
 }
 
@@ -62,11 +59,7 @@ function refusePause({ tls }: EtcdSpec): void {
 export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = false, withTls = spec): KubeObject[] {
   const bootstrap = isNew ? openBootstrap(spec, finalStage(spec).peer) : closedBootstrap(spec);
   const objects = [
-    ...(spec.createNamespace ? [renderNamespace(spec)] : []),
-    ...renderServices(spec),
-    ...renderMemberServices(spec),
-    ...renderPeerServices(spec),
-    ...renderNetworkPolicy(spec),
+    ...networkObjects(spec),
     ...renderMonitoring(spec),
     renderDisruptionBudget(spec),
     renderBootstrap(spec, bootstrap),
@@ -77,7 +70,22 @@ export function allObjects(spec: EtcdSpec, changing: ChangingObjects, isNew = fa
     ...renderBackup(spec),
   ];
   const isSelfContained = !changing.trustBundle && hasCaInSecrets(withTls);
-  return objects.map(withoutPulumi).map((object) => (isSelfContained ? trustingSecret(object, withTls) : object));
+  return objects.map(asYaml).map((object) => (isSelfContained ? trustingSecret(object, withTls) : object));
+}
+
+/** The namespace, and what members need to reach each other. */
+export function networkObjects(spec: EtcdSpec): KubeObject[] {
+  return [
+    ...(spec.createNamespace ? [renderNamespace(spec)] : []),
+    ...renderServices(spec),
+    ...renderMemberServices(spec),
+    ...renderPeerServices(spec),
+    ...renderNetworkPolicy(spec),
+  ];
+}
+
+export function asYaml(object: KubeObject): KubeObject {
+  return forAppliers(withoutPulumi(object));
 }
 
 /** The CA of `tls.issuer` exists only after the objects are applied, but then every certificate's Secret has it. */
@@ -144,4 +152,38 @@ export function trustOf({ tls }: EtcdSpec, ca: string | undefined): string | und
 /** The key with which the members of a new cluster would begin without its data. */
 export function foreignDataKey({ migrate, backup }: EtcdSpec): string | undefined {
   return migrate ? "migrate" : backup?.restore && "backup.restore";
+}
+
+/** What applications need to know of a cluster. */
+export interface Outputs {
+  endpoints: string[];
+  httpEndpoints: string[];
+  clientSecretName?: string | undefined;
+  clientSecretNames: Record<string, string>;
+  trustBundleName?: string | undefined;
+}
+
+export function outputsOf(spec: EtcdSpec, hasBundle = spec.tls !== undefined): Outputs {
+  return {
+    endpoints: endpointsOf(spec),
+    httpEndpoints: httpEndpointsOf(spec),
+    clientSecretName: certificateOf(spec.tls, "client")?.secretName,
+    clientSecretNames: applicationSecrets(spec),
+    trustBundleName: hasBundle ? trustBundleName(spec) : undefined,
+  };
+}
+
+/** All that the construct and `pulumi-etcd-synth` give to their user. */
+export interface Rendered {
+  objects: KubeObject[];
+  missing: MissingObject[];
+  outputs: Outputs;
+}
+
+/** From the config alone. `trusted`: the trust bundle, PEM, if it is known. */
+export function renderSettled(spec: EtcdSpec, trusted: string | undefined, isNew: boolean): Rendered {
+  const objects = allObjects(spec, settledObjects(spec, trusted), isNew);
+  const missing = missingObjects(spec, trusted);
+  const hasBundle = trusted !== undefined || missing.some(({ kind }) => kind === "ConfigMap");
+  return { objects, missing, outputs: outputsOf(spec, hasBundle) };
 }

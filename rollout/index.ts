@@ -1,4 +1,5 @@
 export type { ChangingObjects } from "./action";
+export { restartRights } from "./applications";
 export {
   type CertificateSecret,
   claimSecret,
@@ -57,15 +58,19 @@ export {
 } from "./checks";
 export type { KubeCluster, RestartRecord } from "./cluster";
 export {
+  CALL_DEADLINE_MS,
   Cluster,
   codeOf,
+  contains,
   DeadlineError,
   early,
+  FatalError,
   markInstance,
   Refusal,
   readBundle,
   runningUpdate,
   type UpdateRecord,
+  withLease,
 } from "./cluster";
 export {
   backupAccountDrift,
@@ -115,12 +120,15 @@ export {
   extendTrust,
   type Findings,
   finalWorkload,
+  idleFindings,
   inspectMembership,
+  isTrustDue,
   joinHalves,
   type Labelling,
   labellingPort,
   type Outcome,
   outlineUpdate,
+  overriding,
   type Preview,
   previewHosts,
   previewReadOnly,
@@ -130,7 +138,10 @@ export {
   readAhead,
   readOnlyPorts,
   runRollout,
+  settledWorkload,
   type TokenWork,
+  type TrustFacts,
+  type TrustPreview,
   type TrustRequest,
   verifyFirstStart,
   verifyMembership,

@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { ConfigError } from "../../config";
+import { LockFileError } from "../../construct/lock-file";
+import { readDecoded } from "../../construct/text-file";
 
 /** What the user has to correct. The command prints the message without a stack trace. */
 export class UserError extends Error {
@@ -24,7 +25,7 @@ export async function exitCodeOf(command: Promise<void>, { error: print }: Strea
     await command;
     return 0;
   } catch (error) {
-    if (!(error instanceof ConfigError || error instanceof UserError)) throw error;
+    if (!(error instanceof ConfigError || error instanceof UserError || error instanceof LockFileError)) throw error;
     print(`${error.message}\n`);
     return 1;
   }
@@ -43,14 +44,10 @@ export function readOptions<T extends NonNullable<ParseArgsConfig["options"]>>(
   }
 }
 
-/** By byte order mark. Windows PowerShell writes UTF-16, and Pulumi reads it. */
-const ENCODINGS: Record<string, string> = { fffe: "utf-16le", feff: "utf-16be" };
-
 /** Reads a file that the user has named. */
 export function readText(path: string): string {
   try {
-    const bytes = readFileSync(path);
-    return new TextDecoder(ENCODINGS[bytes.toString("hex", 0, 2)]).decode(bytes);
+    return readDecoded(path);
   } catch (error) {
     throw new UserError(`${path}: cannot be read: ${(error as Error).message}`);
   }

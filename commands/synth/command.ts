@@ -1,13 +1,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { App, Chart } from "cdk8s";
 import { bootstrapName, bugWarning, classify, describeProblem, type EtcdSpec, usesPeerServices } from "../../config";
 import { validateKubernetesFields } from "../../construct/kubernetes-fields";
-import { foreignDataKey, missingObjects } from "../../construct/objects";
-import { SettledCluster } from "../../construct/settled-cluster";
-import type { KubeObject } from "../../manifests";
+import { renderLocked } from "../../construct/locked-cluster";
+import { foreignDataKey, missingObjects, renderSettled } from "../../construct/objects";
 import { exitCodeOf, readOptions, type Streams, UserError } from "../shared";
 import { stageText, walkText } from "./instructions";
+import { deleteRemoved, stackSource } from "./locked";
 import { restoreObjects, withoutMembers } from "./restore";
 import { readFormerStackFile, readStackFile } from "./stack-file";
 import { furtherCas, trustedCas } from "./trusted-cas";
@@ -15,12 +14,13 @@ import { planRestarts, type Walk } from "./walk";
 import { describeMissing, toYaml, writeYaml } from "./yaml";
 
 const USAGE = `Usage:
-  pulumi-etcd-synth STACK.yaml [--new | --stopped] [--ca CA.pem] [-o FOLDER]
+  pulumi-etcd-synth STACK.yaml [--lock FILE] [--new | --stopped] [--ca CA.pem] [-o FOLDER]
   pulumi-etcd-synth STACK.yaml --restore SNAPSHOT
   pulumi-etcd-synth --walk FROM.yaml TO.yaml [--ca CA.pem] [--old-ca CA.pem] [-o FOLDER]
 
 Writes the Kubernetes objects of a stack config as YAML, to the standard output or into FOLDER.
 
+  --lock     render from this lock file, which pulumi-etcd-update changes. --new creates it
   --new      for a cluster that does not exist yet: its members form it
   --stopped  the same objects, but the workload runs no member
   --restore  only the pods that write a snapshot to the volumes of stopped members
@@ -45,6 +45,8 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   demandOneMode(values);
   if (values.walk) {
     if (!first || !second || positionals.length > 2) throw new UserError(`--walk needs two stack files\n\n${USAGE}`);
+    if (values.lock !== undefined)
+      throw new UserError("--lock does not go with --walk: run pulumi-etcd-update instead");
     if (values.new) throw new UserError("--new does not go with --walk: a cluster that is changed exists already");
     const to = readStackFile(second);
     const { spec: from, unreadable } = readFormerStackFile(first, second);
@@ -62,6 +64,8 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   }
   if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
+  if (values.lock !== undefined && values.restore === undefined)
+    return writeLocked(first, { ...values, lock: values.lock }, streams);
   const spec = readStackFile(first);
   if (!values["no-validate"]) validateKubernetesFields(spec);
   if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
@@ -94,6 +98,7 @@ function demandOwnData(spec: EtcdSpec): void {
 
 const OPTIONS = {
   help: { type: "boolean", short: "h" },
+  lock: { type: "string" },
   new: { type: "boolean" },
   "no-validate": { type: "boolean" },
   stopped: { type: "boolean" },
@@ -113,9 +118,7 @@ function writeSettled(
   { isNew, isStopped, folder }: { isNew: boolean; isStopped: boolean; folder: string | undefined },
   streams: Streams,
 ): void {
-  const chart = new Chart(new App(), "etcd");
-  const { missing } = new SettledCluster(chart, "cluster", { spec, trusted, isNew });
-  const running = chart.toJson() as KubeObject[];
+  const { objects: running, missing } = renderSettled(spec, trusted, isNew);
   const objects = isStopped ? withoutMembers(running, spec) : running;
   if (folder === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(writeYaml(folder, objects, missing), streams);
@@ -131,7 +134,22 @@ function writeSettled(
     ...knownBugs(spec),
     `${next}.`,
     ...peers,
+    ...(isStopped ? [] : [WITHOUT_LOCK]),
   ]);
+}
+
+const WITHOUT_LOCK =
+  "Without --lock, a change of TLS that you apply to a running cluster stops it when the members next restart: see docs/gitops.md.";
+
+type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
+
+function writeLocked(stack: string, values: Values & { lock: string }, streams: Streams): void {
+  const { spec, objects: running, missing, notices } = renderLocked(stackSource(stack, values), values.new === true);
+  const objects = values.stopped ? withoutMembers(running, spec) : running;
+  if (values.output === undefined) streams.out(toYaml(objects, missing));
+  else noteLeftovers(deleteRemoved(writeYaml(values.output, objects, missing), objects), streams);
+  const own = notices.map((notice) => `${describeProblem(notice).replace(/^etcd:/, "--")}.`);
+  note(streams, [...missing.map(describeMissing), ...knownBugs(spec), ...own]);
 }
 
 function writeWalk(walk: Walk, folder: string | undefined, streams: Streams): void {

@@ -13,22 +13,23 @@ const PREFIX = "etcd:";
 
 /** The validated config of a stack file, as `pulumi up` reads it but for the default version. Throws `ConfigError` or `UserError`. */
 export function readStackFile(path: string): EtcdSpec {
-  return parseSpec(rawConfig(path)).spec;
+  return parseSpec(withStatelessVersion(rawConfig(path))).spec;
 }
 
 /** The config that a cluster runs with, which need not be valid any more. `nextPath`: the file of the one that follows. */
 export function readFormerStackFile(path: string, nextPath: string): ReturnType<typeof parseFormerSpec> {
-  return parseFormerSpec(rawConfig(path), rawConfig(nextPath));
+  return parseFormerSpec(withStatelessVersion(rawConfig(path)), withStatelessVersion(rawConfig(nextPath)));
 }
 
-function rawConfig(path: string): Record<string, unknown> {
+/** The keys of a stack file, without their prefix. */
+export function rawConfig(path: string): Record<string, unknown> {
   const config = configOf(path);
   const keys = Object.keys(config).filter((key) => key.startsWith(PREFIX));
   const secrets = secretKeyProblems(keys.filter((key) => hasSecret(config[key])));
   if (secrets.length > 0) throw new UserError(secrets.join("\n"));
   const raw = Object.fromEntries(keys.map((key) => [key.slice(PREFIX.length), config[key]]));
   if (raw.hosts !== undefined) throw new ConfigError([ON_HOSTS]);
-  return withStatelessVersion(raw);
+  return raw;
 }
 
 const ON_HOSTS = {

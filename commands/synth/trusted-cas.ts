@@ -8,7 +8,7 @@ export function trustedCas(spec: EtcdSpec, path: string | undefined): string | u
   return spec.tls && path !== undefined ? trustOf(spec, casIn(path)) : undefined;
 }
 
-function casIn(path: string): string {
+export function casIn(path: string): string {
   try {
     return readCas(readFileSync(path));
   } catch (error) {

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiObject, App, Chart, YamlOutputType } from "cdk8s";
-import type { MissingObject } from "../../construct/objects";
+import type { MissingObject } from "../../construct/types";
 import type { KubeObject } from "../../manifests";
 
 const EXTENSION = ".k8s.yaml";

@@ -1,22 +1,16 @@
 import { hasUnknown } from "../../config";
-import { quote } from "../../manifests";
 import {
   accountStep,
   Cluster,
   droppedUsers,
   expected,
-  type KubeCluster,
   planAccounts,
   Refusal,
-  readStaleTokens,
   recordedText,
+  reportUsers,
   type SecretVersions,
   settleAccounts,
-  signInStep,
-  stepLines,
-  stepsAfter,
-  stillUsedProblems,
-  type TokenWork,
+  UNKNOWN_USER_STEPS,
 } from "../../rollout";
 import { same } from "../state/same";
 import type { AwaitingInputs } from "./base";
@@ -38,37 +32,20 @@ export const authentication: KubeMethods<AuthenticationInputs> = {
 
   async check(ports, olds, news, session) {
     if (hasUnknown(news.sketch?.auth)) return checkConfigOnly(ports, olds, { ...news, spec: news.sketch! });
-    const planned = planAccounts(ports, news.spec, olds);
+    const { dryRun = false, spec } = news;
+    const planned = planAccounts(ports, spec, olds);
     // While the members change, a preview may get no answer. The update plans again when they are ready.
-    const found = await (news.dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
-    if (!found) return { plan: [UNKNOWN_STEPS] };
-    const steps = found.steps.map(accountStep);
-    // The plan of the members lists what applications need earlier. An update has done that by now.
-    const earlier = (news.dryRun && session.whole?.steps) || [];
-    const left = stepsAfter(earlier, found.steps);
-    const { lockout, hitBy } = await found.tokenLoss(left);
-    const cluster = new Cluster(ports, news.spec);
-    const stale = await leftStale(cluster, session.whole?.tokens);
-    const restarts = [...new Set([...stale, ...left.flatMap(hitBy)])].sort().map(signInStep);
-    const plan = [...steps, ...restarts].map(recordedText);
-    const deleted = found.steps.flatMap((step) => (step.kind === "delete-user" ? [step.user] : []));
-    const problems = await stillUsedProblems(cluster, olds.spec, deleted, news.dryRun === true);
-    if (problems.length > 0) throw new Refusal(problems);
-    const unlisted = steps.filter((step) => !earlier.some((each) => same(each, step)));
-    const own = [...unlisted, ...restarts];
-    const notes = found.steps.some(({ kind }) => kind === "enable") ? [LOCK] : [];
-    if (news.dryRun) ports.report.plan([...stepLines(own), ...notes], own);
-    if (deleted.length > 0) ports.report.warn(`this update deletes users of etcd: ${deleted.join(", ")}`);
-    const isTold = session.whole?.lockouts?.some(({ kind }) => kind === lockout?.kind);
-    if (lockout?.warning && !isTold) ports.report.warn(lockout.warning, news.dryRun ? undefined : lockout.summary);
-    for (const user of found.passwordless) ports.report.warn(takesNoPassword(user));
+    const found = await (dryRun ? planned.catch((error: Error) => unlessRefused(error, ports, news)) : planned);
+    if (!found) return { plan: [UNKNOWN_USER_STEPS] };
+    const request = { previous: olds.spec, whole: session.whole, isPreview: dryRun };
+    const plan = (await reportUsers(new Cluster(ports, spec), found, request)).map(recordedText);
     const dropped = droppedUsers(olds.spec?.auth, news.spec.auth);
     return { plan, secrets: found.secrets, ...(dropped.length > 0 && { dropped }) };
   },
 
   checkReadOnly: checkConfigOnly,
 
-  unforeseen: () => ({ plan: [UNKNOWN_STEPS] }),
+  unforeseen: () => ({ plan: [UNKNOWN_USER_STEPS] }),
 
   diff: (_olds, { plan = [] }) => plan.length > 0,
 
@@ -92,21 +69,11 @@ async function checkConfigOnly(
 ): Promise<object> {
   const dropped = droppedUsers(olds.spec?.auth, spec.auth);
   if (dropped.length > 0) report.warn(`this update deletes users of etcd: ${dropped.join(", ")}`);
-  return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_STEPS], secrets: olds.secrets };
-}
-
-/** The workloads that Rollout leaves to this resource. After a revert, it may do so for a change that does not come. */
-async function leftStale(cluster: KubeCluster, work: TokenWork | undefined): Promise<string[]> {
-  const { hit = [], restart = [], served = [] } = work ?? {};
-  return [...(await readStaleTokens(cluster)), ...hit].filter((ref) => ![...restart, ...served].includes(ref));
+  return { plan: same(olds.spec?.auth, spec.auth) ? [] : [UNKNOWN_USER_STEPS], secrets: olds.secrets };
 }
 
 function passwordText(user: string): string {
   return recordedText(accountStep({ kind: "set-password", user, password: "" }));
-}
-
-function takesNoPassword(user: string): string {
-  return `etcd:auth.users[${user}].secretName has no effect, because etcd accepts no password for a user that was created without one. Add a user with another name, or delete this one (\`etcdctl user delete ${quote(user)}\`) and update again`;
 }
 
 function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: AwaitingInputs): undefined {
@@ -115,8 +82,3 @@ function unlessRefused(error: Error, { report }: ProviderPorts, { awaits }: Awai
   if (!awaits || !error.problems.every(({ missing }) => missing)) throw error;
   report.plan(error.problems.map(({ path, rule }) => `${path}: ${rule}. It must exist when the update needs it`));
 }
-
-const UNKNOWN_STEPS = "users: the steps are known when the members answer";
-
-const LOCK =
-  "from then on, etcd refuses clients without a user; if clients show certificates, the common name is the user";

@@ -1,10 +1,12 @@
-import { issuedFor, trustBundleName } from "../../config";
+import { trustBundleName } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   awaitOwnIssuer,
   Cluster,
   early,
   extendTrust,
+  idleFindings,
+  isTrustDue,
   markInstance,
   previewTrust,
   printWarnings,
@@ -58,10 +60,9 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     );
     const present = (await bundle) !== undefined;
     const found = { present, unfinished, expected: isProvisional ? olds.expected : settled && trustRevision(settled) };
-    const isDue = differs(olds, { ...news, ...found, isProvisional });
-    // An update copies renewed Secrets before it checks Rollout, which then finds no difference any more.
-    const lockouts = part.lockouts?.filter(({ kind }) => isDue || kind.startsWith("certificate/"));
-    const idle = { steps: [], notes: [], warnings: part.warnings, lockouts, isIdle: true };
+    const isDue = isTrustDue(olds, { ...news, ...found, isProvisional });
+    const idle = { ...idleFindings(part), isIdle: true };
+    const { lockouts } = isDue ? part : idle;
     session.firstHalf = isDue ? { ...part, previous: olds.spec } : idle;
     // An update does these steps before it checks Rollout, whose warning would come too late.
     if (!news.dryRun) printWarnings(ports.report, { steps: isDue ? part.steps : [], lockouts }, false);
@@ -78,11 +79,11 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     const present = (await readBundle({ ports, spec: news.spec })) !== undefined;
     const unfinished = !same(olds.spec?.tls?.secrets, news.spec.tls?.secrets);
     const found = { plan: [], present, unfinished, isProvisional: olds.isProvisional };
-    session.keepsTrust = !differs(olds, { ...news, ...found });
+    session.keepsTrust = !isTrustDue(olds, { ...news, ...found });
     return found;
   },
 
-  diff: differs,
+  diff: isTrustDue,
 
   async apply(ports, olds, news, session) {
     const outcome = await extendTrust(ports, {
@@ -108,21 +109,6 @@ export const trustBundle: KubeMethods<TrustInputs> = {
 
   delete: (ports, { spec, instance }) => releaseTrustBundle(ports, spec, instance),
 };
-
-/**
- * An update is due if
- *
- * - the ConfigMap is missing, or some members do not trust the whole bundle yet,
- * - the wanted CA is new, or the CA behind an unchanged issuer,
- * - an issuer is back that the last update could not ask,
- * - certificates will be issued: the issuer may sign with another CA now, and may refuse the request.
- */
-function differs(olds: Partial<TrustInputs>, news: TrustInputs): boolean {
-  if (!news.present || news.unfinished || !olds.spec || olds.ca !== news.ca) return true;
-  if (olds.isProvisional && !news.isProvisional) return true;
-  const isNewCa = olds.expected !== undefined && news.expected !== undefined && olds.expected !== news.expected;
-  return isNewCa || !same(issuedFor(olds.spec), issuedFor(news.spec));
-}
 
 /** A preview does not know a CA that the update creates. */
 async function requestOf(

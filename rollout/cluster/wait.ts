@@ -24,7 +24,7 @@ export interface Work {
 }
 
 export interface WaitOptions {
-  clock: Pick<Clock, "monotonic" | "sleep">;
+  clock: Pick<Clock, "monotonic" | "paused" | "sleep">;
   deadlineMs: number;
   /** Pause between two calls of `look`, in milliseconds. */
   intervalMs?: number;
@@ -53,7 +53,8 @@ export type Look<T> = () => Promise<{ done: T } | string>;
  */
 export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T> {
   const { clock, deadlineMs, intervalMs = 250, soon, work } = options;
-  const start = clock.monotonic();
+  const now = (): number => clock.monotonic() - (clock.paused?.() ?? 0);
+  const start = now();
   let end = start + deadlineMs;
   let asked = start;
   let explainAt = options.explainsItself ? Number.POSITIVE_INFINITY : start + EXPLAIN.afterMs;
@@ -70,16 +71,16 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
       return reasonOf(error);
     });
     if (typeof outcome !== "string") return outcome.done;
-    if (work && clock.monotonic() >= Math.min(asked + WORK_INTERVAL_MS, end)) {
+    if (work && now() >= Math.min(asked + WORK_INTERVAL_MS, end)) {
       const found = await work().catch(reasonOf);
-      asked = clock.monotonic();
+      asked = now();
       if (typeof found === "object") {
         end = Math.max(end, Math.min(asked + deadlineMs, start + found.longestMs));
         explainAt = asked + EXPLAIN.everyMs;
         options.show?.(`${found.doing} (${Math.round((asked - start) / 1000)} s)`);
       }
     }
-    if (clock.monotonic() >= end)
+    if (now() >= end)
       throw new DeadlineError(
         timeoutCode(options.code, cause),
         `waited ${Math.round((end - start) / 1000)} s for ${options.what}: ${outcome}`,
@@ -87,11 +88,11 @@ export async function waitFor<T>(options: WaitOptions, look: Look<T>): Promise<T
           cause,
         },
       );
-    if (clock.monotonic() >= explainAt) {
+    if (now() >= explainAt) {
       options.show?.(`waiting for ${options.what}: ${outcome}`);
-      explainAt = clock.monotonic() + EXPLAIN.everyMs;
+      explainAt = now() + EXPLAIN.everyMs;
     }
-    const share = Math.max(SHORTEST_PAUSE_MS, Math.round((clock.monotonic() - start) / 8));
+    const share = Math.max(SHORTEST_PAUSE_MS, Math.round((now() - start) / 8));
     await clock.sleep(soon ? Math.min(intervalMs, share) : intervalMs);
   }
 }

@@ -141,6 +141,8 @@ export interface EtcdPort {
   roundTrips(pod: PodAddress, deadlineMs: number): Promise<Record<string, number>>;
   /** Whether the member can pass the renewal of a lease on to the leader now. Changes nothing. */
   forwards(member: MemberAddress, deadlineMs: number): Promise<boolean>;
+  /** The peer URLs of all members, which the peer port tells even without a quorum. The address has that port's scheme. */
+  registeredUrls(member: MemberAddress, deadlineMs: number): Promise<string[]>;
   /** The leaf certificate that the pod serves on a port, PEM. It is not verified. */
   servedCertificate(
     pod: PodAddress,

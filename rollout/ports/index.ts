@@ -71,7 +71,21 @@ export type MetadataPatch = Partial<Record<"labels" | "annotations", Record<stri
 export type WorkloadPlace = Pick<EtcdSpec, "name" | "namespace" | "workload" | "commonMetadata">;
 
 /** Pods and workloads are left to `stopMember`, and claims to `deleteData`. */
-type DeletableKind = "Secret" | "ConfigMap" | "Lease" | "Job" | "Certificate" | "CertificateRequest";
+type DeletableKind = "Secret" | "Lease" | "Job" | "CertificateRequest" | RemovableKind;
+
+/** The kinds that a config can add to a cluster and remove again, and that hold no data. */
+export const REMOVABLE_KINDS = [
+  "Certificate",
+  "Issuer",
+  "ConfigMap",
+  "Service",
+  "NetworkPolicy",
+  "CronJob",
+  "PodMonitor",
+  "PrometheusRule",
+] as const;
+
+export type RemovableKind = (typeof REMOVABLE_KINDS)[number];
 
 /** Kubernetes, as the engine sees it. Every method may throw `Failure`. */
 export interface KubePort {
@@ -134,6 +148,8 @@ export interface Clock {
   machine(): number;
   /** Milliseconds since an arbitrary moment, for durations and deadlines. It never goes back. */
   monotonic(): number;
+  /** How much of that time was spent waiting for the user, who may take days to merge a commit. No deadline counts it. */
+  paused?(): number;
   sleep(ms: number): Promise<void>;
 }
 
@@ -220,6 +236,7 @@ export const PLAIN_READS = {
     "peers",
     "roundTrips",
     "forwards",
+    "registeredUrls",
     "servedCertificate",
   ],
   hosts: ["survey", "occupied", "takeover", "lostFolders", "formerPod"],

@@ -22,6 +22,8 @@ export interface LiveWorkload {
   templateAnnotations: Record<string, string>;
   /** The whole object, for comparisons of flags, volumes and mounts. */
   object: KubeObject;
+  /** Only with GitOps: the object as it was rendered, before the user's patches. */
+  declared?: KubeObject | undefined;
 }
 
 /** Why etcd has ended. */

@@ -16,7 +16,8 @@ export async function detectEdits<P extends Ports>(
   isWritten = false,
 ): Promise<Observation<P>> {
   const { cluster, workload, pods } = observation;
-  if (!workload || !isOnKubernetes(cluster)) return observation;
+  // With GitOps, an edit cannot be told from a patch, which every apply would bring back.
+  if (!workload || workload.declared || !isOnKubernetes(cluster)) return observation;
   // Earlier releases could not remove an account. Members that serve with one keep it until they restart for another reason.
   const isInUse = pods.some(({ ready, revision }) => ready && revision === workload.updateRevision);
   const hasIdleAccount =

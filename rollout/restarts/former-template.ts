@@ -41,9 +41,9 @@ export function formerSettings(history: History, pod: LivePod, next: KubeObject)
 
 const OWN_ANNOTATIONS = [...Object.keys(FOR_PULUMI), TLS_SETTINGS, OWNER];
 
-/** With whatever people or admission policies had changed in it. */
+/** With whatever people or admission policies had changed in it, but without patches that are applied to it again. */
 function asItWas(workload: LiveWorkload | undefined, pod: LivePod, next: KubeObject): KubeObject | undefined {
-  const { template } = (workload?.object.spec ?? {}) as { template?: object };
+  const { template } = ((workload?.declared ?? workload?.object)?.spec ?? {}) as { template?: object };
   if (!template || workload?.updateRevision !== pod.revision) return undefined;
   const own = Object.entries(workload.annotations).filter(([name]) => OWN_ANNOTATIONS.includes(name));
   const metadata = { ...next.metadata, annotations: Object.fromEntries(own) };

@@ -2,6 +2,7 @@ import { type EtcdSpec, headlessServiceName, memberName } from "../../config";
 import { DATA_VOLUME, WORKLOAD_API_VERSION } from "../../manifests";
 import { claimName } from "../data";
 import type { LiveWorkload } from "../ports";
+import { withPatches } from "./patches";
 import type { PodTemplate } from "./pod";
 
 /** What the controllers of StatefulSets and of PetSets add to a template. Both add the same, and policies may read all of it. */
@@ -10,11 +11,8 @@ import type { PodTemplate } from "./pod";
 const NO_UID = "00000000-0000-0000-0000-000000000000";
 
 /** What the pods of all members have in common. */
-export function memberPod(
-  spec: EtcdSpec,
-  { metadata, spec: fields }: PodTemplate,
-  workload?: LiveWorkload,
-): PodTemplate {
+export function memberPod(spec: EtcdSpec, template: PodTemplate, workload?: LiveWorkload): PodTemplate {
+  const { metadata, spec: fields } = withPatches(template, workload);
   const { name } = spec;
   const { kind } = spec.workload;
   // Without `blockOwnerDeletion`, for which OpenShift demands a permission that only the controller has.

@@ -1,5 +1,5 @@
 export { certManagerObjects, finalWorkload } from "./assumed";
-export { extendTrust, previewTrust, type TrustRequest } from "./extend-trust";
+export { extendTrust, previewTrust, type TrustPreview, type TrustRequest } from "./extend-trust";
 export { withoutMember } from "./failed-creation";
 export type { Findings } from "./findings";
 export { joinHalves } from "./findings";
@@ -7,8 +7,11 @@ export { carryOutHosts, demandSamePlace, type EarlierHosts, previewHosts } from 
 export { warnOfKnownBugs } from "./known-bugs";
 export { type Labelling, labellingPort } from "./labelling-port";
 export { outlineUpdate } from "./outline";
+export { overriding } from "./overriding";
 export { readAhead } from "./read-ahead";
 export { previewReadOnly, readOnlyPorts } from "./read-only";
 export { type Outcome, type Preview, previewRollout, type RolloutRequest, runRollout } from "./rollout";
+export { settledWorkload } from "./settled-workload";
 export type { TokenWork } from "./tokens";
+export { idleFindings, isTrustDue, type TrustFacts } from "./trust-due";
 export { inspectMembership, verifyFirstStart, verifyMembership } from "./verification";

@@ -1,3 +1,4 @@
+export type { AccountPlan } from "./accounts";
 export { droppedUsers, planAccounts, type SecretVersions, settleAccounts } from "./accounts";
 export { stillUsedProblems } from "./in-use";
 export { addingSteps, neededAccounts } from "./needed";

@@ -29,6 +29,7 @@ import { idIn, storageIn, versionsIn, vitalsIn } from "./metrics";
 import { Pages } from "./pages";
 import { PeerHistory, roundTripsIn } from "./peers";
 import { probeMember } from "./probe";
+import { registeredUrls } from "./registered-urls";
 import { servedCertificate } from "./served-certificate";
 import { statusErrors } from "./status-errors";
 import { compact, disarm, GET, nameOf, statusStorage } from "./storage";
@@ -250,6 +251,10 @@ export class EtcdAdapter implements EtcdPort {
 
   forwards(member: MemberAddress, deadlineMs: number): Promise<boolean> {
     return this.#read(member, "forwards", deadlineMs, forwardsToLeader);
+  }
+
+  registeredUrls(member: MemberAddress, deadlineMs: number): Promise<string[]> {
+    return this.#ask(undefined, () => registeredUrls(this.#transport, member, this.#allowed(deadlineMs)));
   }
 
   servedCertificate(

@@ -229,6 +229,13 @@ export class SimulatedEtcd implements EtcdPort {
     };
   }
 
+  async registeredUrls(address: MemberAddress) {
+    const { process } = this.find(address);
+    if ((process.stage.peer === "tls") !== (address.scheme === "https"))
+      throw new Refused(`${address.pod}:2380 speaks another scheme`);
+    return this.world.raft.members.flatMap(({ peerUrls }) => peerUrls);
+  }
+
   async servedCertificate(address: PodAddress, port: number, credentials: ClientCredentials | undefined) {
     const { process } = this.find(address);
     const now = this.world.now();

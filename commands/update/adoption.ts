@@ -1,0 +1,87 @@
+import { certificateOf, type EtcdSpec, memberHost, type Scheme } from "../../config";
+import { annotated } from "../../construct/appliers";
+import { firstLock, forLock, type Lock, withBootstrap, workloadOf } from "../../construct/lock";
+import { LockFileError } from "../../construct/lock-file";
+import { outputsOf, trustOf } from "../../construct/objects";
+import { type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
+import {
+  CALL_DEADLINE_MS,
+  finalWorkload,
+  type KubeCluster,
+  type LivePod,
+  type LiveWorkload,
+  tolerate,
+} from "../../rollout";
+import type { UpdateRecord } from "./record";
+
+/**
+ * The first lock of a running cluster, from the config that it was rendered from. If TLS was added or removed by applying YAML,
+ * the lock has the template that fits the members' registered peer URLs, and the update goes on from there.
+ */
+export async function adopt(
+  cluster: KubeCluster,
+  workload: LiveWorkload,
+  { lock: path, ca }: { lock: string; ca?: string | undefined },
+): Promise<UpdateRecord | LockFileError> {
+  const { spec } = cluster;
+  const refusal = (why: string, fix: string): LockFileError =>
+    new LockFileError(path, `cannot be written, because ${why}`, fix);
+  const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
+  const stages = pods.map(({ annotations }) => stageOf(annotations)?.peer);
+  if (stages.includes("bridge"))
+    return refusal("the members are between two stages of --walk", "Finish that walk first");
+  const registered = await registeredScheme(cluster, pods);
+  if (!spec.tls && (registered === "https" || stages.includes("tls")))
+    return refusal(
+      "members still use TLS",
+      "Put etcd:tls back as it was, run this again, and remove TLS with the next update",
+    );
+  const { tls: _, ...plain } = spec;
+  const first = { ...firstLock(spec, trustOf(spec, ca)), serial: 1 };
+  const lock = bootstrap ? withBootstrap(first, bootstrap) : first;
+  const plainWorkload = finalWorkload(plain, undefined);
+  const isKnown =
+    runs(workloadOf(lock), workload, pods) || (registered === "https" && runs(plainWorkload, workload, pods));
+  if (!isKnown || workload.replicas !== spec.replicas)
+    return refusal(
+      "the cluster was not rendered from this config",
+      "Set the config, including ca, as it was when you last applied it. Run this again, and make your changes afterwards",
+    );
+  const isTooEarly = spec.tls && (registered ? registered === "http" : stages.includes("plain"));
+  return isTooEarly ? { lock: withoutTls(lock, plain, plainWorkload), finished: plain } : { lock, finished: spec };
+}
+
+/** Whether the live workload or one of its pods has the template of this object. */
+export function runs({ spec }: KubeObject, workload: LiveWorkload, pods: LivePod[]): boolean {
+  const hash = (spec as { template: KubeObject }).template.metadata.annotations?.[TEMPLATE_HASH];
+  return [workload.templateAnnotations, ...pods.map((pod) => pod.annotations)].some(
+    (each) => each[TEMPLATE_HASH] === hash,
+  );
+}
+
+/** The certificates stay, and so does the annotation that names them, because some pods may have TLS already. */
+function withoutTls(lock: Lock, plain: EtcdSpec, plainWorkload: KubeObject): Lock {
+  const former = workloadOf(lock);
+  const workload = forLock(annotated(plainWorkload, former.metadata.annotations ?? {}));
+  return {
+    ...lock,
+    outputs: outputsOf(plain),
+    objects: lock.objects.map((each) => (each === former ? workload : each)),
+  };
+}
+
+/** Undefined if no member answers, or if the members are registered under both schemes. */
+async function registeredScheme(cluster: KubeCluster, pods: LivePod[]): Promise<Scheme | undefined> {
+  const { spec, ports } = cluster;
+  const secretName = certificateOf(spec.tls, "peer")?.secretName;
+  const peer = secretName === undefined ? undefined : await cluster.secret(secretName);
+  const credentials = peer && { caBundle: peer.ca ?? peer.certificate, certificate: peer.certificate, key: peer.key };
+  for (const { name, ordinal, annotations } of pods) {
+    const scheme: Scheme = stageOf(annotations)?.peer === "tls" ? "https" : "http";
+    const address = { namespace: spec.namespace, pod: name, host: memberHost(spec, ordinal), scheme, credentials };
+    const urls = await ports.etcd.registeredUrls(address, CALL_DEADLINE_MS).catch(tolerate("no-answer"));
+    if (urls?.length)
+      return (["http", "https"] as const).find((each) => urls.every((url) => url.startsWith(`${each}:`)));
+  }
+  return undefined;
+}

@@ -1,0 +1,6 @@
+#!/usr/bin/env node
+import { STANDARD_STREAMS } from "../shared";
+import { run } from "./command";
+
+// Idle connections to the members would keep the process alive.
+run(process.argv.slice(2), STANDARD_STREAMS).then((code) => process.stdout.write("", () => process.exit(code)));

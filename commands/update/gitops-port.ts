@@ -1,0 +1,75 @@
+import { type EtcdSpec, trustBundleName } from "../../config";
+import { annotated, NOT_PRUNED } from "../../construct/appliers";
+import { isBootstrap, type Lock, workloadOf } from "../../construct/lock";
+import { CLIENT_STAGE, FIELD_MANAGER, type KubeObject, OWNER, renderCertificates } from "../../manifests";
+import { type KubePort, labellingPort, overriding, type Right, restartRights } from "../../rollout";
+
+/** The engine demands an owner. The YAML has none, so that no Pulumi stack offers to adopt the cluster. */
+export const GITOPS = "gitops";
+
+/** The resources that only the user's pipeline writes. */
+const APPLIED = [
+  "namespaces",
+  "services",
+  "poddisruptionbudgets",
+  "networkpolicies",
+  "podmonitors",
+  "prometheusrules",
+  "cronjobs",
+  "issuers",
+  "statefulsets",
+  "petsets",
+];
+
+export interface LockedObjects {
+  readonly lock: Lock;
+  put(objects: KubeObject[], change: string): Promise<void>;
+}
+
+/** Kubernetes for the engine. What it writes to an object of the user's YAML goes into the lock file instead. */
+export function gitOpsPort(kube: KubePort, spec: EtcdSpec, locked: LockedObjects): KubePort {
+  const port = overriding(kube, {
+    async apply(object, options) {
+      // Other field managers write single fields that are not in the YAML, which no pipeline reverts.
+      if ((options?.fieldManager ?? FIELD_MANAGER) !== FIELD_MANAGER || object.kind === "Pod")
+        return kube.apply(object, options);
+      const change = changeOf(object, spec);
+      if (change === undefined) return kube.apply(annotated<KubeObject>(object, NOT_PRUNED), options);
+      if (!options?.dryRun) await locked.put([object], change);
+      return object;
+    },
+
+    create: (object) => kube.create(annotated(object, NOT_PRUNED)),
+
+    async workload(place) {
+      const live = await kube.workload(place);
+      return (
+        live && { ...live, annotations: { [OWNER]: GITOPS, ...live.annotations }, declared: workloadOf(locked.lock) }
+      );
+    },
+
+    missingRights: (rights) => kube.missingRights(rights.filter((right) => isNeeded(right, spec))),
+  });
+  return labellingPort(port, spec);
+}
+
+/** What a write changes, for a commit message. Undefined for the engine's own objects, such as Jobs and test certificates. */
+function changeOf(object: KubeObject, spec: EtcdSpec): string | undefined {
+  const { kind, metadata } = object;
+  if (kind === spec.workload.kind) {
+    const { template } = object.spec as { template: KubeObject };
+    const isBridge = template.metadata.annotations?.[CLIENT_STAGE] === "bridge";
+    return `update the ${kind}${isBridge ? ", whose members accept both TLS and plaintext" : ""}`;
+  }
+  if (isBootstrap(object, spec)) return "update the bootstrap settings";
+  if (kind === "ConfigMap" && metadata.name === trustBundleName(spec)) return "update the trust bundle";
+  const isOwn = kind === "Certificate" && renderCertificates(spec).some((each) => each.metadata.name === metadata.name);
+  return isOwn ? `restore the Certificate ${metadata.name}` : undefined;
+}
+
+function isNeeded({ resource, verb }: Right, spec: EtcdSpec): boolean {
+  if (!APPLIED.includes(resource) || verb === "get") return true;
+  // A replacement of a member is recorded in an annotation of the workload.
+  const patches = spec.rollout.replace !== undefined || restartRights(spec).some((each) => each.resource === resource);
+  return verb === "patch" && patches && (resource === "statefulsets" || resource === "petsets");
+}

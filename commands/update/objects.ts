@@ -1,0 +1,58 @@
+import { type EtcdSpec, ownIssuerOf, same, trustBundleName } from "../../config";
+import { isBootstrap } from "../../construct/lock";
+import { networkObjects } from "../../construct/objects";
+import {
+  COMPONENT,
+  type KubeObject,
+  objectKey,
+  renderBackup,
+  renderBackupClaim,
+  renderCertificates,
+  renderDisruptionBudget,
+  renderIssuer,
+  renderMonitoring,
+} from "../../manifests";
+import { asLocked } from "./pipeline";
+
+/* The objects that the engine does not write itself, in the order in which a Pulumi program declares them. */
+
+/** What the members and their certificates need. */
+export function supportingObjects(spec: EtcdSpec): KubeObject[] {
+  const issuer = renderIssuer(ownIssuerOf(spec));
+  return [...networkObjects(spec), renderDisruptionBudget(spec), ...renderBackupClaim(spec), ...issuer];
+}
+
+/** All objects after an update. Monitoring and backups connect to the members, so they change only now. */
+export function finalObjects(spec: EtcdSpec, present: KubeObject[], workload?: KubeObject): KubeObject[] {
+  const supporting = supportingObjects(spec);
+  const isKept = (object: KubeObject): boolean => {
+    const { kind, metadata } = object;
+    if (metadata.labels?.[COMPONENT] === "issuer")
+      return spec.tls?.pauseCAChange === true && !supporting.some((each) => objectKey(each) === objectKey(object));
+    const isBundle = kind === "ConfigMap" && metadata.name === trustBundleName(spec);
+    return isBootstrap(object, spec) || (isBundle && spec.tls !== undefined);
+  };
+  return [
+    ...supporting,
+    ...present.filter(isKept),
+    ...renderCertificates(spec),
+    workload ?? present.find(({ kind }) => kind === spec.workload.kind)!,
+    ...renderMonitoring(spec),
+    ...renderBackup(spec),
+  ];
+}
+
+/** One line for each kind of change that an update makes to these objects. */
+export function objectLines(spec: EtcdSpec, present: KubeObject[]): string[] {
+  const final = asLocked(finalObjects(spec, present), present);
+  const among = (objects: KubeObject[], object: KubeObject): KubeObject | undefined =>
+    objects.find((each) => objectKey(each) === objectKey(object));
+  const changes = {
+    add: final.filter((each) => !among(present, each)),
+    change: final.filter((each) => !same(among(present, each) ?? each, each)),
+    remove: present.filter((each) => !among(final, each)),
+  };
+  return Object.entries(changes).flatMap(([verb, objects]) =>
+    objects.length > 0 ? [`${verb} ${objects.map(objectKey).join(", ")}`] : [],
+  );
+}

@@ -1,0 +1,132 @@
+import { type EtcdSpec, same } from "../../config";
+import { digestOf, forLock, type Lock } from "../../construct/lock";
+import { type KubeObject, objectKey, withResets } from "../../manifests";
+import { Cluster, FatalError, type KubeCluster, type KubePorts, tolerate } from "../../rollout";
+import { deleteRemoved, unapplied } from "./applied";
+import type { Operator } from "./ports";
+import { type UpdateRecord, writeRecord } from "./record";
+import type { Start } from "./start";
+
+/** Each look renews the Lease, which expires after 15 s. */
+const POLL = { firstMs: 100, longestMs: 2000, explainEveryMs: 30_000 };
+
+/**
+ * Writes objects through the user's own way of applying: into the lock file, from where they reach the cluster. The record in the
+ * cluster follows when they have arrived, so the file is never more than one change ahead of it.
+ */
+export class Pipeline {
+  /** The content of the lock file. */
+  lock: Lock;
+  record: UpdateRecord;
+  /** The time spent waiting for the user's pipeline, in milliseconds. */
+  pausedMs = 0;
+  /** How often the lock file was applied. */
+  applies = 0;
+  /** The objects of the next lock. */
+  objects: KubeObject[];
+  private readonly cluster: KubeCluster;
+
+  /** `ports` must hold the cluster's Lease. */
+  constructor(
+    private readonly ports: KubePorts,
+    private readonly operator: Operator,
+    private readonly spec: EtcdSpec,
+    start: Start,
+  ) {
+    [this.lock, this.record, this.objects] = [start.lock, start.record, start.objects];
+    this.cluster = new Cluster(ports, spec);
+  }
+
+  /** Adds or replaces objects, and returns when the cluster has them. */
+  async put(objects: KubeObject[], change: string): Promise<void> {
+    const next = new Map([...this.objects, ...asLocked(objects, this.objects)].map((each) => [objectKey(each), each]));
+    if (same([...next.values()], this.objects)) return this.deliver(change, objects.map(objectKey));
+    this.write([...next.values()], this.lock.outputs);
+    await this.deliver(change);
+  }
+
+  /** Leaves exactly these objects. */
+  async finish(objects: KubeObject[], outputs: Lock["outputs"]): Promise<void> {
+    const { serial, spec } = this.lock;
+    const byKey = (all: KubeObject[]): object => Object.fromEntries(all.map((each) => [objectKey(each), each]));
+    const locked = asLocked(objects, this.objects);
+    if (serial > 0 && same([byKey(locked), outputs, this.spec], [byKey(this.objects), this.lock.outputs, spec])) return;
+    this.write(locked, outputs);
+    await this.deliver("finish the update");
+  }
+
+  async note(change: Partial<UpdateRecord>): Promise<void> {
+    const record = { ...this.record, ...change };
+    await this.cluster.retry("the record of the update to be written", async () => {
+      const workload = await this.cluster.workload();
+      if (!workload) throw new FatalError("ETCD_CHANGED_EXTERNALLY", `${this.cluster.platform.words.workload} is gone`);
+      await writeRecord(this.ports.kube, record, workload);
+    });
+    this.record = record;
+  }
+
+  private write(objects: KubeObject[], outputs: Lock["outputs"]): void {
+    const { id, serial } = this.lock;
+    // As the construct will read it.
+    const next = { id, serial: serial + 1, parent: digestOf(this.record.lock), spec: this.spec, outputs, objects };
+    this.lock = JSON.parse(JSON.stringify(next)) as Lock;
+    this.objects = this.lock.objects;
+    this.operator.writeLock(this.lock);
+  }
+
+  /** Has the lock file applied unless the cluster has it. `discarded`: objects of a lock that may have been applied in part. */
+  async deliver(change: string, among?: string[], discarded: KubeObject[] = []): Promise<void> {
+    const { lock, record, ports, cluster } = this;
+    const left = await cluster.despiteOutage(() => unapplied(ports.kube, lock, among));
+    if (left.length > 0) await this.awaitApplied(change, left);
+    if (digestOf(record.lock) === digestOf(lock)) return;
+    const earlier = [...record.lock.objects, ...discarded];
+    await cluster.retry("removed objects to be deleted", () => deleteRemoved(ports, earlier, lock));
+    await this.note({ lock });
+  }
+
+  /** It has no deadline of its own, because a review may take days. */
+  private async awaitApplied(change: string, keys: string[]): Promise<void> {
+    const { kube, clock, report } = this.ports;
+    const { timeoutMs = Number.POSITIVE_INFINITY, server } = this.operator;
+    const start = clock.monotonic();
+    let [left, endedAt, explainAt] = [keys, Number.POSITIVE_INFINITY, start + POLL.explainEveryMs];
+    this.applies++;
+    const running = this.operator.apply(change).then(() => {
+      endedAt = clock.monotonic();
+    });
+    for (;;) {
+      if (endedAt === Number.POSITIVE_INFINITY) await Promise.race([running, clock.sleep(POLL.longestMs)]);
+      else await clock.sleep(Math.min(POLL.longestMs, POLL.firstMs + (clock.monotonic() - endedAt) / 8));
+      left = (await unapplied(kube, this.lock, keys).catch(tolerate("unreached"))) ?? left;
+      const now = clock.monotonic();
+      if (left.length === 0 && endedAt <= now) break;
+      const awaited = left.length > 0 ? `${left.join(", ")} to be applied at ${server}` : "the apply command to end";
+      if (now - start >= timeoutMs)
+        throw new FatalError(
+          "ETCD_NOT_APPLIED",
+          `waited ${Math.round((now - start) / 1000)} s for ${awaited}. Run the update again, which continues from here`,
+        );
+      if (now < explainAt) continue;
+      report.progress?.(`waiting for ${awaited}`);
+      explainAt = now + POLL.explainEveryMs;
+    }
+    this.pausedMs += clock.monotonic() - start;
+  }
+}
+
+/** The objects as they replace those of a lock. */
+export function asLocked(objects: KubeObject[], present: KubeObject[]): KubeObject[] {
+  return objects.map((object) => {
+    const former = present.find((each) => objectKey(each) === objectKey(object));
+    const next = withResets(forLock(object), former);
+    return former && same(withoutResets(next), withoutResets(former)) ? former : next;
+  });
+}
+
+/** Dropping the fields that reset a ServiceAccount is not worth a commit. */
+function withoutResets(object: KubeObject): unknown {
+  return JSON.parse(
+    JSON.stringify(object, (key, value) => (key.startsWith("serviceAccount") && value === "" ? undefined : value)),
+  );
+}

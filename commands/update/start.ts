@@ -1,0 +1,152 @@
+import { CodedError, type EtcdSpec, same } from "../../config";
+import { digestOf, type Lock, lockIdOf, withBootstrap, workloadOf } from "../../construct/lock";
+import { LockFileError, missingLock } from "../../construct/lock-file";
+import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
+import { type KubeObject, OWNER } from "../../manifests";
+import { Cluster, type KubeCluster, type KubePorts, type LiveWorkload } from "../../rollout";
+import { adopt, runs } from "./adoption";
+import { unapplied } from "./applied";
+import type { Operator } from "./ports";
+import { readRecord, type UpdateRecord } from "./record";
+
+/** Where an update begins. */
+export interface Start {
+  /** What the lock file has, or must have. */
+  lock: Lock;
+  /** Its objects, but with the live bootstrap settings of a new cluster. */
+  objects: KubeObject[];
+  record: UpdateRecord;
+  /** The record as the cluster has it. */
+  stored: UpdateRecord | undefined;
+  /** Why the file must be written first; absent if it has this lock. */
+  rewrite?: string | undefined;
+  /** The objects that must be applied first. */
+  unapplied: string[];
+  /** The objects of a change that is given up. */
+  discarded?: KubeObject[] | undefined;
+}
+
+/** Compares the lock file with the cluster, and changes nothing. Throws unless they fit, or `writesLock` is set. */
+export async function findStart(
+  ports: KubePorts,
+  operator: Operator,
+  source: LockedSource,
+  writesLock: boolean,
+): Promise<Start> {
+  const file = readFile(operator, source, writesLock);
+  const cluster = new Cluster(ports, file?.spec ?? wantedConfig(source, undefined).spec);
+  const [live, stored] = await Promise.all([cluster.workload(), readRecord(ports.kube, cluster.spec)]);
+  const workload = demandOwn(cluster, live, operator.server);
+  const id = lockIdOf(workload.object) ?? stored?.lock.id;
+  if (file && id !== undefined && id !== file.id)
+    throw new LockFileError(
+      source.lock,
+      `belongs to another cluster than the one at ${operator.server}`,
+      "Check the context of your kubeconfig. If it is right, delete the file and run `npx pulumi-etcd-update --write-lock`",
+    );
+  const record = stored?.lock.id === id ? stored : undefined;
+  const fitting = file && (await recordFor(cluster, workload, file, record));
+  if (fitting) return { ...(await fromFile(cluster, source, file, fitting)), stored };
+  if (!writesLock) throw new LockFileError(source.lock, staleText(file!, record), STALE_FIX);
+  const written = await fromCluster(cluster, workload, source, record);
+  const { lock } = written;
+  const rewrite = "write the lock file from the running cluster";
+  return {
+    lock,
+    objects: lock.objects,
+    record: written,
+    stored,
+    rewrite,
+    unapplied: await unapplied(ports.kube, lock),
+  };
+}
+
+const STALE_FIX =
+  "Pull the latest commit. If a revert has changed the file, run `npx pulumi-etcd-update --write-lock`, which writes it from the cluster";
+
+function staleText({ serial }: Lock, record: UpdateRecord | undefined): string {
+  if (!record) return "has another pod template than the cluster";
+  return `is out of date: it has serial ${serial}, and the cluster has ${serial === record.lock.serial ? "another file with " : ""}serial ${record.lock.serial}`;
+}
+
+function readFile(operator: Operator, source: LockedSource, writesLock: boolean): Lock | undefined {
+  try {
+    const lock = operator.readLock();
+    if (!lock) throw missingLock(source.lock);
+    return lock;
+  } catch (error) {
+    if (writesLock && error instanceof LockFileError && error.isDamaged) return undefined;
+    throw error;
+  }
+}
+
+function demandOwn({ spec }: KubeCluster, workload: LiveWorkload | undefined, server: string): LiveWorkload {
+  const name = `${spec.workload.kind} ${spec.namespace}/${spec.name}`;
+  if (!workload)
+    throw new CodedError(
+      "ETCD_WRONG_CONTEXT",
+      `${name} does not exist at ${server}. Check the context of your kubeconfig, and set etcd:namespace if the cluster runs in another namespace. A new cluster must be applied first`,
+    );
+  const owner = workload.annotations[OWNER];
+  if (owner === undefined) return workload;
+  throw new CodedError(
+    "ETCD_NAME_IN_USE",
+    `${name} belongs to the Pulumi stack ${owner}. Choose another name or namespace`,
+  );
+}
+
+/** The record that a lock file continues; undefined if the file is out of date. */
+async function recordFor(
+  cluster: KubeCluster,
+  workload: LiveWorkload,
+  file: Lock,
+  record: UpdateRecord | undefined,
+): Promise<UpdateRecord | undefined> {
+  if (record) return [digestOf(file), file.parent].includes(digestOf(record.lock)) ? record : undefined;
+  // No update has run yet, or the workload was deleted with its record.
+  return runs(workloadOf(file), workload, await cluster.pods()) ? { lock: file, finished: file.spec } : undefined;
+}
+
+async function fromFile(
+  cluster: KubeCluster,
+  source: LockedSource,
+  file: Lock,
+  record: UpdateRecord,
+): Promise<Omit<Start, "stored">> {
+  const { kube } = cluster.ports;
+  const left = await unapplied(kube, file);
+  if (left.length > 0 && isGivenUp(file, record, wantedConfig(source, record.finished).spec)) {
+    const lock = { ...record.lock, serial: file.serial + 1, parent: digestOf(record.lock) };
+    const rewrite = "take back the last change of the lock file, which was not applied";
+    return {
+      lock,
+      objects: lock.objects,
+      record,
+      rewrite,
+      unapplied: await unapplied(kube, lock),
+      discarded: file.objects,
+    };
+  }
+  // Only the engine knows when the members of a new cluster no longer need open settings.
+  const bootstrap = file.serial === 0 && (await cluster.platform.members.bootstrap!(file.spec));
+  return { lock: file, objects: (bootstrap ? withBootstrap(file, bootstrap) : file).objects, record, unapplied: left };
+}
+
+/** A change that a reviewer or an admission policy has rejected must not hold up the corrected config. */
+function isGivenUp(file: Lock, record: UpdateRecord, wanted: EtcdSpec): boolean {
+  return digestOf(file) !== digestOf(record.lock) && !same(file.spec, wanted);
+}
+
+/** The record counts, unless the workload was last applied without a lock file, and from this config. */
+async function fromCluster(
+  cluster: KubeCluster,
+  workload: LiveWorkload,
+  source: LockedSource,
+  record: UpdateRecord | undefined,
+): Promise<UpdateRecord> {
+  if (record && lockIdOf(workload.object) !== undefined) return record;
+  const adopted = await adopt(cluster.withSpec(wantedConfig(source, record?.finished).spec), workload, source);
+  if (!(adopted instanceof LockFileError)) return adopted;
+  if (record) return record;
+  throw adopted;
+}

@@ -1,0 +1,77 @@
+import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { withCode } from "../config";
+import { digestOf, type Lock } from "./lock";
+import { readDecoded } from "./text-file";
+
+const FORMAT = 1;
+const NOTE = "pulumi-etcd-update writes this file. Commit it, and do not edit it.";
+
+/** A lock file that cannot be used. */
+export class LockFileError extends Error {
+  override readonly name = "LockFileError";
+
+  /** `isDamaged`: whether nothing is lost if the file is written again. */
+  constructor(
+    path: string,
+    what: string,
+    fix: string,
+    readonly isDamaged = false,
+  ) {
+    super(withCode("ETCD_LOCK_FILE", `${path} ${what}. ${fix}`));
+  }
+}
+
+export function missingLock(path: string): LockFileError {
+  const fix =
+    "If the cluster runs, check out the file, or run `npx pulumi-etcd-update --write-lock`. Otherwise set `new: true` (for pulumi-etcd-synth: --new)";
+  return new LockFileError(path, "does not exist", fix, true);
+}
+
+function damaged(path: string, what: string): LockFileError {
+  return new LockFileError(
+    path,
+    what,
+    "Run `npx pulumi-etcd-update --write-lock`, which writes it from the cluster",
+    true,
+  );
+}
+
+/** Undefined if there is no such file. Throws `LockFileError`. */
+export function readLock(path: string): Lock | undefined {
+  if (!existsSync(path)) return undefined;
+  const { note: _, format, digest, ...lock } = parsed(path);
+  if (typeof format === "number" && format > FORMAT)
+    throw new LockFileError(path, "is from a later release of pulumi-etcd", "Upgrade the package");
+  // --write-lock must not overwrite somebody's package.json.
+  if (format === undefined && digest === undefined)
+    throw new LockFileError(path, "is not a lock file", "Name another file");
+  if (digest !== digestOf(lock)) throw damaged(path, "was edited or merged");
+  return lock as unknown as Lock;
+}
+
+function parsed(path: string): Record<string, unknown> {
+  let text = "";
+  try {
+    text = readDecoded(path);
+    return { ...JSON.parse(text) };
+  } catch (error) {
+    if (/^(<{7}|>{7})/m.test(text) && text.includes(NOTE)) throw damaged(path, "has a merge conflict");
+    if (error instanceof SyntaxError && (text.trim() === "" || text.includes(NOTE)))
+      throw damaged(path, "is not valid JSON");
+    if (error instanceof SyntaxError) throw new LockFileError(path, "is not a lock file", "Name another file");
+    throw new LockFileError(
+      path,
+      `cannot be read (${(error as Error).message})`,
+      "Correct its path or its permissions",
+    );
+  }
+}
+
+/** A process that is killed leaves the old file or the new one. */
+export function writeLock(path: string, lock: Lock): void {
+  const content = { note: NOTE, format: FORMAT, digest: digestOf(lock), ...lock };
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.tmp`, `${JSON.stringify(content, undefined, 2)}\n`);
+  renameSync(`${path}.tmp`, path);
+}

@@ -45,7 +45,7 @@ test-patch: ## The gate for a patch release: test and test-rest on a commit, wit
 
 export PULUMI_ETCD_E2E_ROWS := $(ROWS)
 
-test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, network, zones or large; or FILE=PATH.
+test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, gitops, network, zones or large; or FILE=PATH.
 	@$(COUNTED) $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
 test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/hosts/faults/NAME.test.ts.

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { argoCdFolder, fetchArgoCd } from "./argocd.ts";
 import { cached, hash } from "./cache.ts";
 import {
   debianFolder,
@@ -77,6 +78,14 @@ const prometheus: Tool = {
 
 const vault: Tool = { name: "vault", action: "fetching Vault", folder: vaultFolder, make: fetchVault, seconds: 20 };
 
+const argoCd: Tool = {
+  name: "argocd",
+  action: "fetching Argo CD",
+  folder: argoCdFolder,
+  make: fetchArgoCd,
+  seconds: 30,
+};
+
 const packagedKubernetes: Tool = {
   name: "kubernetes",
   action: `fetching Kubernetes ${PACKAGED_VERSION} from conda-forge`,
@@ -94,7 +103,17 @@ const machineImage: Tool = {
 };
 
 function allTools(): Tool[] {
-  return [debian, testPrograms, foreignPrograms, firewall, prometheus, vault, machineImage, ...goTools.map(asTool)];
+  return [
+    debian,
+    testPrograms,
+    foreignPrograms,
+    firewall,
+    prometheus,
+    vault,
+    argoCd,
+    machineImage,
+    ...goTools.map(asTool),
+  ];
 }
 
 function asTool(tool: GoTool): Tool {

@@ -53,3 +53,5 @@ export const SLOW_PROXY = {
   usual: "slow kube-proxy: the default shutdown delay",
   longer: `slow kube-proxy: \`pod.shutdownDelaySeconds: ${LONG_SHUTDOWN_SECONDS}\``,
 };
+
+export const GITOPS = { restart: "pulumi-etcd-update: rolling restart", add: "pulumi-etcd-update: add TLS" };

@@ -9,6 +9,7 @@ import { changes, peers, pods } from "./parts/changes";
 import { clusters, fifty } from "./parts/clusters";
 import { cost } from "./parts/cost";
 import { dns } from "./parts/dns";
+import { gitops } from "./parts/gitops";
 import { nodes } from "./parts/nodes";
 import { preview } from "./parts/preview";
 import { busy, proxy, restart } from "./parts/restarts";
@@ -30,6 +31,7 @@ const parts: Record<Part, (lab: Lab) => Promise<void>> = {
   restart,
   busy,
   proxy,
+  gitops,
   dns,
   rolling,
   cost: (lab) => cost(lab, `The code of ${commit} was measured on ${machine}.`),

@@ -10,6 +10,7 @@ export const PARTS = [
   "proxy",
   "pods",
   "tls",
+  "gitops",
   "dns",
   "rolling",
   "cost",
@@ -19,8 +20,8 @@ export const PARTS = [
 ] as const;
 export type Part = (typeof PARTS)[number];
 
-/** What the README shows, and what the report says about busy clients and a slow kube-proxy. */
-const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods"];
+/** What the README shows, and what the report says about busy clients, a slow kube-proxy and GitOps. */
+const DEFAULT_PARTS: Part[] = ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "gitops"];
 export const USERS_ROUND_TRIP_MS = 100;
 export const MANY_NODES = 1000;
 export const DNS_CACHE_SECONDS = 30;

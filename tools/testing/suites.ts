@@ -1,5 +1,6 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
+import { argoCdPrefix } from "../argocd.ts";
 import { fetchClientLibraries } from "../clients/libraries.ts";
 import { fetchPatroni } from "../clients/patroni.ts";
 import { repository } from "../cluster/clone.ts";
@@ -48,6 +49,7 @@ export const SUITES: Record<string, Suite> = {
   petsets: { files: filesOf("e2e/{volumes,removed-keys,first-install}-full"), run: onPetSets },
   applications: { files: filesOf("e2e/applications/*"), run: applications },
   vault: { files: filesOf("e2e/vault/*"), run: vault },
+  gitops: { files: filesOf("e2e/gitops/*"), run: gitOps },
   // A given cluster must enforce NetworkPolicies by itself.
   network: onKubernetes("network/*", { networkPolicies: true }),
   zones: onKubernetes("zones/*", { zones: true }),
@@ -130,6 +132,13 @@ async function vault(files: string[]): Promise<Tally> {
   // First, so that nobody waits for the builds only to hear that micromamba is missing.
   await ensureTools(["vault"]);
   return endToEnd(files, { vault: true });
+}
+
+async function gitOps(files: string[]): Promise<Tally> {
+  if (givenKubeconfig()) throw new UserError("Argo CD runs only beside the local cluster: leave out KUBECONFIG");
+  await ensureTools(["argocd"]);
+  process.env.PULUMI_ETCD_ARGOCD = argoCdPrefix();
+  return endToEnd(files);
 }
 
 async function onPetSets(files: string[]): Promise<Tally> {

@@ -97,6 +97,18 @@ export function nearChangeRow(
   };
 }
 
+export function commandRow(title: string, ours: { ms: number }[], passes: number, ordinary: { ms: number }[]): TimeRow {
+  const name = passes === 1 ? "an ordinary rolling update" : `${passes} ordinary rolling updates`;
+  return {
+    ...measured(title, ours),
+    ...within(
+      1.3,
+      name,
+      ordinary.map(({ ms }) => ({ ms: passes * ms })),
+    ),
+  };
+}
+
 export function farChangeRow(title: string, ours: Sample[], near: Sample[]): TimeRow {
   return { ...measured(`${title} without clients, 100 ms`, ours), ...within(1.5, "at 0 ms", near) };
 }

@@ -1,0 +1,202 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { describeOnCluster, eventually, onScenario } from "../harness";
+import { expectNoFailures } from "../harness/cases/clients";
+import { environment } from "../harness/cluster/environment";
+import { putUserSecret } from "../harness/cluster/user-secret";
+import { restarts } from "../harness/evidence/timeline";
+import { kubectl } from "../harness/faults/nodes";
+import { etcdctl } from "../harness/load/etcdctl";
+import { underLoad } from "../harness/operations/under-load";
+import { V3_6, V3_7, withoutImages } from "../harness/operations/versions";
+import { Cdk8sProject, COMMIT, KUBECTL } from "../harness/program/cdk8s-project";
+import { ArgoCd } from "./argocd";
+
+const STEP_MS = 20 * 60_000;
+const ROOT = { name: "root", password: "7d1b9e3c5a8f2c4e6b0d7a9f" };
+
+let project: Cdk8sProject;
+
+describeOnCluster(
+  "a cdk8s app and pulumi-etcd-update",
+  () => {
+    beforeAll(async () => {
+      project = new Cdk8sProject(environment().variables);
+      await project.install();
+    }, STEP_MS);
+    afterAll(() => project.remove());
+
+    describe("under Argo CD", () => describeLife("argocd"));
+    describe("with kubectl apply", () => describeLife("kubectl"));
+    describe("that has applied TLS without a lock file", describeRepair);
+  },
+  withoutImages,
+);
+
+function release(version: string) {
+  const { image } = environment();
+  return image ? { image: image.replace(/:[^:/]*$/, `:v${version}`) } : { version };
+}
+
+function describeLife(pipeline: "argocd" | "kubectl") {
+  let argo: ArgoCd | undefined;
+  afterAll(() => argo?.stop());
+  const { step, current } = onScenario({ name: pipeline, replicas: 3, issuerKind: "Issuer" }, (scenario) =>
+    project.begin(scenario),
+  );
+  const apply = () => (argo ? `${COMMIT} && ${argo.refresh}` : KUBECTL);
+  const flags = () => ["--yes", "--timeout", "3m", "--apply", apply()];
+  // The PVC for snapshots stays Pending, because none is due.
+  const base = () => ({ ...release(V3_6), backup: { schedule: "0 3 1 6 *", image: environment().shellImage } });
+  const tls = (generation: number) => ({ tls: { issuer: { generation } } });
+
+  step(
+    "compiles, and creates the cluster in the namespace of its chart",
+    async () => {
+      project.setProps({ ...base(), new: true });
+      await project.shell("npx tsc --noEmit");
+      await project.shell(pipeline === "argocd" ? COMMIT : KUBECTL);
+      argo = pipeline === "argocd" ? new ArgoCd(current()) : undefined;
+      await argo?.start(project.folder, { syncOptions: ["ServerSideApply=true"], tracking: "label" });
+      await current().membersUp();
+      project.setProps(base());
+      await project.update(flags());
+      await argo?.awaitSyncedAndHealthy();
+    },
+    STEP_MS,
+  );
+
+  function change(title: string, from, to, props: () => object, count: number, before?: () => Promise<unknown>) {
+    step(
+      `${title}, while clients keep their locks and lose no write`,
+      async () => {
+        const scenario = current();
+        project.setProps({ ...base(), ...props() });
+        const seen = await underLoad(scenario, title.replaceAll(" ", "-"), { from, to }, async () => {
+          await before?.();
+          return project.update(flags());
+        });
+        expectNoFailures(seen);
+        expect(seen.lost).toEqual([]);
+        expect(restarts(seen.pods)).toHaveLength(count);
+        expect(seen.output).not.toMatch(/pulumi (up|refresh|config)/);
+        await expectPatched();
+        await expectNoSecretIn(["etcd.lock.json", "dist/shop.k8s.yaml"]);
+        await argo?.awaitSyncedAndHealthy();
+        expect((await project.update(["--yes", "--apply", "false"])).output).toContain("No changes.");
+      },
+      STEP_MS,
+    );
+  }
+
+  async function expectPatched() {
+    const { kube, namespace, members } = current();
+    for (const { name } of members) {
+      const { spec } = await kube.get("v1", "Pod", name, namespace);
+      expect([
+        spec.terminationGracePeriodSeconds,
+        spec.containers[0].env.filter((each) => each.name === "TEAM").length,
+      ]).toEqual([47, 1]);
+    }
+  }
+
+  async function expectNoSecretIn(files: string[]) {
+    const text = files.map((file) => readFileSync(join(project.folder, file), "utf8")).join();
+    expect(text).not.toContain("PRIVATE KEY");
+    for (const { bytes } of await current().secrets()) expect(text.includes(bytes.toString("base64"))).toBe(false);
+  }
+
+  /** Changed props alone change nothing, and a run that is killed is continued. */
+  async function applyAndKill() {
+    const generation = () =>
+      kubectl(current(), "-n", current().namespace, "get", "statefulset/etcd", "-o", "jsonpath={.metadata.generation}");
+    const before = await generation();
+    expect((await project.shell(apply())).output).toContain("Run `npx pulumi-etcd-update`");
+    await argo?.awaitSyncedAndHealthy();
+    expect(await generation()).toBe(before);
+    const killed = project.startUpdate(flags());
+    await eventually(
+      "the second restart",
+      300_000,
+      async () => killed.output.includes("(2 of 3)") || killed.code !== undefined,
+    );
+    killed.kill();
+    await current().membersUp();
+  }
+
+  change("adds TLS", "http", "https", () => tls(1), 6, applyAndKill);
+  change("rotates the CA", "https", "https", () => tls(2), 6);
+  change("upgrades etcd", "https", "https", () => ({ ...tls(2), ...release(V3_7) }), 3);
+  change("removes TLS", "https", "http", () => release(V3_7), 6);
+
+  step("leaves nothing of TLS", async () => {
+    const names = await kubectl(
+      current(),
+      "-n",
+      current().namespace,
+      "get",
+      "certificates,issuers,secrets,configmaps",
+      "-o",
+      "name",
+    );
+    expect(names.split("\n").filter((name) => /etcd-(issuer|server|peer|client|trust)/.test(name))).toEqual([]);
+  });
+}
+
+function describeRepair() {
+  const { step, current } = onScenario({ name: "too-early", replicas: 3, issuerKind: "Issuer" }, (scenario) =>
+    project.begin(scenario),
+  );
+  const released = () => ({ lock: undefined, namespace: current().namespace, createNamespace: false });
+  const tls = { tls: { issuer: {} } };
+  const apply = "npx cdk8s synth && kubectl apply --server-side -f dist";
+
+  step(
+    "is repaired after all pods were recreated, and then gets users",
+    async () => {
+      const scenario = current();
+      project.setProps({ ...released(), new: true });
+      await project.shell(apply);
+      await scenario.membersUp();
+      await etcdctl(scenario, "http", "put", "order", "paid");
+      project.setProps({ ...released(), ...tls });
+      expect((await project.shell(apply)).output).toContain("lock: is not set");
+      await kubectl(
+        scenario,
+        "-n",
+        scenario.namespace,
+        "wait",
+        "--for=condition=Ready",
+        "certificate",
+        "--all",
+        "--timeout=90s",
+      );
+      await kubectl(scenario, "-n", scenario.namespace, "delete", "pods", "--all");
+      await sleep(15_000);
+      expect((await scenario.pods()).filter(({ ready }) => ready)).toEqual([]);
+
+      project.setProps({ ...released(), ...tls, lock: "etcd.lock.json" });
+      expect((await project.update(["--yes"], 1)).output).toContain("--write-lock");
+      await project.update(["--write-lock", "--yes", "--apply", apply]);
+      expect(await etcdctl(scenario, "https", "get", "order", "--print-value-only")).toBe("paid\n");
+
+      await putUserSecret(scenario.kube, scenario.namespace, "root", ROOT);
+      const auth = {
+        secretName: "root",
+        enabled: true,
+        users: [{ name: "orders", permissions: [{ prefix: "/orders/" }] }],
+      };
+      project.setProps({
+        ...released(),
+        lock: "etcd.lock.json",
+        tls: { issuer: {}, clients: [{ name: "orders" }] },
+        auth,
+      });
+      await project.update(["--yes", "--apply", apply]);
+      expect(await etcdctl(scenario, "https", "auth", "status")).toContain("Authentication Status: true");
+      await project.update(["--preview", "--expect-no-changes"]);
+    },
+    STEP_MS,
+  );
+}

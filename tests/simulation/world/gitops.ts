@@ -1,0 +1,208 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { update } from "../../../commands/update/update";
+import { bundleCopyName, parseSpec, peerUrl, trustBundleName } from "../../../config";
+import { readLock, writeLock } from "../../../construct/lock-file";
+import { renderLocked, wantedConfig } from "../../../construct/locked-cluster";
+import { renderSettled } from "../../../construct/objects";
+import { closedBootstrap, finalStage, objectKey } from "../../../manifests";
+import { displayText, FatalError } from "../../../rollout";
+import { EngineKilled } from "./faults";
+import { provideSecrets } from "./given";
+import { SimulatedKube } from "./kube-port";
+import { Scenario } from "./scenario";
+
+export const BASE = { name: "db", namespace: "data", defaults: 2, version: "3.7.3", rollout: { stepTimeout: "2m" } };
+
+const folder = mkdtempSync(join(tmpdir(), "gitops-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+let files = 0;
+
+/** The world does not model these, so the story keeps them. */
+const isKept = ({ kind, spec }) => spec?.isCA || !["StatefulSet", "ConfigMap", "Certificate"].includes(kind);
+
+/** A cluster from our YAML, a user's pipeline, and `pulumi-etcd-update`. */
+export class GitOpsStory extends Scenario {
+  readonly lock = join(folder, `${++files}.lock.json`);
+  readonly kept = new Map();
+  /** What the last run has printed, its steps, and the changes that it had applied. */
+  lines = [];
+  planned = [];
+  steps = [];
+  applies = [];
+  /** `kubectl` applies at once and dies with the command. `argo` applies after `reviewMs`, and prunes. */
+  pipeline = "kubectl";
+  reviewMs = 3000;
+  /** The user's patch of the workload. */
+  patch = (workload) => workload;
+  /** Makes the apply command fail. */
+  rejects = (_change) => false;
+  private pruned = [];
+  private config = {};
+
+  constructor(config) {
+    super(parseSpec({ ...BASE, ...config }).spec);
+    this.config = config;
+  }
+
+  /** Created as the guide says, and updated once. */
+  static async running(config = {}, settings = {}) {
+    const story = Object.assign(new GitOpsStory(config), settings);
+    story.create((isNew) => renderLocked(story.source(config), isNew).objects);
+    await story.update(config);
+    return story;
+  }
+
+  /** Created without a lock file. */
+  static released(config = {}) {
+    const story = new GitOpsStory(config);
+    story.create((isNew) => story.unlocked(config, isNew));
+    return story;
+  }
+
+  private create(render) {
+    provideSecrets(this.world, this.world.spec);
+    this.sync(render(true));
+    this.world.timeline.advance(60_000);
+    this.sync(render(false));
+  }
+
+  get ca() {
+    return this.world.certManager.issuers.get("Issuer/ca-a").authority.certificate;
+  }
+
+  unlocked(config, isNew = false) {
+    const { spec } = parseSpec({ ...BASE, ...config });
+    return renderSettled(spec, spec.tls && this.ca, isNew).objects;
+  }
+
+  source(config) {
+    return { lock: this.lock, config: { ...BASE, ...config }, ca: this.ca, validate: false };
+  }
+
+  rendered(config = this.config) {
+    return renderLocked(this.source(config), false);
+  }
+
+  /** Applies at once, outside of the command. */
+  sync(objects) {
+    const kube = new SimulatedKube(this.world, this.invariants);
+    for (const object of objects) void this.applyOne(kube, object);
+    const gone = this.pruned.filter((each) => !objects.some((object) => objectKey(object) === objectKey(each)));
+    if (this.pipeline === "argo") for (const each of gone) void this.deleteOne(kube, each.kind, each.metadata.name);
+    this.pruned = objects;
+  }
+
+  private applyOne(kube, object) {
+    if (!isKept(object)) return kube.apply(object.kind === "StatefulSet" ? this.patch(object) : object);
+    this.kept.set(objectKey(object), object);
+    if (object.spec?.ca)
+      this.world.certManager.applyIssuer(
+        object.metadata.name,
+        this.kept.get(`Certificate ${object.metadata.name}`).spec.commonName,
+      );
+  }
+
+  private async deleteOne(kube, kind, name) {
+    const wasKept = this.kept.delete(`${kind} ${name}`);
+    if (!wasKept || kind === "Issuer") await kube.delete("", kind, "data", name);
+  }
+
+  private withKept(kube) {
+    return {
+      ...kube,
+      get: async (apiVersion, kind, namespace, name) => {
+        const own = this.kept.get(`${kind} ${name}`);
+        if (!own && kind !== "Issuer" && isKept({ kind }) && ["Service", "CronJob", "NetworkPolicy"].includes(kind))
+          return undefined;
+        if (!own && /-(root|ca-\d+)$/.test(name) && kind !== "Secret") return undefined;
+        return own && kind === "Issuer"
+          ? { ...own, ...(await kube.get(apiVersion, kind, namespace, name)), metadata: own.metadata }
+          : (own ?? kube.get(apiVersion, kind, namespace, name));
+      },
+      delete: (apiVersion, kind, namespace, name, uid) =>
+        this.kept.has(`${kind} ${name}`)
+          ? this.deleteOne(kube, kind, name)
+          : kube.delete(apiVersion, kind, namespace, name, uid),
+    };
+  }
+
+  /** One run of the command. Returns whether it had anything to do. */
+  update(config, options = {}) {
+    this.config = config;
+    [this.lines, this.planned, this.steps, this.applies] = [[], [], [], []];
+    const { spec } = parseSpec({ ...BASE, ...config });
+    provideSecrets(this.world, spec);
+    this.world.certManager.updatedAt = this.world.now();
+    this.world.data.update = { spec, startedAt: this.world.now() };
+    return this.faults.run((ports) => {
+      const report = {
+        plan: (lines) => this.lines.push(...lines),
+        warn: (line) => this.lines.push(line),
+        step: ({ step }) => this.steps.push(displayText(step)),
+      };
+      const operator = {
+        holder: `holder-${++this.updates}`,
+        server: "the simulation",
+        readLock: () => readLock(this.lock),
+        writeLock: (lock) => writeLock(this.lock, lock),
+        confirm: async () => false,
+        timeoutMs: options.timeoutMs ?? this.reviewMs + 60_000,
+        apply: (change) => this.apply(ports.kube, change),
+      };
+      return update({ ...ports, kube: this.withKept(ports.kube), report }, operator, this.source(config), options);
+    });
+  }
+
+  private async apply(kube, change) {
+    this.applies.push(change);
+    if (this.rejects(change)) throw new FatalError("ETCD_NOT_APPLIED", "the apply command has failed");
+    const { objects } = this.rendered();
+    if (this.pipeline === "argo") return this.world.timeline.after(this.reviewMs, () => this.sync(objects));
+    // Only changes are points at which the command can be killed.
+    this.pruned = this.pruned.filter((each) => objects.some((object) => objectKey(object) === objectKey(each)));
+    const isChanged = (object) =>
+      JSON.stringify(this.pruned.find((each) => objectKey(each) === objectKey(object))) !== JSON.stringify(object);
+    for (const object of objects) {
+      if (isKept(object) || isChanged(object) || change.includes("lock file")) await this.applyOne(kube, object);
+      this.pruned = [...this.pruned.filter((each) => objectKey(each) !== objectKey(object)), object];
+    }
+  }
+
+  /** Runs the command with `config`, and after a kill with `next`. */
+  async finish(config, next = config) {
+    try {
+      await this.update(config);
+      return this.expectSettled(config);
+    } catch (error) {
+      if (!(error instanceof EngineKilled)) throw error;
+      this.failures.push("killed");
+      this.world.timeline.advance(30_000);
+      await this.update(next);
+      return this.expectSettled(next);
+    }
+  }
+
+  /** The members run this config, nothing of another is left, and a second run changes nothing. */
+  async expectSettled(config) {
+    this.faults.end();
+    const { spec } = wantedConfig(this.source(config), undefined);
+    const { world } = this;
+    expect(world.raft.members).toHaveLength(spec.replicas);
+    for (const { peerUrls, ordinal, process } of world.raft.members) {
+      expect(peerUrls.at(-1)).toBe(peerUrl(spec, ordinal, spec.tls ? "https" : "http"));
+      expect([process.stage, process.version]).toEqual([finalStage(spec), spec.version]);
+    }
+    expect(world.configMaps.get("db-bootstrap").data).toEqual(closedBootstrap(spec));
+    expect([trustBundleName(spec), bundleCopyName(spec)].some((name) => world.configMaps.has(name))).toBe(!!spec.tls);
+    if (!spec.tls?.pauseCAChange) this.checkCertificates(spec, (what) => this.invariants.fail(what));
+    const { objects, notices } = this.rendered(config);
+    expect([...this.kept.keys()].sort()).toEqual(objects.filter(isKept).map(objectKey).sort());
+    expect(notices).toEqual([]);
+    const last = [this.lines, this.steps, this.applies];
+    expect({ hasWork: await this.update(config), lines: this.lines }).toMatchObject({ hasWork: false });
+    [this.lines, this.steps, this.applies] = last;
+    this.verify();
+  }
+}

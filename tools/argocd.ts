@@ -4,10 +4,11 @@ import { onPath } from "./command.ts";
 import { installFromConda } from "./conda.ts";
 import { UserError } from "./errors.ts";
 
-const PACKAGES = ["argocd-cli==3.4.3", "redis-server==8.8.0"];
+const VERSION = "3.4.3";
+const PACKAGES = [`argocd-cli==${VERSION}`, "redis-server==8.8.0"];
 
 export function argoCdFolder(): string {
-  return cachedFolder("argocd", PACKAGES.join());
+  return cachedFolder("argocd", VERSION);
 }
 
 /** Has `bin/argocd`, which is also each of Argo CD's servers, and `bin/redis-server`. */
@@ -20,5 +21,5 @@ export async function fetchArgoCd(): Promise<void> {
     throw new UserError(
       "micromamba is missing, which installs Argo CD from conda-forge: install it and put it on PATH",
     );
-  await cached("argocd", PACKAGES.join(), (folder) => installFromConda(argoCdPrefix(folder), PACKAGES));
+  await cached("argocd", VERSION, (folder) => installFromConda(argoCdPrefix(folder), PACKAGES));
 }

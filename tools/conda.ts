@@ -9,7 +9,7 @@ export async function installFromConda(prefix: string, args: string[]): Promise<
   await output("micromamba", ["create", "--yes", "--root-prefix", root, "--prefix", prefix, ...source], {
     env: { ...process.env, CONDA_PKGS_DIRS: join(root, "pkgs") },
   });
-  rmSync(root, { recursive: true });
+  rmSync(root, { recursive: true, force: true });
 }
 
 /** Puts programs of conda-forge into `bin` below the folder. They must need no library of another package. */

@@ -64,8 +64,7 @@ async function synthesize(args: string[], streams: Streams): Promise<void> {
   }
   if (!first || positionals.length > 1) throw new UserError(`one stack file is needed\n\n${USAGE}`);
   if (values["old-ca"] !== undefined) throw new UserError("--old-ca needs --walk");
-  if (values.lock !== undefined && values.restore === undefined)
-    return writeLocked(first, { ...values, lock: values.lock }, streams);
+  if (values.lock !== undefined) return writeLocked(first, { ...values, lock: values.lock }, streams);
   const spec = readStackFile(first);
   if (!values["no-validate"]) validateKubernetesFields(spec);
   if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
@@ -145,6 +144,7 @@ type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
 
 function writeLocked(stack: string, values: Values & { lock: string }, streams: Streams): void {
   const { spec, objects: running, missing, notices } = renderLocked(stackSource(stack, values), values.new === true);
+  if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
   const objects = values.stopped ? withoutMembers(running, spec) : running;
   if (values.output === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(deleteRemoved(writeYaml(values.output, objects, missing), objects), streams);

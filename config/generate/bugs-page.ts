@@ -26,7 +26,7 @@ To end it, [upgrade etcd](../changes.md#upgrade-etcd) to the release that it nam
 |---|---|
 | \`EtcdCluster\` | The version in the image's tag. For an image with a digest or another tag, what the members report, or \`version\` if the image changes. |
 | \`EtcdHosts\` | The release that each member runs. If the update starts or restarts it, the binary on its host, or \`binary.file\`. |
-| [YAML and cdk8s](../gitops.md) | The version in the image's tag, or else \`version\`. Without both keys, YAML always has etcd ${STATELESS_VERSION}. |
+| [YAML and cdk8s](../gitops.md) | The version in the image's tag, or else \`version\`. Without both keys, it is that of the lock file, and without a lock file always ${STATELESS_VERSION}. |
 
 Without the key \`auth\`, a preview asks the members whether authentication is on. It knows of defragmentation only from \`maintenance\` and
 \`settings.defragmentAtStart\`, so read those rows if you run \`etcdctl defrag\` yourself. While the hosts do not exist yet, or

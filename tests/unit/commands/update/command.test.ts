@@ -1,0 +1,71 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { run } from "../../../../commands/update/command";
+import { ApplyCommand } from "../../../../commands/update/shell";
+import { reworded } from "../../../../commands/update/wording";
+
+const repository = join(__dirname, "../../../..");
+const folder = mkdtempSync(join(tmpdir(), "update-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function failure(...args) {
+  const lines = [];
+  expect(await run(args, { out: () => {}, error: (text) => lines.push(text) })).toBe(1);
+  return lines.join("");
+}
+
+/** An app that describes these clusters as the construct does. */
+function app(...names) {
+  const lines = names.map((name) => JSON.stringify({ lock: join(folder, name), config: {} }));
+  writeFileSync(join(folder, "sources"), lines.join("\n"));
+  return ["--app", `cp ${join(folder, "sources")} "$PULUMI_ETCD_SOURCES"`];
+}
+
+test.each([
+  [() => ["--apply", "kubectl", "apply"], "Put a command in quotes"],
+  [() => ["--timeout", "30"], "must be a duration"],
+  [() => ["--stack", "stack.yaml"], "--stack needs --lock"],
+  [() => ["--expect-no-changes"], "needs --preview"],
+  [() => [], "has no cdk8s.yaml"],
+  [() => ["--app", "true"], "no EtcdCluster with the prop lock"],
+  [() => ["--app", "echo broken >&2; false"], "has failed:\nbroken"],
+  [() => app("a", "b"), "Pass --lock with one of"],
+  [() => app("a", "a"), "Give each its own"],
+  [() => [...app("a"), "--lock", "other"], "No cluster of the app has this lock file"],
+])("a mistake is explained before the cluster is asked: %#", async (args, message) => {
+  expect(await failure(...args())).toContain(message);
+});
+
+test("the description of a change stays text in the apply command", async () => {
+  const [out, trap] = [join(folder, "out"), join(folder, "trap")];
+  await new ApplyCommand(`printf %s "$ETCD_CHANGE" > ${out}`).run(`$(touch ${trap})`);
+  expect([readFileSync(out, "utf8"), existsSync(trap)]).toEqual([`$(touch ${trap})`, false]);
+  await expect(new ApplyCommand("exit 3").run("")).rejects.toThrow("exit code 3");
+});
+
+test("the command does not load Pulumi", () => {
+  const script =
+    'require("./dist/commands/update/command"); console.log(Object.keys(require.cache).filter((file) => file.includes("@pulumi")).length)';
+  expect(execFileSync(process.execPath, ["-e", script], { cwd: repository, encoding: "utf8" })).toBe("0\n");
+});
+
+test("no message of the engine tells the command's user to run Pulumi", () => {
+  // These need keys that the command refuses, or are descriptions for the schema.
+  const unreachable = /hosts|migrate\/|create\/seeded|generate\/|input\/(?!read)/;
+  const files = globSync("{config,rollout}/**/*.ts", { cwd: repository }).filter((file) => !unreachable.test(file));
+  const lines = files.flatMap((file) => readFileSync(join(repository, file), "utf8").split("\n"));
+  const advice = /\bpulumi (up|preview|refresh|config|destroy|state)\b/;
+  const messages = lines
+    .filter((line) => advice.test(line) && !/^\s*(\/?\*|\/\/)/.test(line))
+    .map((line) => line.replaceAll("\\`", "`"));
+  expect(messages.length).toBeGreaterThan(10);
+  expect(messages.map((line) => reworded(line, "")).filter((line) => advice.test(line))).toEqual([]);
+});
+
+test("keys have the prefix that the user types, and URLs and images stay", () => {
+  const text = "etcd:tls.rotate: use https://etcd:2379 and quay.io/coreos/etcd:v3.7.5, or set `etcd:tls`";
+  expect(reworded(text, "etcd:")).toBe(text);
+  expect(reworded(text, "")).toBe("tls.rotate: use https://etcd:2379 and quay.io/coreos/etcd:v3.7.5, or set `tls`");
+});

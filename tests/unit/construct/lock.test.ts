@@ -1,0 +1,159 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { App, Chart, JsonPatch } from "cdk8s";
+import { run } from "../../../commands/synth/command";
+import { DEFAULT_VERSION, parseSpec } from "../../../config";
+import { EtcdCluster } from "../../../construct";
+import { readLock, writeLock } from "../../../construct/lock-file";
+import { renderBackup } from "../../../manifests";
+
+let folder;
+let lock;
+let printed;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "lock-"));
+  lock = join(folder, "etcd.lock.json");
+  printed = [];
+  jest.spyOn(console, "warn").mockImplementation((line) => printed.push(line));
+});
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+  jest.restoreAllMocks();
+});
+
+function synthesize(props, namespace?) {
+  const chart = new Chart(new App(), "shop", { namespace });
+  const etcd = new EtcdCluster(chart, "etcd", { defaults: 2, ...props });
+  return { etcd, chart, objects: chart.toJson() };
+}
+
+const bootstrapOf = ({ objects }) =>
+  objects.find(({ metadata }) => metadata.name === "etcd-bootstrap").data.ETCD_INITIAL_CLUSTER_STATE;
+const TLS = { tls: { issuer: {}, clients: [{ name: "orders" }] } };
+
+test("`new` creates the lock file, and opens the bootstrap settings only until the first update", () => {
+  expect(() => synthesize({ lock })).toThrow(/^ETCD_LOCK_FILE: .* does not exist/);
+  expect(existsSync(lock)).toBe(false);
+  expect(bootstrapOf(synthesize({ lock, new: true }))).toBe("new");
+  expect(readLock(lock).spec.version).toBe(DEFAULT_VERSION);
+  expect(bootstrapOf(synthesize({ lock }))).toBe("existing");
+  writeLock(lock, { ...readLock(lock), serial: 1 });
+  expect(bootstrapOf(synthesize({ lock, new: true }))).toBe("existing");
+  expect(printed.at(-1)).toMatch(/new = true: has no effect/);
+});
+
+test.each([false, true])("changed props change no object and no endpoint (new: %s)", (isNew) => {
+  synthesize({ lock, new: true });
+  const [before, after] = [synthesize({ lock, new: isNew }), synthesize({ lock, new: isNew, ...TLS })];
+  expect([after.objects, after.etcd.endpoints]).toEqual([before.objects, before.etcd.endpoints]);
+  expect(after.etcd.clientSecretNames).toEqual({ orders: "etcd-client-orders-cert" });
+  expect(after.etcd.warnings.map(({ path }) => path)).toContain("etcd:lock");
+  expect(before.etcd.warnings.map(({ path }) => path)).not.toContain("etcd:lock");
+  expect(printed.at(-1)).toMatch(/^shop\/etcd: lock = .*Run `npx pulumi-etcd-update`/);
+});
+
+test("the first lock has the pod template of an app without one, and patches apply to it", () => {
+  const template = ({ etcd }) => etcd.workload.toJson().spec.template;
+  const props = { ...TLS, version: "3.7.5", new: true };
+  const locked = synthesize({ lock, ...props });
+  expect(template(locked)).toEqual(template(synthesize(props)));
+  locked.etcd.workload.addJsonPatch(JsonPatch.add("/spec/template/spec/priority", 1));
+  expect(template(locked).spec.priority).toBe(1);
+});
+
+test("the chart's namespace counts with a lock file, and moves no cluster without one", () => {
+  const { objects, etcd } = synthesize({ lock, new: true }, "staging");
+  expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["staging"]));
+  expect([objects.some(({ kind }) => kind === "Namespace"), etcd.endpoints[0]]).toEqual([
+    false,
+    expect.stringContaining(".staging."),
+  ]);
+  expect(synthesize({ lock }, "production").etcd.workload.metadata.namespace).toBe("staging");
+  const released = synthesize({ version: "3.7.5" }, "staging").etcd;
+  expect([released.workload.metadata.namespace, released.warnings.map(({ path }) => path)]).toEqual([
+    "etcd",
+    ["etcd:namespace"],
+  ]);
+  expect(synthesize({ version: "3.7.5", namespace: "etcd" }, "staging").etcd.warnings).toEqual([]);
+});
+
+test.each([
+  ["CRLF", (text) => text.replaceAll("\n", "\r\n")],
+  ["a byte order mark", (text) => `\ufeff${text}`],
+  ["UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
+  [
+    "other indentation and order of keys",
+    (text) => JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(text)).reverse())),
+  ],
+])("a lock file with %s is read", (_, save) => {
+  synthesize({ lock, new: true });
+  const { objects } = synthesize({ lock });
+  writeFileSync(lock, save(readFileSync(lock, "utf8")));
+  expect(synthesize({ lock }).objects).toEqual(objects);
+});
+
+test.each([
+  ['{"name": "shop"}', "is not a lock file"],
+  ["import x", "is not a lock file"],
+  ['{"format": 2}', "is from a later release"],
+])("the file %s is neither used nor counted as damaged", (text, message) => {
+  writeFileSync(lock, text);
+  expect(() => synthesize({ lock, new: true })).toThrow(
+    expect.objectContaining({ message: expect.stringContaining(message), isDamaged: false }),
+  );
+  expect(readFileSync(lock, "utf8")).toBe(text);
+});
+
+test("pulumi-etcd-synth deletes the files of objects that have left its lock, and no others", async () => {
+  const [stack, out] = [join(folder, "stack.yaml"), join(folder, "deploy")];
+  writeFileSync(stack, JSON.stringify({ config: { "etcd:tls": TLS.tls } }));
+  const synth = (...more) => run([stack, "--lock", lock, "-o", out, ...more], { out: () => {}, error: () => {} });
+  expect([await synth(), await synth("--new")]).toEqual([1, 0]);
+  writeFileSync(join(out, "Certificate.mine.k8s.yaml"), "kind: Certificate\n");
+  writeLock(lock, { ...readLock(lock), objects: readLock(lock).objects.filter(({ kind }) => kind !== "Certificate") });
+  expect(await synth()).toBe(0);
+  expect(readdirSync(out).filter((file) => file.startsWith("Certificate"))).toEqual(["Certificate.mine.k8s.yaml"]);
+});
+
+describe("for Argo CD and Flux", () => {
+  const retention = { count: 3 };
+  const backups = [{ s3: { bucket: "etcd" } }, { volume: { existingClaim: "shared" } }, {}].map((place) => ({
+    schedule: "@daily",
+    retention,
+    ...place,
+  }));
+
+  test.each(backups)("no object has what Flux substitutes: %j", (backup) => {
+    const { objects } = synthesize({ ...TLS, backup, monitoring: { podMonitor: {}, rules: {} } });
+    expect(JSON.stringify(objects).match(/\$\{.*?\}|\$\$/g)).toBeNull();
+  });
+
+  test.each([{}, { KUBERNETES_CA: "first line\nsecond line", IN_USE: "etcd-1.db" }])(
+    "the script computes what that of Pulumi does: %j",
+    (env) => {
+      const config = { backup: backups[0] };
+      const values = (cronJob) => {
+        const scripts = JSON.stringify(cronJob)
+          .match(/"(?:[^"\\]|\\.)*"/g)
+          .map((text) => JSON.parse(text));
+        const lines = scripts.flatMap((text) => text.split("\n")).filter((line) => /^\s*(suffix|kept)=/.test(line));
+        expect(lines).toHaveLength(2);
+        const script = ["new=n; all=a", ...lines, 'echo "$suffix$kept"'].join("\n");
+        return execFileSync("sh", ["-euc", script], { env: { PATH: process.env.PATH, ...env }, encoding: "utf8" });
+      };
+      expect(values(synthesize(config).objects.at(-1))).toBe(values(renderBackup(parseSpec(config).spec)[0]));
+    },
+  );
+
+  test("the claim template has its kind, and a PVC that is Pending does not count", () => {
+    const { etcd, objects } = synthesize({ backup: backups[2] });
+    expect(etcd.workload.toJson().spec.volumeClaimTemplates[0]).toMatchObject({
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+    });
+    const claim = objects.find(({ kind }) => kind === "PersistentVolumeClaim");
+    expect(claim.metadata.annotations).toEqual({ "argocd.argoproj.io/ignore-healthcheck": "true" });
+  });
+});

@@ -144,8 +144,8 @@ type Values = ReturnType<typeof readOptions<typeof OPTIONS>>["values"];
 
 function writeLocked(stack: string, values: Values & { lock: string }, streams: Streams): void {
   const { spec, objects: running, missing, notices } = renderLocked(stackSource(stack, values), values.new === true);
-  if (values.restore !== undefined) return streams.out(toYaml(restoreObjects(spec, values.restore), []));
-  const objects = values.stopped ? withoutMembers(running, spec) : running;
+  const whole = values.stopped ? withoutMembers(running, spec) : running;
+  const objects = values.restore === undefined ? whole : restoreObjects(spec, values.restore);
   if (values.output === undefined) streams.out(toYaml(objects, missing));
   else noteLeftovers(deleteRemoved(writeYaml(values.output, objects, missing), objects), streams);
   const own = notices.map((notice) => `${describeProblem(notice).replace(/^etcd:/, "--")}.`);

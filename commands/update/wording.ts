@@ -10,6 +10,7 @@ const RULES: [RegExp, string][] = [
   ],
   [/\b([Rr])un `pulumi up --refresh`/g, "$1un your apply command"],
   [/pulumi preview --json shows/g, "the lock file will have"],
+  [/pulumi preview\b/g, "pulumi-etcd-update --preview"],
   [/pulumi up\b/g, "pulumi-etcd-update"],
   [
     /; add --refresh if [^.(]*| for the whole stack, without --target or --exclude| of the whole stack, without --target or --exclude/g,

@@ -78,8 +78,11 @@ test.each([
   ["true", "new"],
   ["", "existing"],
 ])("the example runs on the built package; with NEW_CLUSTER=%j the members' cluster is %s", (NEW_CLUSTER, state) => {
-  const env = { ...process.env, NEW_CLUSTER, CDK8S_OUTDIR: folder };
-  execFileSync(process.execPath, [join(__dirname, "../../../examples/cdk8s/main.ts")], { env, stdio: "pipe" });
+  const env = { ...process.env, CDK8S_OUTDIR: folder };
+  const example = [join(__dirname, "../../../examples/cdk8s/main.ts")];
+  // The first run creates the lock file.
+  for (const value of new Set(["true", NEW_CLUSTER]))
+    execFileSync(process.execPath, example, { env: { ...env, NEW_CLUSTER: value }, cwd: folder, stdio: "pipe" });
   const objects = objectsIn(readFileSync(join(folder, "orders.k8s.yaml"), "utf8"));
   expect(objects.find(({ kind }) => kind === "StatefulSet").metadata.labels.team).toBe("orders");
   expect(objects.find(({ kind }) => kind === "ConfigMap").data.ETCD_INITIAL_CLUSTER_STATE).toBe(state);

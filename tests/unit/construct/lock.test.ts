@@ -9,9 +9,9 @@ import { EtcdCluster } from "../../../construct";
 import { readLock, writeLock } from "../../../construct/lock-file";
 import { renderBackup } from "../../../manifests";
 
-let folder;
-let lock;
-let printed;
+let folder = "";
+let lock = "";
+let printed = [];
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "lock-"));
   lock = join(folder, "etcd.lock.json");
@@ -119,7 +119,7 @@ test("pulumi-etcd-synth deletes the files of objects that have left its lock, an
 
 describe("for Argo CD and Flux", () => {
   const retention = { count: 3 };
-  const backups = [{ s3: { bucket: "etcd" } }, { volume: { existingClaim: "shared" } }, {}].map((place) => ({
+  const backups = [{ s3: { bucket: "etcd" } }, { volume: { claim: "shared" } }, {}].map((place) => ({
     schedule: "@daily",
     retention,
     ...place,

@@ -59,6 +59,9 @@ describe.each(stacks)("%s", (file) => {
     expect(code).toBe(0);
     const applied = await pulumiWorkload(path, CA_A, spec.version);
     const workload = objectsIn(out).find(({ kind }) => kind === spec.workload.kind)!;
+    // The API server adds these to Pulumi's.
+    if (workload.kind === "StatefulSet")
+      Object.assign(applied.spec.volumeClaimTemplates[0], { apiVersion: "v1", kind: "PersistentVolumeClaim" });
     expect(workload.spec).toEqual(spec.defaults ? applied.spec : withoutPodDefaults(applied));
     expect(workload.metadata.annotations).toBeUndefined();
     expect(out).not.toContain("pulumi.com/");

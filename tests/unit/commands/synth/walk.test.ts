@@ -160,7 +160,7 @@ describe("with a declared application", () => {
 
   test("the pause is refused on either side, and without a walk", async () => {
     const paused = declared("ca-b", { pauseCAChange: true });
-    const refusal = /tls.pauseCAChange.*works only with `pulumi up`/s;
+    const refusal = /tls.pauseCAChange.*moved to pulumi-etcd-update/s;
     await expect(planRestarts(declared("ca-a"), paused, cas)).rejects.toThrow(refusal);
     await expect(planRestarts(paused, declared("ca-b"), cas)).rejects.toThrow(refusal);
     expect(() => settledObjects(paused, cas.to)).toThrow(refusal);

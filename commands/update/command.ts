@@ -75,8 +75,9 @@ async function updateCluster(args: string[], streams: Streams): Promise<void> {
       writesLock: values["write-lock"],
     });
     if (hasWork && values["expect-no-changes"]) throw new UserError("The cluster has changes, but none were expected");
-    if (!hasWork) terminal.plan(["No changes."]);
-    else if (!values.preview) terminal.plan([`Finished in ${Math.round((performance.now() - startedAt) / 1000)} s.`]);
+    const seconds = Math.round((performance.now() - startedAt) / 1000);
+    const reminder = `Commit ${relative(".", source.lock)}, unless your apply command has done that.`;
+    terminal.plan(!hasWork ? ["No changes."] : values.preview ? [] : [`Finished in ${seconds} s. ${reminder}`]);
   } catch (error) {
     if (error instanceof UserError) throw error;
     if (error instanceof LockFileError) throw new UserError(say(error.message));

@@ -185,7 +185,10 @@ module.exports = {
     {
       name: "what decides knows neither Pulumi nor the network",
       severity: "error",
-      from: { path: "^(config|manifests|rollout|construct|commands)/", pathNot: "^(rollout/adapters/|commands/update/shell[.]ts)" },
+      from: {
+        path: "^(config|manifests|rollout|construct|commands)/",
+        pathNot: "^(rollout/adapters/|commands/update/shell[.]ts)",
+      },
       to: {
         path: "node_modules/(@pulumi|@kubernetes|@grpc|etcd3|ssh2)|^(node:)?(https?|tls|dgram|child_process)$",
         // Types load nothing at run time.

@@ -1,15 +1,16 @@
-import { certificateOf, type EtcdSpec, memberHost, type Scheme } from "../../config";
+import { certificateOf, type EtcdSpec, memberHost, type Scheme, same } from "../../config";
 import { annotated } from "../../construct/appliers";
 import { firstLock, forLock, type Lock, withBootstrap, workloadOf } from "../../construct/lock";
 import { LockFileError } from "../../construct/lock-file";
 import { outputsOf, trustOf } from "../../construct/objects";
-import { type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
+import { closedBootstrap, type KubeObject, stageOf, TEMPLATE_HASH } from "../../manifests";
 import {
   CALL_DEADLINE_MS,
   finalWorkload,
   type KubeCluster,
   type LivePod,
   type LiveWorkload,
+  markVolumes,
   tolerate,
 } from "../../rollout";
 import type { UpdateRecord } from "./record";
@@ -84,4 +85,18 @@ async function registeredScheme(cluster: KubeCluster, pods: LivePod[]): Promise<
       return (["http", "https"] as const).find((each) => urls.every((url) => url.startsWith(`${each}:`)));
   }
   return undefined;
+}
+
+/**
+ * Marks the volumes as a finished update does, because the repair of a changed CA restarts no member on an unmarked one. A member
+ * has its data if it serves, or if it runs although the bootstrap settings let none start without data.
+ */
+export async function markVolumesWithData(cluster: KubeCluster): Promise<void> {
+  const { spec } = cluster;
+  const [pods, bootstrap] = await Promise.all([cluster.pods(), cluster.platform.members.bootstrap!(spec)]);
+  const isClosed = same(bootstrap, closedBootstrap(spec));
+  const hasData = async (pod: LivePod): Promise<boolean> =>
+    pod.ready || (isClosed && ((await cluster.vitals(pod).catch(tolerate("no-answer")))?.applied ?? 0) > 0);
+  const found = await Promise.all(pods.map(hasData));
+  if (found.filter(Boolean).length === spec.replicas) await markVolumes(cluster);
 }

@@ -1,6 +1,7 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
-import { FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../rollout";
+import { Cluster, FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../rollout";
+import { markVolumesWithData } from "./adoption";
 import { carryOut } from "./carry-out";
 import { gitOpsPort, type LockedObjects } from "./gitops-port";
 import { Pipeline } from "./pipeline";
@@ -68,7 +69,8 @@ function catchUpLines({ rewrite, unapplied }: Start): string[] {
 /** The engine plans from the live objects, and the user's pipeline could bring those of the lock file at any moment. */
 async function catchUp(ports: UpdatePorts, operator: Operator, spec: EtcdSpec, start: Start): Promise<Start> {
   await operator.confirm();
-  return withPipeline(ports, operator, spec, start, async (_, pipeline) => {
+  return withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {
+    if (!start.stored) await markVolumesWithData(new Cluster(guarded, start.record.finished));
     await pipeline.note({});
     if (start.rewrite) operator.writeLock(start.lock);
     await pipeline.deliver("apply the lock file", undefined, start.discarded);

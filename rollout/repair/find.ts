@@ -1,5 +1,13 @@
 import type { Alias } from "../../config";
-import { PLAIN, type Stage, stageOf, TEMPLATE_HASH, TRUST_BUNDLE_KEY, trustRevision } from "../../manifests";
+import {
+  PLAIN,
+  type Stage,
+  stageOf,
+  TEMPLATE_HASH,
+  TRUST_BUNDLE_KEY,
+  TRUST_REVISION,
+  trustRevision,
+} from "../../manifests";
 import {
   type Cluster,
   hasKubernetes,
@@ -74,7 +82,9 @@ export async function findRepair(
     unionOfKnown(data?.[TRUST_BUNDLE_KEY], wanted, ...shown.map(({ material }) => signerOf(material))) ?? "";
   const now = cluster.ports.clock.now();
   // Members do not accept a CA certificate that has expired, even if the CA was renewed with the same key.
-  const trustOf = (pod: LivePod) => withoutExpired(startedBundle(data, pod.annotations), now);
+  const mountedCas = data?.[TRUST_BUNDLE_KEY] ?? signerOf(leaves.get("peer"));
+  const trustOf = (pod: LivePod) =>
+    withoutExpired(startedBundle(data, pod.annotations) ?? trustWithoutRevision(pod, mountedCas, shown), now);
   const started = new Map(pods.map((pod) => [pod.name, trustOf(pod)]));
   const bundle = unionOfKnown(withoutExpired(known, now)) ?? known;
   const unusable = SHOWN.flatMap((alias) => unusableBecause(leaves, alias, known, now));
@@ -86,9 +96,12 @@ export async function findRepair(
   const refusing = pods.filter(({ name }) => !trustsAll(started.get(name), shown));
   if (refusing.length === 0) return undefined;
   const peers = shown.filter(({ alias }) => alias === "peer");
+  // YAML with a new CA removes the bundle that members have read. That they refuse the new client certificate shows what it had.
+  const isReplacedByYaml = observation.workload.declared !== undefined && !observation.members;
   const refusesPeers = refusing.some(({ name, annotations }) => {
     const trust = started.get(name);
-    return stageOf(annotations)?.peer === "tls" && trust !== undefined && !trustsAll(trust, peers);
+    const refuses = trust === undefined ? isReplacedByYaml : !trustsAll(trust, peers);
+    return stageOf(annotations)?.peer === "tls" && refuses;
   });
   // If one member is lost, each restart of another one removes the majority for a moment.
   const pauses = refusesPeers || lost !== undefined;
@@ -103,6 +116,16 @@ export async function findRepair(
  */
 function speaksTls(stage: Stage | undefined): boolean {
   return stage?.peer === "tls" || stage?.client === "tls";
+}
+
+/**
+ * Pods from YAML without a lock file name no revision, and have read whatever `ca.crt` had at their start. That is known only if
+ * the CAs of all present certificates are older than the pod.
+ */
+function trustWithoutRevision(pod: LivePod, mounted: string | undefined, shown: Shown[]): string | undefined {
+  if (pod.annotations[TRUST_REVISION] !== undefined || mounted === undefined) return undefined;
+  const older = certificatesOf(mounted).filter(({ validFrom }) => Date.parse(validFrom) <= (pod.createdAt ?? 0));
+  return trustsAll(older.join(""), shown) ? older.join("") : undefined;
 }
 
 function repairOf(pods: LivePod[], pauses: boolean, bundle: string): Repair {

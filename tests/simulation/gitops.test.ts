@@ -273,17 +273,40 @@ describe("a cluster of a released app", () => {
     await story.expectSettled(config);
   }
 
-  test.each([0, 1, 2, 3])("is repaired after TLS was added too early, and %i pods were evicted", async (count) => {
-    const story = GitOpsStory.released({});
-    applyAndEvict(story, A, count);
-    await expectRepair(story, A);
+  const evictions = [0, 1, 2, 3];
+  describe.each([
+    ["with `ca`", A, B],
+    ["with tls.issuer", own(1), own(2)],
+  ])("%s", (_, first, second) => {
+    test.each(evictions)("is repaired after TLS was added too early, and %i pods were evicted", async (count) => {
+      const story = GitOpsStory.released({});
+      applyAndEvict(story, first, count);
+      await expectRepair(story, first);
+    });
+
+    test.each(evictions)("is repaired after TLS was removed too early, and %i pods were evicted", async (count) => {
+      const story = GitOpsStory.released(first);
+      applyAndEvict(story, {}, count);
+      await expect(story.update({}, { writesLock: true })).rejects.toThrow("Put etcd:tls back as it was");
+      await expectRepair(story, first);
+      await story.finish({});
+    });
+
+    test.each(evictions)("is repaired after the CA was changed too early, and %i pods were evicted", async (count) => {
+      const story = GitOpsStory.released(first);
+      story.world.timeline.advance(2 * 3_600_000);
+      story.world.certManager.issuersTime = story.world.now();
+      // Without pruning, the previous issuer would stay, because no lock has it.
+      Object.assign(story, { issuer: "ca-b", pipeline: "argo" });
+      applyAndEvict(story, second, count);
+      await expectRepair(story, second);
+    });
   });
 
-  test.each([0, 1, 2, 3])("is repaired after TLS was removed too early, and %i pods were evicted", async (count) => {
-    const story = GitOpsStory.released(A);
-    applyAndEvict(story, {}, count);
-    await expect(story.update({}, { writesLock: true })).rejects.toThrow("Put etcd:tls back as it was");
-    await expectRepair(story, A);
-    await story.finish({});
+  test("with tls.issuer, the members restart once to mount the trust bundle", async () => {
+    const story = GitOpsStory.released(own(1));
+    await story.update(own(1), { writesLock: true });
+    await story.expectSettled(own(1));
+    expect(restarts(story)).toBe(3);
   });
 });

@@ -22,6 +22,7 @@ import {
   silenceProblem,
   versionProblems,
 } from "../../restarts";
+import { revisionOf, type Trust } from "../../x509";
 import { type CutOff, findCutOff } from "./cut-off";
 
 /** Members that fail, or cannot reach each other, with another template than that of the config. */
@@ -40,13 +41,13 @@ export interface Revival {
 }
 
 export async function findRevival(update: Update): Promise<Revival | undefined> {
-  const { observation, hasOtherData } = await update.look();
+  const { observation, hasOtherData, bundle } = await update.look();
   const { cluster, workload, pods } = observation;
   const { spec } = cluster;
   if (!workload?.replicas || hasOtherData || 2 * pods.filter(hasNoData).length >= spec.replicas) return undefined;
   const isWhole = pods.length >= spec.replicas && pods.every(({ ready }) => ready);
   if (isWhole && !update.review.ledger.cutOff) return undefined;
-  const rendering = renderingFor(update, observation);
+  const rendering = renderingFor(update, observation, bundle);
   const forPeers = withPeerFlags(rendering, update.request.spec);
   const revival = forPeers && (await revivalWith(update, observation, forPeers));
   return revival?.cutOff ? revival : revivalWith(update, observation, rendering);
@@ -102,9 +103,11 @@ async function revivalWith(
  * The config, with the TLS of the present template. That works beside every member, even in the middle of a TLS change, and
  * needs no registration, for which there may be no quorum.
  */
-export function renderingFor({ request }: Update, observation: Observation): Rendering {
+export function renderingFor({ request }: Update, observation: Observation, bundle?: Trust): Rendering {
   const { cluster, workload, liveTls } = observation;
-  const trustRevision = workload?.templateAnnotations[TRUST_REVISION];
+  // The template of YAML without a lock file has no revision.
+  const ofBundle = workload?.declared && bundle ? revisionOf(bundle) : undefined;
+  const trustRevision = workload?.templateAnnotations[TRUST_REVISION] ?? ofBundle;
   return {
     spec: cluster.spec,
     owner: request.owner,

@@ -38,6 +38,8 @@ export class GitOpsStory extends Scenario {
   patch = (workload) => workload;
   /** Makes the apply command fail. */
   rejects = (_change) => false;
+  /** The issuer whose CA the user passes as `ca`. */
+  issuer = "ca-a";
   private pruned = [];
   private config = {};
 
@@ -69,16 +71,21 @@ export class GitOpsStory extends Scenario {
   }
 
   get ca() {
-    return this.world.certManager.issuers.get("Issuer/ca-a").authority.certificate;
+    return this.world.certManager.issuers.get(`Issuer/${this.issuer}`).authority.certificate;
   }
 
   unlocked(config, isNew = false) {
     const { spec } = parseSpec({ ...BASE, ...config });
-    return renderSettled(spec, spec.tls && this.ca, isNew).objects;
+    return renderSettled(spec, spec.tls?.issuer ? undefined : spec.tls && this.ca, isNew).objects;
   }
 
   source(config) {
-    return { lock: this.lock, config: { ...BASE, ...config }, ca: this.ca, validate: false };
+    return {
+      lock: this.lock,
+      config: { ...BASE, ...config },
+      ca: config.tls?.issuer ? undefined : this.ca,
+      validate: false,
+    };
   }
 
   rendered(config = this.config) {

@@ -54,7 +54,9 @@ export class Kubelet {
       const name = secretsOf(pod.template).find((secretName) => secretName.includes(alias));
       return name === undefined ? undefined : (secrets.get(name)?.certificate ?? pod.files[alias]);
     };
-    const trust = mountedBundle(pod.template, configMaps) ?? pod.files.trust;
+    // YAML without a trust bundle takes the CA from a certificate's Secret.
+    const caSecret = pod.template.spec.volumes?.find(({ name }) => name === "tls-ca")?.secret?.secretName;
+    const trust = mountedBundle(pod.template, configMaps) ?? secrets.get(caSecret)?.ca ?? pod.files.trust;
     // Members on hosts may have one certificate for both ports.
     const [first, second] = secretsOf(pod.template);
     pod.files = { peer: leaf(first === second ? "server" : "peer"), server: leaf("server"), trust };

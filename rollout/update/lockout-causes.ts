@@ -175,11 +175,12 @@ function droppedCas({ cluster, previous }: Planning, bundle: Trust | undefined, 
   if (gone.length === 0) return [];
   const wasListed = Boolean(previous?.tls?.trustedCAs?.length) && !classify(previous, cluster.spec).issuerChanged;
   const keep = wasListed && isOnKubernetes(cluster) ? "keep the CA in `etcd:tls.trustedCAs`" : `set ${PAUSE}`;
+  const cas = describeOldCas(gone, { pem, coming });
   return [
     {
       kind: "ca",
-      change: `members stop trusting ${describeOldCas(gone, { pem, coming })}`,
-      victims: "clients with certificates from there",
+      change: `members stop trusting ${cas}`,
+      victims: `clients with certificates from ${cas}`,
       fix: `${keep} until they have other certificates`,
       hits: wasListed ? lacksOurCertificate : keepsOldFiles,
       isUncertain: true,
@@ -193,7 +194,7 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
     {
       kind: "auth",
       change: "members begin to require a client certificate",
-      victims: "clients without one",
+      victims: "clients without a certificate",
       fix: "keep `etcd:tls.client.auth: none` until they have one",
       hits: lacksOurCertificate,
       isUncertain: true,
@@ -247,7 +248,7 @@ function secretCauses(previous: EtcdSpec | undefined, spec: EtcdSpec): Cause[] {
       {
         kind: `secret/${secretName}`,
         change: `Secret ${secretName} is deleted`,
-        victims: "pods that need it at their next start",
+        victims: `pods that need Secret ${secretName} at their next start`,
         fix: moves ? `set ${PAUSE} and move them to Secret ${later}` : `${keep} as long as they use it`,
         hits: ({ orphans }) => orphans.some((each) => each.secretName === secretName),
         isOnlyForPods: true,

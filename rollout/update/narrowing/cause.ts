@@ -10,6 +10,7 @@ export interface Cause {
     | "protocol"
     | `${"secret" | "certificate" | "user" | "flag" | "network"}/${string}`;
   change: string;
+  /** Summaries have it without `change`, so it must not refer to that. */
   victims: string;
   /** For the plan, if it is not that the victims lose access. */
   summary?: string;

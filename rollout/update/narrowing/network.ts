@@ -70,7 +70,14 @@ function memberCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
   const change = `the cluster loses ${leaving.join(", ")}`;
   const fix = `first move them to ${endpointsOf(spec)[0]}`;
   return [
-    { kind: "network/members", change, victims: "clients that name no other member", fix, hits, isOnlyForPods: true },
+    {
+      kind: "network/members",
+      change,
+      victims: `clients that connect only to ${leaving.join(", ")}`,
+      fix,
+      hits,
+      isOnlyForPods: true,
+    },
   ];
 }
 
@@ -93,24 +100,41 @@ function serviceCauses({ service: before = {} }: EtcdSpec, spec: EtcdSpec): Caus
     stays &&
       after.nodePort !== undefined &&
       after.nodePort !== before.nodePort &&
-      cause("nodePort", `the node port becomes ${after.nodePort}`, "clients that use another node port"),
+      cause(
+        "nodePort",
+        `the node port becomes ${after.nodePort}`,
+        `clients that use another node port than ${after.nodePort}`,
+      ),
     before.type === "LoadBalancer" &&
       after.type === "LoadBalancer" &&
       admitsFewer(before.loadBalancerSourceRanges, after.loadBalancerSourceRanges) &&
       cause(
         "loadBalancerSourceRanges",
         `the load balancer admits only ${after.loadBalancerSourceRanges!.join(", ")}`,
-        "clients with other addresses",
+        "clients outside of the load balancer's source ranges",
       ),
     stays &&
       before.externalTrafficPolicy !== "Local" &&
       after.externalTrafficPolicy === "Local" &&
-      cause("externalTrafficPolicy", "only nodes with a member answer", "clients that connect to another node"),
+      cause(
+        "externalTrafficPolicy",
+        "only nodes with a member answer",
+        "clients that connect to a node without a member",
+      ),
     before.perMember &&
       !after.perMember &&
-      cause("perMember", "the Services of the members are deleted", "clients that use them", namesMemberService),
+      cause(
+        "perMember",
+        "the Services of the members are deleted",
+        "clients that use the Service of a member",
+        namesMemberService,
+      ),
     families(before) > families(after) &&
-      cause("ipFamilyPolicy", "the Services lose their second IP family", "clients that have only that family"),
+      cause(
+        "ipFamilyPolicy",
+        "the Services lose their second IP family",
+        "clients that have only the Services' second IP family",
+      ),
   ].filter((each): each is Cause => Boolean(each));
 }
 
@@ -135,7 +159,7 @@ function policyCauses(before: Peer[] | undefined, after: Peer[] | undefined): Ca
     {
       kind: "network/policy",
       change: before ? "the NetworkPolicy admits fewer clients" : "a NetworkPolicy begins to limit port 2379",
-      victims: "clients that it does not select",
+      victims: "clients that the NetworkPolicy does not select",
       fix: "add them to `etcd:networkPolicy.clients`",
       hits: async (client) =>
         (!before || maySelect(before, client)) && !maySelect(after, client) && (await isClient(client)),

@@ -77,7 +77,7 @@ function renamedCauses(previous: EtcdSpec, spec: EtcdSpec): Cause[] {
       {
         kind: `user/${leaf.alias}/name`,
         change: `the certificate in Secret ${leaf.secretName} no longer names the user ${before}, nor another of \`etcd:auth.users\``,
-        victims: "clients that sign in with it",
+        victims: `clients that sign in with the certificate in Secret ${leaf.secretName}`,
         fix: `keep its commonName${leaf.commonName ? `, or add the user ${leaf.commonName}` : " until they have a password"}`,
         hits: ({ leaves }) => leaves.some(({ alias }) => alias === leaf.alias),
         isUncertain: true,

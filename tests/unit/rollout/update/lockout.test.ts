@@ -117,6 +117,12 @@ test("an issuer that hides its CA is a reason to warn of the move to it, but not
   expect(cost).toMatchObject({ mayBeMore: true, cutsOff: { unseenClients: true } });
 });
 
+test("the summary names the CA whose clients may lose access", async () => {
+  const scenario = await Scenario.settled(tls({ trustedCAs: [{ pem: Authority.root("partner").certificate }] }));
+  const { notes } = await shown(scenario, tls());
+  expect(notes.join()).toContain("clients with certificates from CN=partner may lose access");
+});
+
 test.each([
   ["stop trusting", {}],
   ["still trust", { pauseCAChange: true }],

@@ -8,7 +8,8 @@ import { warnOfOption } from "./warn";
 
 /*
  * Up to release 0.4.0, the option `protect` reached every child. Pulumi can unprotect and replace a resource in one update, but
- * not unprotect and delete it. A program cannot read the flag from the state, so an output records that it is lifted.
+ * not unprotect and delete it. A program cannot read the flag from the state, so an output records that it is lifted,
+ * or was never set.
  */
 
 export const PROTECTION = "etcd:index:Protection";
@@ -19,7 +20,7 @@ interface Mark {
 
 /** Outputs for the component or its Protection. They must be registered only when all other children have been. */
 export function settledMark(component: pulumi.Resource): Mark {
-  return hasProtectOption(component) ? { protectedByOption: true } : {};
+  return { protectedByOption: hasProtectOption(component) };
 }
 
 const kept = new WeakMap<pulumi.Resource, Promise<Dependency[]>[]>();
@@ -39,6 +40,9 @@ export function keptChildren(component: pulumi.Resource): Dependency[] {
 async function announced(component: pulumi.Resource): Promise<pulumi.Resource[]> {
   if (!(await mayProtectAll(component))) return [];
   const children = (await Promise.all(kept.get(component) ?? [])).flat();
+  // A component has no outputs until its first update ends, and the state may be read during that update.
+  const isNew = (await outputsOf(component)).every((outputs) => Object.keys(outputs).length === 0);
+  if (isNew && children.length === 0) return [];
   const stays = children.length > 0 ? ". The former CA's key therefore stays until the next update" : "";
   warnOfOption(component, {
     path: "option protect",
@@ -51,11 +55,11 @@ async function announced(component: pulumi.Resource): Promise<pulumi.Resource[]>
 
 async function mayProtectAll(component: pulumi.Resource): Promise<boolean> {
   if (!hasProtectOption(component)) return false;
-  const [state = {}, urns, protections] = await Promise.all([
-    stateIfReadable(),
-    urnsOf(component),
-    recordedChildren<Mark>(component, PROTECTION),
-  ]);
-  const own = urns.flatMap<Mark>((urn) => state[urn]?.outputs ?? []);
-  return own.length > 0 && ![...own, ...protections].some(({ protectedByOption }) => protectedByOption);
+  const [own, protections] = await Promise.all([outputsOf(component), recordedChildren<Mark>(component, PROTECTION)]);
+  return own.length > 0 && [...own, ...protections].every(({ protectedByOption }) => protectedByOption === undefined);
+}
+
+async function outputsOf(component: pulumi.Resource): Promise<Mark[]> {
+  const [state = {}, urns] = await Promise.all([stateIfReadable(), urnsOf(component)]);
+  return urns.flatMap<Mark>((urn) => state[urn]?.outputs ?? []);
 }

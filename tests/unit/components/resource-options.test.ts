@@ -78,6 +78,26 @@ describe.each([
     expect(warnings()).not.toContain("option");
   });
 
+  test.each([
+    ["whose first update has not ended", {}, false],
+    ["that had no option in its last update", { some: "output", protectedByOption: false }, false],
+    ["of an earlier release", { some: "output" }, true],
+  ])("warns of release 0.4.0 only where it may apply: a stack %s", async (_, outputs, warns) => {
+    const types = ["EtcdCluster", "EtcdHosts", "EtcdIssuer"];
+    state = Object.fromEntries(
+      types.map((type) => [`urn:pulumi:test::shop::etcd:index:${type}::etcd`, { type, outputs }]),
+    );
+    await protectedIn(declare({ protect: true }));
+    expect(warnings().includes("0.4.0")).toBe(warns);
+  });
+
+  test("records that it has no option, for the update that adds one", async () => {
+    const register = jest.spyOn(pulumi.ComponentResource.prototype as never, "registerOutputs");
+    await protectedIn(declare({}));
+    expect(register).toHaveBeenCalledWith(expect.objectContaining({ protectedByOption: false }));
+    register.mockRestore();
+  });
+
   test("overrides a parent's protect with its own", async () => {
     expect(await protectedIn(declare({ ...under({ protect: true }), protect: false }))).toEqual([]);
   });

@@ -17,11 +17,29 @@ export interface RunningProcess {
 const APPLYING = ["up", "update", "preview", "pre", "watch"];
 const NOT_APPLYING = ["refresh", "destroy", "down", "dn"];
 
+/** Before the command, any other flag takes the next argument as its value. */
+const WITHOUT_VALUE =
+  /=|^-[^-].|^-[eQ]$|^--(emoji|fully-qualify-stack-names|disable-integrity-checking|logflow|logtostderr|non-interactive)$/;
+
 /** Whether this program runs for a refresh or a destroy, which apply no inputs. False in case of doubt. */
 export function appliesNothing(processes = listProcesses(), pid = process.pid): boolean {
-  const has = ({ args }: RunningProcess, words: string[]): boolean => args.some((arg) => words.includes(arg));
-  const clis = clisOf(processes, pid);
-  return clis.length > 0 && clis.every((cli) => has(cli, NOT_APPLYING) && !has(cli, APPLYING));
+  const lines = commandLines(processes, pid);
+  return lines.length > 0 && lines.every((args) => NOT_APPLYING.includes(commandOf(args)));
+}
+
+/** The arguments of each CLI for which this program may run. Empty if they cannot be read. */
+export function commandLines(processes = listProcesses(), pid = process.pid): string[][] {
+  return clisOf(processes, pid).map(({ args }) => args.slice(1));
+}
+
+/** A stack, a folder or a message may be named like a command. */
+function commandOf(args: string[]): string {
+  for (let index = 0; index < args.length; index++) {
+    const arg = args[index]!;
+    if (APPLYING.includes(arg) || NOT_APPLYING.includes(arg)) return arg;
+    if (/^-./.test(arg) && !WITHOUT_VALUE.test(arg)) index++;
+  }
+  return "";
 }
 
 /** The CLI that has started this process. The Automation API may have installed it outside of the PATH. */

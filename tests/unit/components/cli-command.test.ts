@@ -13,6 +13,12 @@ test.each([
   ["pulumi preview --exclude x", false],
   ["pulumi --stack refresh up --target x", false],
   ["deploy destroy", false],
+  ["pulumi destroy --run-program --stack preview", true],
+  ["pulumi refresh -s up -m watch --run-program", true],
+  ["pulumi --stack pre -C update destroy --run-program", true],
+  ["pulumi --non-interactive -v=3 -Q --color never destroy", true],
+  ["pulumi -C destroy up --stack down", false],
+  ["pulumi --unknown-switch up --stack destroy", false],
 ])("%s", (line, expected) => {
   expect(appliesNothing(below(line), 4)).toBe(expected);
 });

@@ -2,6 +2,7 @@ import { CodedError } from "../../config";
 import { differs, type LeafSecret, writeOwnLeaf } from "../../rollout";
 import { UNKNOWN } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
+import { awaitValidity } from "./validity";
 
 interface LeafInputs extends HeldSecret {
   /** Name of the etcd cluster. */
@@ -16,7 +17,8 @@ interface LeafInputs extends HeldSecret {
 
 /** Writes certificates of the cluster's own CA into Secrets, once the members trust that CA. */
 export const leafSecret = secretMethods<LeafInputs>({
-  async check(ports, olds) {
+  async check(ports, olds, { certificate, dryRun }) {
+    await awaitValidity(ports, { news: [certificate], olds: [olds.certificate], key: "tls.rotate", dryRun });
     if (olds.certificate === undefined) return { intact: false };
     return { intact: !(await differs({ ports, spec: clusterOf(olds as LeafInputs) }, leafOf(olds as LeafInputs))) };
   },

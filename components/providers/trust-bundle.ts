@@ -19,6 +19,7 @@ import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites 
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import type { Session } from "./session";
+import { awaitValidity } from "./validity";
 
 interface TrustInputs extends AwaitingInputs {
   owner: string;
@@ -51,6 +52,7 @@ export const trustBundle: KubeMethods<TrustInputs> = {
     // The row of Rollout reports what is missing.
     if ((await pendingPrerequisites(ports, news)).length > 0) return { present: false };
     if (!news.dryRun) await awaitOwnIssuer(new Cluster(ports, news.spec));
+    await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: "tls.ca.generation", dryRun: news.dryRun });
     const bundle = early(readBundle({ ports, spec: news.spec }));
     const { plan, settled, unfinished, isProvisional, ...part } = await previewTrust(
       ports,

@@ -10,6 +10,7 @@ export {
 } from "./issued";
 export { differs, withServedCa, writeOwnLeaf } from "./leaf-secret";
 export { lifetimeFault } from "./lifetime";
+export { LONGEST_CLOCK_WAIT_MS } from "./own-clock";
 export {
   canUsePlaceholders,
   movedSecrets,

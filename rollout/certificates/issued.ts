@@ -3,6 +3,7 @@ import { CERT_MANAGER, type KubeObject } from "../../manifests";
 import { FatalError, type KubeCluster, readBundle } from "../cluster";
 import type { SecretMaterial } from "../ports";
 import { certificatesOf, chainFault, matchesKey, type Purpose, purposesOf, subjectAltNames } from "../x509";
+import { awaitOwnClock } from "./own-clock";
 import { type CertificateObject, explain, failureMark, notIssued, throwIfFailed } from "./status";
 
 /**
@@ -92,10 +93,17 @@ export async function awaitCertificate(
     const wrong = wrongIssuer(secret, issuerRef) ?? check(material);
     return wrong ? `Secret ${secretName}: ${wrong}` : { done: material };
   };
-  return cluster.wait("ETCD_CERTIFICATE_NOT_ISSUED", `Certificate ${namespace}/${name} to be issued`, look, {
-    deadlineMs: issueDeadlineMs(spec),
-    soon: true,
-  });
+  const issued = await cluster.wait(
+    "ETCD_CERTIFICATE_NOT_ISSUED",
+    `Certificate ${namespace}/${name} to be issued`,
+    look,
+    {
+      deadlineMs: issueDeadlineMs(spec),
+      soon: true,
+    },
+  );
+  await awaitOwnClock(cluster, issued.certificate);
+  return issued;
 }
 
 function wrongIssuer(secret: KubeObject, ref: IssuerRef): string | undefined {

@@ -18,7 +18,7 @@ export async function writeOwnLeaf(cluster: NamedCluster<KubePorts>, leaf: LeafS
       ? "the members do not trust the certificate's CA yet. Run the update of the whole stack, without --target or --exclude"
       : `the members would refuse it: ${fault.why}`;
     throw new FatalError(
-      "ETCD_PARTIAL_UPDATE",
+      fault.unknown ? "ETCD_PARTIAL_UPDATE" : "ETCD_CERTIFICATE_UNUSABLE",
       `Secret ${cluster.spec.namespace}/${leaf.secretName} was not written: ${why}`,
     );
   }

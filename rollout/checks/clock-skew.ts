@@ -1,9 +1,10 @@
 import type { CodedProblem } from "../../config";
+import { LONGEST_CLOCK_WAIT_MS } from "../certificates";
 import { platformPorts } from "../cluster";
 import type { Ports } from "../ports";
 
 /** A larger difference of the clocks is reported. */
-const TOLERATED_MS = 5 * 60_000;
+const TOLERATED_MS = 30_000;
 
 /** The difference between this machine's clock and that of the API server or of the hosts. */
 export interface ClockSkew {
@@ -21,21 +22,26 @@ export async function clockSkew(ports: Ports): Promise<ClockSkew | undefined> {
   const aheadMs = clock.machine() - theirs;
   if (Math.abs(aheadMs) <= TOLERATED_MS) return undefined;
   const times = `${new Date(clock.machine()).toISOString()} here, ${new Date(theirs).toISOString()} there`;
-  const text = `the clock of this machine is ${difference(aheadMs)} the cluster's (${times}): this machine may consider the members' certificates expired or not valid yet, and then cannot ask the members. Correct this clock, or the cluster's if that is wrong`;
+  const effect =
+    Math.abs(aheadMs) > LONGEST_CLOCK_WAIT_MS
+      ? "this machine may consider the members' certificates expired or not valid yet, and then cannot ask the members"
+      : "an update may have to wait that long for new certificates, and members may seem not to answer meanwhile";
+  const text = `the clock of this machine is ${difference(aheadMs)} the cluster's (${times}): ${effect}. Correct this clock, or the cluster's if that is wrong`;
   return { aheadMs, text };
 }
 
 function difference(aheadMs: number): string {
-  return `${Math.round(Math.abs(aheadMs) / 60_000)} minutes ${aheadMs > 0 ? "ahead of" : "behind"}`;
+  const seconds = Math.round(Math.abs(aheadMs) / 1000);
+  return `${seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} minutes`} ${aheadMs > 0 ? "ahead of" : "behind"}`;
 }
 
 /**
- * The problem if the clock of this machine is behind and the update issues certificates. A certificate is valid from
+ * The problem if the clock of this machine is far behind and the update issues certificates. A certificate is valid from
  * the moment of its issue. Until this machine's clock reaches that moment, it cannot ask the members that serve the
  * certificate.
  */
 export function lateClockProblem({ aheadMs }: ClockSkew): CodedProblem | undefined {
-  if (aheadMs > 0) return undefined;
+  if (-aheadMs <= LONGEST_CLOCK_WAIT_MS) return undefined;
   return {
     code: "ETCD_CLOCK_SKEW",
     path: "etcd:tls",

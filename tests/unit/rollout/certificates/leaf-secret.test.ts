@@ -51,6 +51,7 @@ test("a leaf of an expired CA is not written", async () => {
   const old = Authority.root("own", { notAfter: new Date("2021-01-01") });
   const written = world(old.certificate).faults.run((ports) => writeOwnLeaf({ ports, spec }, leaf(old.issue("db"))));
   await expect(written).rejects.toThrow(/was not written: the members would refuse it: CN=own .* expired on Jan/);
+  await expect(written).rejects.toMatchObject({ failureCode: "ETCD_CERTIFICATE_UNUSABLE" });
 });
 
 test.each<[string, Partial<LeafSecret["material"]>, boolean]>([

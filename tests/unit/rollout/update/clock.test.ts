@@ -47,6 +47,23 @@ test("an update that issues nothing is not refused if the clock is behind, but l
   scenario.verify();
 });
 
+test("with a clock that is three minutes behind, the preview says so, and adding TLS waits before any restart", async () => {
+  const scenario = await settled(plainSpec(), -180_000);
+  const { world } = scenario;
+  const [start, before] = [world.now(), scenario.invariants.evictions.length];
+  const push = jest.spyOn(scenario.invariants.evictions, "push");
+  const evictedAfter: number[] = [];
+  push.mockImplementation((...all) => {
+    evictedAfter.push(world.now() - start);
+    return Array.prototype.push.apply(scenario.invariants.evictions, all);
+  });
+  const { preview } = await scenario.once(tlsSpec());
+  expect(preview.notes).toContainEqual(expect.stringContaining("the clock of this machine is 3 minutes behind"));
+  expect(scenario.invariants.evictions).toHaveLength(before + 6);
+  expect(evictedAfter[0]).toBeGreaterThanOrEqual(179_000);
+  scenario.verify();
+});
+
 describe("the time against which certificates are checked", () => {
   test("is the API server's if the clocks differ", () => {
     const theirs = Date.now() - 10 * DAY;

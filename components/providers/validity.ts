@@ -1,0 +1,65 @@
+import { X509Certificate } from "node:crypto";
+import { codedProblem } from "../../config";
+import { type Clock, Refusal } from "../../rollout";
+import { isUnknown } from "./base";
+import type { EngineReport } from "./report";
+
+/*
+ * @pulumi/tls makes a certificate valid from the present time of this machine. If that clock is ahead, members refuse the
+ * certificate until theirs has caught up.
+ */
+
+/** As long as the engine waits for a clock that is behind. */
+const LONGEST_WAIT_MS = 5 * 60_000;
+
+interface Waiting {
+  clock: Clock;
+  report: Pick<EngineReport, "progress">;
+}
+
+interface Issued {
+  /** PEM. A preview does not know the certificates that the update issues. */
+  news: (string | undefined)[];
+  /** Those of the last update. */
+  olds: (string | undefined)[];
+  /** The key that issues them again. Absent if they are not from `tls.ca`: the engine then judges them. */
+  key?: "tls.rotate" | "tls.ca.generation" | undefined;
+  dryRun: boolean | undefined;
+}
+
+/** Waits until new certificates are valid in the cluster. Throws `Refusal`, also in a preview, if that would take too long. */
+export async function awaitValidity({ clock, report }: Waiting, { news, olds, key, dryRun }: Issued): Promise<void> {
+  const fresh = news.flatMap((pem) => (pem && !olds.includes(pem) ? [pem] : []));
+  if (fresh.length === 0) return;
+  const aheadMs = clock.machine() - clock.now();
+  if (key && isUnknown(fresh) && aheadMs > LONGEST_WAIT_MS) throw tooFarAhead(aheadMs);
+  const start = Math.max(...fresh.map(startOf));
+  const waitMs = start - clock.now();
+  if (key && waitMs > LONGEST_WAIT_MS) throw notValidYet(key, start);
+  if (dryRun || waitMs <= 0 || waitMs > LONGEST_WAIT_MS) return;
+  const seconds = Math.ceil(waitMs / 1000);
+  report.progress(`waiting ${seconds} s until new certificates are valid: the clock of this machine may be ahead`);
+  // The cluster tells its time in whole seconds.
+  await clock.sleep(waitMs + 1000);
+}
+
+/** Other checks report what is no certificate. */
+function startOf(pem: string): number {
+  try {
+    return Date.parse(new X509Certificate(pem).validFrom);
+  } catch {
+    return 0;
+  }
+}
+
+function tooFarAhead(aheadMs: number): Refusal {
+  const rule = `the update issues certificates, but the clock of this machine is ${Math.round(aheadMs / 60_000)} minutes ahead of the cluster's, so members would refuse them`;
+  const fix = "Correct this clock, or the cluster's if that is wrong, and run the update again";
+  return new Refusal([codedProblem("ETCD_CLOCK_SKEW", "tls.ca", undefined, rule, fix)]);
+}
+
+function notValidYet(key: string, start: number): Refusal {
+  const rule = `a new certificate is not valid before ${new Date(start).toISOString()}, because the clock of the machine that issued it was ahead of the cluster's`;
+  const fix = `Correct that clock. Then give etcd:${key} a new value, or wait until that time`;
+  return new Refusal([codedProblem("ETCD_CLOCK_SKEW", "tls.ca", undefined, rule, fix)]);
+}

@@ -1,5 +1,6 @@
 import { codedProblem, droppedHosts, type LeafSpec } from "../../config";
 import {
+  ANY_FAILURE,
   Cluster,
   type Cost,
   carryOutHosts,
@@ -17,6 +18,7 @@ import {
   readBundle,
   summarizePlan,
   summaryLines,
+  tolerate,
   unforeseenCost,
   verifyMembership,
   warnOfKnownBugs,
@@ -31,6 +33,7 @@ import { keepVersion, type VersionInputs } from "./hosts-version";
 import { warnOfOtherUpdate } from "./other-update";
 import { EngineReport } from "./report";
 import type { Session } from "./session";
+import { awaitValidity } from "./validity";
 
 interface HostsInputs extends AwaitingInputs, VersionInputs {
   owner: string;
@@ -71,6 +74,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     if (news.dryRun && olds.spec) await warnOfOtherUpdate(ports, news.spec, session);
     // A preview does not know the certificates that the update creates.
     const unknown = isUnknown([news.ca, news.leaves, news.formerLeaves]);
+    if (unknown || !news.dryRun) await awaitNewCertificates(ports, olds, news);
     const { operation, plan, drift, discards, ...found } = await previewHosts(
       ports,
       requestOf(olds, news),
@@ -83,7 +87,7 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
     const isCopied = news.access.upload !== undefined;
     await warnOfKnownBugs(new Cluster(ports, news.spec), { previous: olds.spec, steps: page.steps, isCopied });
     if (news.dryRun) ports.report.plan(summaryLines(page, olds.spec, news.spec), page.steps);
-    else session.command.logOf(news.resourceUrn)?.foresee(page.steps);
+    else session.command.logOf(news.resourceUrn)?.foresee(page.steps, page.lockouts);
     return {
       ...version,
       operation,
@@ -128,6 +132,20 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
 });
+
+/** Members on hosts serve a certificate as soon as it is written. */
+async function awaitNewCertificates(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Promise<void> {
+  const leavesOf = ({ leaves, formerLeaves }: Partial<HostsInputs>): string[] =>
+    [leaves, formerLeaves].flatMap((all) =>
+      isUnknown(all) ? UNKNOWN : Object.values<HandedLeaf>(all ?? {}).map(({ certificate }) => certificate),
+    );
+  if (same([olds.ca, leavesOf(olds)], [news.ca, leavesOf(news)])) return;
+  // The clock learns the hosts' time from it. The plan reports hosts that do not answer.
+  await ports.members.ping().catch(tolerate(...ANY_FAILURE));
+  const { dryRun, ownServer } = news;
+  await awaitValidity(ports, { news: [news.ca], olds: [olds.ca], key: ownServer && "tls.ca.generation", dryRun });
+  await awaitValidity(ports, { news: leavesOf(news), olds: leavesOf(olds), key: ownServer && "tls.rotate", dryRun });
+}
 
 function changesHosts(olds: Partial<HostsInputs>, news: HostsInputs): boolean {
   const wanted = ({ spec, ca, leaves, discarded }: Partial<HostsInputs>) => [spec, ca, leaves, discarded];

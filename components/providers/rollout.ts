@@ -34,6 +34,7 @@ import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";
 import { oldDependenciesRefusal } from "./replacements";
 import type { Session } from "./session";
+import { awaitValidity } from "./validity";
 
 interface RolloutInputs extends AwaitingInputs, LastRun {
   spec: RolloutSpec;
@@ -74,6 +75,8 @@ export const rollout: KubeMethods<RolloutInputs> = {
   id: ({ spec }) => `${spec.namespace}/${spec.name}`,
 
   async check(ports, olds, news, session) {
+    const [held, last] = [news.formerLeaf?.certificate, olds.formerLeaf?.certificate];
+    await awaitValidity(ports, { news: [held], olds: [last], key: "tls.rotate", dryRun: news.dryRun });
     const declared = { ...news, spec: declaredSpec(news.spec) };
     const missing = await pendingPrerequisites(ports, declared, (notes) => ports.report.plan(notes));
     if (missing.length === 0) return checkPlan(previewRollout, ports, olds, news, session);
@@ -164,7 +167,7 @@ async function checkPlan(
   await warnOfKnownBugs(cluster, { previous: last, steps: summary.steps });
   // An update reports its steps one by one, so only a preview prints the plan.
   if (news.dryRun) ports.report.plan(summaryLines(summary, last, news.spec, news.sketch), summary.steps);
-  else session.command.logOf(news.resourceUrn)?.foresee(found.steps);
+  else session.command.logOf(news.resourceUrn)?.foresee(found.steps, summary.lockouts);
   session.previewsRestarts = news.dryRun && summary.cost.restarts > 0;
   const getsNewTemplate = summary.steps.some(({ kind }) => kind === "template" || kind === "start-over");
   const pausedFrom = holdsServer && (formerTlsOf(olds) ?? news.spec.tls);

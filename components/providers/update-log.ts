@@ -1,5 +1,5 @@
 import { wrap } from "../../config";
-import { doneLines, doneText, type PlanStep, Status, type StepReport, sequenceOf } from "../../rollout";
+import { doneLines, doneText, type Findings, type PlanStep, Status, type StepReport, sequenceOf } from "../../rollout";
 import { log } from "./engine-log";
 
 /** The resources that do steps. They have the name of their component. */
@@ -21,6 +21,8 @@ export class UpdateLog {
   readonly clients = new Set<string>();
   /** The steps that the last check has found. */
   private planned: PlanStep[] = [];
+  /** Who loses access when the members change their scheme, until the summary has said so. */
+  private cutOff: string | undefined;
   private status = new Status();
   /** The finished steps that will share a line, and their time in milliseconds. */
   private open = { reports: [] as StepReport[], ms: 0 };
@@ -35,8 +37,9 @@ export class UpdateLog {
     private readonly now: () => number = () => performance.now(),
   ) {}
 
-  foresee(steps: PlanStep[]): void {
+  foresee(steps: PlanStep[], lockouts: Findings["lockouts"] = []): void {
     this.planned = steps;
+    this.cutOff = lockouts.find(({ kind }) => kind === "scheme")?.summary;
   }
 
   /** Runs the update of one resource. */
@@ -56,6 +59,7 @@ export class UpdateLog {
 
   begin(report: StepReport): string {
     this.closeBefore(report);
+    this.announceCutOff(report.step);
     return this.show(this.status.begun(report));
   }
 
@@ -97,6 +101,16 @@ export class UpdateLog {
   fail(): void {
     this.close(true);
     if (this.startedAt !== undefined && this.lines > 0) this.end("The update failed after");
+  }
+
+  /** Before the last rolling restart, because a provider is not told of Ctrl-C, and the summary then gets no end. */
+  private announceCutOff(step: PlanStep): void {
+    if (!this.cutOff || step.during !== "rolling-restart") return;
+    if (step.rolling.reason || step.rolling.number < step.rolling.of) return;
+    this.keep([
+      `From here on, ${this.cutOff}. If the update is interrupted, Pulumi skips your applications, and they stay cut off until the next \`pulumi up\`.`,
+    ]);
+    this.cutOff = undefined;
   }
 
   private end(outcome: string, due?: string): void {

@@ -196,6 +196,22 @@ test("a check that fails between two resources ends the summary once, with the n
   ]);
 });
 
+test("the summary says who is cut off before the last rolling restart, because Ctrl-C leaves it without an end", async () => {
+  const { update } = start();
+  update.foresee([], [{ kind: "scheme", workloads: [], summary: "clients that use http:// lose access" }]);
+  await update.during(async () => {
+    for (const number of [1, 2])
+      for (const member of ["db-1", "db-0"]) {
+        const step = { during: "rolling-restart", kind: "restart", member, rolling: { number, of: 2, to: {} } };
+        update.begin({ step, count: number, place: { turn: 1, of: 2 } });
+        update.step({ step, count: number });
+      }
+  });
+  expect(lines(false).join(" ").replace(/ +/g, " ")).toMatch(
+    /^1\. rolling restart 1[^.]* From here on, clients that use http:\/\/ lose access\. If .* cut off until the next `pulumi up`\. 2\. [^.]*$/,
+  );
+});
+
 test("a listener in the process gets the steps without their passwords", () => {
   const report = new EngineReport(urnOf("Authentication"));
   const step = { during: "users", kind: "add-user", user: "app", password: "s3cret" };

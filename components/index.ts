@@ -1,7 +1,7 @@
 export type * from "./arguments/args";
 export type * from "./arguments/hosts-args";
 export type * from "./arguments/issuer-args";
-export { readStackConfig } from "./arguments/stack-config";
+export { readStackConfig, type StackConfigOptions } from "./arguments/stack-config";
 export type * from "./cluster/client-types";
 export { EtcdCluster } from "./cluster/etcd-cluster";
 export { EtcdHost, type EtcdHostArgs } from "./hosts/etcd-host";

@@ -38,6 +38,7 @@ export {
 } from "./input";
 export { issuedFor } from "./issued-for";
 export { JWT_KEY, type JwtSpec, SIGN_METHODS } from "./jwt";
+export { withKeyPrefix } from "./key-prefix";
 export { kubernetesFindings } from "./kubernetes";
 export * from "./names";
 export { hasUnknown, NOT_KNOWN, showingUnknown } from "./not-known";
@@ -95,6 +96,7 @@ export {
   parseSpec,
   withStatelessVersion,
 } from "./spec";
+export { type StackKeys, stackKeys } from "./stack-keys";
 export { suggestion } from "./suggestion";
 export * from "./types";
 export {

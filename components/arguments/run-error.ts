@@ -1,11 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError } from "../../config";
+import { ConfigError, withKeyPrefix } from "../../config";
+import { keyPrefix } from "./key-prefix";
 
 /**
  * An error that Pulumi prints without a stack trace. Its message is final: if an Output fails, the SDK would put the name
  * of every property before it that needs the Output.
  */
-export function runError(message: string): pulumi.RunError {
+export function runError(text: string): pulumi.RunError {
+  const message = withKeyPrefix(text, keyPrefix());
   return Object.defineProperty(new pulumi.RunError(message), "message", { get: () => message, set: () => {} });
 }
 

@@ -1,29 +1,76 @@
 import * as pulumi from "@pulumi/pulumi";
-import { secretKeyProblems } from "../../config";
+import { describeProblem, type StackKeys, secretKeyProblems, stackKeys, wrapWarning } from "../../config";
 import type { EtcdClusterArgs } from "./args";
+import { useProjectPrefix } from "./key-prefix";
 import { refuse } from "./secrets";
 
-/**
- * Reads all keys of the stack config in the project's namespace, so that the component can refuse unknown keys.
- *
- * Throws `RunError` if a value is set with `--secret`: the values appear in plain text in Kubernetes objects, in the
- * state and in previews.
- */
-export function readStackConfig(): EtcdClusterArgs {
-  const prefix = `${pulumi.getProject()}:`;
-  refuseSecrets(prefix);
-  const entries = Object.entries(pulumi.runtime.allConfig()).flatMap(([key, text]) =>
-    key.startsWith(prefix) ? [[key.slice(prefix.length), parseValue(text)] as const] : [],
-  );
-  // The component validates the values.
-  return Object.fromEntries(entries) as EtcdClusterArgs;
+export interface StackConfigOptions {
+  /** Keys that the program uses for something else, such as `image`. They are neither read nor reported. */
+  ignore?: string[] | undefined;
 }
 
-function refuseSecrets(prefix: string): void {
+/** The project name for which the docs are written. */
+const ETCD = "etcd";
+
+/** In that project, the component refuses unknown keys. */
+const EVERY_KEY: StackKeys = { isOurs: () => true, similarTo: () => undefined };
+
+/**
+ * Reads the arguments of a component from the stack config. The keys have the project's name as their prefix, such as
+ * `shop:tls`. Unless the project is named `etcd`, its other keys are left alone, and keys with the prefix `etcd:` get a warning.
+ *
+ * Throws `RunError` if an argument is set with `--secret`: the values appear in plaintext in Kubernetes objects, in the
+ * state and in previews.
+ */
+export function readStackConfig({ ignore = [] }: StackConfigOptions = {}): EtcdClusterArgs {
+  if (!Array.isArray(ignore) || ignore.some((key) => typeof key !== "string"))
+    refuse(['readStackConfig({ ignore }): must be a list of keys. Write a value such as ["image"]']);
+  const project = pulumi.getProject();
+  const config = pulumi.runtime.allConfig();
+  const ignored = ignore.map((key) => (key.includes(":") ? key : `${project}:${key}`));
+  const keysOf = (prefix: string): string[] =>
+    Object.keys(config)
+      .filter((key) => key.startsWith(`${prefix}:`) && !ignored.includes(key))
+      .map((key) => key.slice(prefix.length + 1));
+  const keys = keysOf(project);
+  const known = project === ETCD ? EVERY_KEY : stackKeys(keys);
+  useProjectPrefix();
+  if (project !== ETCD) warnOfUnreadKeys(project, keys, keysOf(ETCD), known);
+  const secrets = keys.filter((key) => isSecret(`${project}:${key}`));
+  refuse(secretKeyProblems(secrets.filter(known.isOurs).map((key) => `${project}:${key}`)));
+  // A program may take its own keys from the result. They are not enumerable, so they reach no component.
+  const property = (key: string): [string, PropertyDescriptor] => {
+    const value = parseValue(config[`${project}:${key}`]!);
+    return [key, { value, enumerable: known.isOurs(key), writable: true, configurable: true }];
+  };
+  // The component validates the values.
+  return Object.defineProperties({}, Object.fromEntries(keys.filter((key) => !secrets.includes(key)).map(property)));
+}
+
+/**
+ * Only warnings, because a running stack may have had such keys for long. Reading them would restart its members, and an
+ * error would stop its scheduled renewals.
+ */
+function warnOfUnreadKeys(project: string, keys: string[], withEtcdPrefix: string[], known: StackKeys): void {
+  const warn = (path: string, why: string, fix: string, ignored: string): void => {
+    const otherwise = `If your program uses it, call readStackConfig({ ignore: ["${ignored}"] })`;
+    const problem = { path, rule: `has no effect, because ${why}`, fix: `${fix}. ${otherwise}` };
+    void pulumi.log.warn(wrapWarning(describeProblem(problem)));
+  };
+  for (const key of withEtcdPrefix) {
+    const meant = known.isOurs(key) ? key : known.similarTo(key);
+    const fix = `To apply it, rename it to ${project}:${meant} in the stack config`;
+    if (meant) warn(`${ETCD}:${key}`, `this project is named ${project}`, fix, `${ETCD}:${key}`);
+  }
+  for (const key of keys) {
+    const meant = known.isOurs(key) ? undefined : known.similarTo(key);
+    if (meant) warn(`${project}:${key}`, "etcd has no such key", `If you mean ${project}:${meant}, rename it`, key);
+  }
+}
+
+function isSecret(key: string): boolean {
   // This function is missing in the SDK's types. `Config.getSecret` does not tell whether a value is a secret.
-  const { isConfigSecret } = pulumi.runtime as unknown as { isConfigSecret(key: string): boolean };
-  const keys = Object.keys(pulumi.runtime.allConfig());
-  refuse(secretKeyProblems(keys.filter((key) => key.startsWith(prefix) && isConfigSecret(key))));
+  return (pulumi.runtime as unknown as { isConfigSecret(key: string): boolean }).isConfigSecret(key);
 }
 
 /** Pulumi passes objects and lists as JSON, and other values as text. */

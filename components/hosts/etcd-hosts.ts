@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
   certificateOf,
-  describeProblem,
   type EtcdSpec,
   endpointsOf,
   httpEndpointsOf,
@@ -11,12 +10,12 @@ import {
   type PemLeaf,
   parseHosts,
   type TrustedCa,
-  wrapWarning,
 } from "../../config";
 import { cloudInit, type HostMaterial, installScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
 import { offeredVersion } from "../arguments/kept-defaults";
+import { warningText } from "../arguments/key-prefix";
 import { takeArguments } from "../arguments/origins";
 import type { ReadArgs } from "../arguments/read-args";
 import { readHosts } from "../arguments/read-hosts";
@@ -89,9 +88,7 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const { certificates, ca: _, ...others } = args;
     // The certificates reach only HostRollout, which is never replaced.
     const keys = takeArguments(this, others);
-    const hosts = readHosts(name, keys, certificates, opts, (problem) =>
-      pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
-    );
+    const hosts = readHosts(name, keys, certificates, opts, (problem) => pulumi.log.warn(warningText(problem), this));
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);
     const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
@@ -222,10 +219,20 @@ function scripts(
   type Resolved = [EtcdSpec, string | undefined, HandedLeaves, string, boolean, boolean | undefined];
   const render = ([known, pem, material, by, calls, first]: Resolved) =>
     Object.fromEntries(
-      known.hosts!.members.map(({ name }, ordinal) => [
-        name,
-        installScript(known, ordinal, pem === undefined ? undefined : { ca: pem, leaves: material }, by, calls, first),
-      ]),
+      // The CA has issued nothing under Pulumi's mocks, or if `--target` has left out its creation.
+      (Object.values(material).every(({ certificate }) => certificate) ? known.hosts!.members : []).map(
+        ({ name }, ordinal) => [
+          name,
+          installScript(
+            known,
+            ordinal,
+            pem === undefined ? undefined : { ca: pem, leaves: material },
+            by,
+            calls,
+            first,
+          ),
+        ],
+      ),
     );
   return pulumi.secret(
     pulumi

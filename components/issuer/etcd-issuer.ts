@@ -1,18 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  describeProblem,
-  IN_KUBERNETES,
-  isDecidingForIssuer,
-  issuerRefOf,
-  type ParsedIssuer,
-  parseIssuer,
-  wrapWarning,
-} from "../../config";
+import { IN_KUBERNETES, isDecidingForIssuer, issuerRefOf, type ParsedIssuer, parseIssuer } from "../../config";
 import { isDeferred, mapInput } from "../arguments/inputs";
 import type { EtcdIssuerArgs } from "../arguments/issuer-args";
+import { warningText } from "../arguments/key-prefix";
 import { takeArguments } from "../arguments/origins";
 import { type Args, type Reader, readArgs } from "../arguments/read-args";
 import { componentOptions } from "../options/component-options";
+import { settledMark } from "../options/formerly-protected";
+import { hasProtectOption } from "../options/protect-option";
 import { declareProtection } from "../options/protection";
 import { withChildAliases } from "../resources/child-aliases";
 import { connectionOf, providerRef } from "../resources/connection";
@@ -51,7 +46,7 @@ export class EtcdIssuer extends ObjectParent {
       decidingOnly,
       isDeciding: isDecidingForIssuer,
       secretRule: IN_KUBERNETES,
-      warn: (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
+      warn: (problem) => pulumi.log.warn(warningText(problem), this),
     };
     const taken = takeArguments(this, { ...args });
     const { shape, real, awaits } = readArgs(taken, opts, reader);
@@ -69,7 +64,8 @@ export class EtcdIssuer extends ObjectParent {
     keepProtectedGenerations(this, this, keep);
     void declareProtection(name, this, objects);
     this.issuerRef = dependingOn(issuerRefOf(shape.spec), objects);
-    this.registerOutputs({ issuerRef: this.issuerRef });
+    // With the option, its Protection has the mark.
+    this.registerOutputs({ issuerRef: this.issuerRef, ...(!hasProtectOption(this) && settledMark(this)) });
   }
 }
 

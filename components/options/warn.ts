@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type ConfigProblem, describeProblem, wrapWarning } from "../../config";
+import type { ConfigProblem } from "../../config";
+import { warningText } from "../arguments/key-prefix";
 
 export function warnOfOption(component: pulumi.Resource, problem: ConfigProblem): void {
-  const text = wrapWarning(`${describeProblem(problem)}. See docs/reference/resource-options.md`);
+  const text = warningText({ ...problem, fix: `${problem.fix}. See docs/reference/resource-options.md` });
   // While it is transformed, the component has no URN yet.
   queueMicrotask(() => void pulumi.log.warn(text, component));
 }

@@ -25,8 +25,11 @@ export function configureAccess(request: pulumi.dynamic.ConfigureRequest): void 
     ...setting("clusterIdentifier"),
     ...setting("deleteUnreachable"),
   };
-  protectsMigration =
-    request.config.get("etcd:migrate") !== undefined && request.config.get("etcd:protect") !== "false";
+  // A key without a prefix gets that of the project.
+  protectsMigration = ["etcd:", ""].some(
+    (prefix) =>
+      request.config.get(`${prefix}migrate`) !== undefined && request.config.get(`${prefix}protect`) !== "false",
+  );
 }
 
 /** Whether the stack config has a migration, and has not turned `protect` off. */

@@ -19,6 +19,7 @@ import { configureAccess } from "./access";
 import { type Connection, isReconnected, WrongGuess } from "./connection";
 import { logged } from "./engine-log";
 import { isGivenUp } from "./given-up";
+import { noteKeyPrefix, prefixed } from "./key-prefix";
 import { EngineReport } from "./report";
 import { Command, type Session } from "./session";
 
@@ -34,6 +35,8 @@ export interface CommonInputs {
   recorded?: RecordedObjects;
   /** The Kubernetes cluster of an explicit provider. Absent: the cluster of the stack's config or of kubectl. */
   connection?: Connection;
+  /** The prefix of config keys in messages, if it is not `etcd`. It is stored, because a destroy does not run the program. */
+  keyPrefix?: string;
   [key: string]: unknown;
 }
 
@@ -125,6 +128,7 @@ export function provider<I extends CommonInputs, P>(
 
     async check(olds: object, news: object): Promise<CheckResult> {
       const [before, wanted] = [parse(olds), parse(news)];
+      noteKeyPrefix(wanted);
       checked.add(wanted.resourceUrn);
       command.noteConnection(wanted);
       const inputs = { ...wanted, ...methods.unforeseen?.(before, wanted) };
@@ -171,6 +175,7 @@ export function provider<I extends CommonInputs, P>(
 
     async read(id: string, outputs: object) {
       const before = parse(outputs);
+      noteKeyPrefix(before);
       const { read } = methods;
       const refresh = async (): Promise<object | undefined> => {
         if (!read) return before;
@@ -192,6 +197,7 @@ export function provider<I extends CommonInputs, P>(
 
     async delete(_id: string, outputs: object) {
       const last = command.withPresentConnection(parse(outputs));
+      noteKeyPrefix(last);
       const remove = async (): Promise<void> => {
         // Also with nothing to delete: a failure here ends a destroy before Pulumi forgets the objects that this one depends on.
         if (!(await isGivenUp(last, () => open(last)))) await methods.delete?.(await open(last), last);
@@ -213,7 +219,7 @@ const NEW_FORM =
 export function failWithCode(cause: Error): never {
   const isForeseen = cause instanceof ConfigError || cause instanceof Refusal || codeOf(cause) !== "ETCD_UNEXPECTED";
   // A new error, because several resources can fail with the same one.
-  throw Object.assign(new Error(failureText(cause), { cause }), { stack: isForeseen ? "" : cause.stack });
+  throw Object.assign(new Error(prefixed(failureText(cause)), { cause }), { stack: isForeseen ? "" : cause.stack });
 }
 
 /** Whether this is the resource whose row shows the plan. */
@@ -255,7 +261,7 @@ function notKnownYet(unknown: string[]): string {
 }
 
 function reasons(error: unknown): string[] {
-  const text = failureText(error);
+  const text = prefixed(failureText(error));
   return error instanceof Refusal || error instanceof ConfigError ? text.split("\n") : [text];
 }
 

@@ -1,6 +1,7 @@
 import type * as Grpc from "@grpc/grpc-js";
 import type * as Protobuf from "protobufjs";
 import { engineAddress } from "./engine-connection";
+import { prefixed } from "./key-prefix";
 
 /** A message for the user, about one resource. */
 export interface LogLine {
@@ -24,7 +25,7 @@ let hasExplained = false;
 
 /** Shows a line to the user. Never fails: what the engine does not take goes to stderr, which the CLI prints as well. */
 export function log(line: LogLine): void {
-  waiting.push(line);
+  waiting.push({ ...line, message: prefixed(line.message) });
   const address = engineAddress();
   if (address) sending ??= sendWaiting(address);
   else printWaiting("no argument of the provider process is its address");

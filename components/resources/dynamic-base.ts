@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { keyPrefix } from "../arguments/key-prefix";
 import { afterOrigins } from "../arguments/origins";
 import { runError } from "../arguments/run-error";
 import type { Connection, ExistingObjects } from "../providers";
@@ -25,7 +26,9 @@ export class EtcdDynamicResource extends pulumi.CustomResource {
     const token = `pulumi-nodejs:dynamic/etcd:${type}`;
     const resourceUrn = pulumi.createUrn(name, token, opts.parent);
     const dryRun = pulumi.runtime.isDryRun();
-    const inputs = toWire({ ...props, resourceUrn: withoutDependencies(resourceUrn), dryRun, connection });
+    const prefix = keyPrefix();
+    const common = { resourceUrn: withoutDependencies(resourceUrn), dryRun, connection };
+    const inputs = toWire({ ...props, ...common, ...(prefix && { keyPrefix: prefix }) });
     const additionalSecretOutputs = [...(opts.additionalSecretOutputs ?? []), ...SECRETS];
     super(token, name, { ...inputs, __provider: loader(provider) }, { ...afterOrigins(opts), additionalSecretOutputs });
   }

@@ -5,6 +5,7 @@ import { markerOf } from "../../state/machines";
 import { fromWire } from "../../state/wire";
 import { type CheckResult, failWithCode, isUnknown, type provider } from "../base";
 import { logged } from "../engine-log";
+import { prefixed } from "../key-prefix";
 import { EngineReport } from "../report";
 import { findDoomed } from "./doomed";
 import { type GuardedInputs, namesOf, type Surroundings } from "./inputs";
@@ -87,7 +88,7 @@ async function emptyHosts({ news }: Stakes, surroundings: Surroundings): Promise
 }
 
 function failuresOf(problems: CodedProblem[]): CheckResult["failures"] {
-  return problems.map((problem) => ({ property: "", reason: failureText(new Refusal([problem])) }));
+  return problems.map((problem) => ({ property: "", reason: prefixed(failureText(new Refusal([problem]))) }));
 }
 
 function parse(fields: object): GuardedInputs {

@@ -2,7 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { failIfOutageIsNear } from "../../../components/cluster/near-outages";
 import type { Membership } from "../../../components/resources/dynamic";
 
-jest.mock("@pulumi/pulumi", () => ({ log: { error: jest.fn() }, runtime: { isDryRun: () => false } }));
+jest.mock("@pulumi/pulumi", () => ({
+  log: { error: jest.fn() },
+  runtime: { getStackResource: () => undefined, isDryRun: () => false },
+}));
 
 /** The errors and the exit code of a program whose Membership has found an outage at this time. */
 async function endOf(at: number): Promise<[errors: string[], exitCode: unknown]> {

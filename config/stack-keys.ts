@@ -1,0 +1,28 @@
+import type * as z from "zod";
+import { schemas } from "./input";
+import { bySimilarity, isMisspelt } from "./suggestion";
+
+/** Tells this package's keys from a project's own, which have the same prefix in the stack config. */
+export interface StackKeys {
+  /** Also true for what a component must refuse: a path that was set without `--path`, and a key with swapped letters. */
+  isOurs(key: string): boolean;
+  /** The key that may be meant by one that is not ours. */
+  similarTo(key: string): string | undefined;
+}
+
+/** `present`: the keys of the stack config, without their prefix. */
+export function stackKeys(present: string[]): StackKeys {
+  const { clusterConfig, hostsConfig, issuerConfig, schemaOf } = schemas();
+  const keysOf = (schema: z.ZodType): string[] => Object.keys(schemaOf(schema).properties ?? {});
+  const [cluster, hosts] = [keysOf(clusterConfig), [...keysOf(hostsConfig), "ca", "certificates"]];
+  const all = [...cluster, ...hosts, ...keysOf(issuerConfig)];
+  const likely = present.includes("hosts") || present.includes("ssh") ? [...cluster, ...hosts] : cluster;
+  return {
+    isOurs: (key) => all.includes(key.split(/[.[]/)[0]!) || likely.some((each) => lettersOf(each) === lettersOf(key)),
+    similarTo: (key) => (isMisspelt(key, likely) ? bySimilarity(key, likely)[0] : undefined),
+  };
+}
+
+function lettersOf(key: string): string {
+  return [...key.toLowerCase().replace(/[-_]/g, "")].sort().join("");
+}

@@ -29,6 +29,7 @@ import { type Dependency, declareObject } from "../resources/kubernetes-resource
 import { ResourceGroup } from "../resources/resource-group";
 import { same } from "../state/same";
 import { withForceOnConflict } from "./force-on-conflict";
+import { mayWait } from "./left-out";
 import { onlyIf } from "./only-if";
 import { declareFormerSource, type FormerSource } from "./pause";
 
@@ -103,7 +104,10 @@ function issued({ name, cluster, opts }: Declared, bundle: TrustBundle, place: C
       cluster,
       (spec) => renderCertificates(spec)[index]!,
       { parent: opts.parent!, existing: place.first!.existing, aliases: opts.aliases, dependsOn: [bundle, ...secrets] },
-      (certificate, spec) => onlyTrusted(withForceOnConflict(certificate, place), bundle.spec, spec),
+      (certificate, spec, urn) =>
+        onlyTrusted(withForceOnConflict(certificate, place), bundle.spec, spec, (last) =>
+          mayWait(place.parent, urn, last, spec),
+        ),
     ),
   );
 }
@@ -114,7 +118,10 @@ function ownLeaves({ name, cluster, opts }: Declared, own: OwnCa) {
     const args = { ...secretArgs(cluster, alias), cluster: cluster.from((spec) => spec.name), commonMetadata };
     return new LeafSecret(`${name}-${alias}`, { ...args, certificate, key, ca: own.certificate }, opts);
   });
-  const leaves = own.leaves.map(({ alias, certificate }) => [alias, certificate.apply(fingerprint)] as const);
+  // There is no certificate under Pulumi's mocks, or if `--target` has left out its creation.
+  const leaves = own.leaves.map(
+    ({ alias, certificate }) => [alias, certificate.apply((pem) => pem && fingerprint(pem))] as const,
+  );
   return { certificates, leaves: Object.fromEntries(leaves) };
 }
 
@@ -140,8 +147,19 @@ function secretArgs(cluster: ClusterArgs, alias: LeafAlias) {
  * Fails the program if TrustBundle did not run for this spec, as with `pulumi up --target` or `--exclude`. Otherwise
  * the issuer might sign with a CA that no member trusts.
  */
-function onlyTrusted(certificate: KubeObject, trusted: pulumi.Output<EtcdSpec>, spec: EtcdSpec): KubeObject {
-  return onlyIf(certificate, "secretName", trusted, (found) => demandTrusted(found, spec, certificate.metadata.name));
+function onlyTrusted(
+  certificate: KubeObject,
+  trusted: pulumi.Output<EtcdSpec>,
+  spec: EtcdSpec,
+  waits: (last: EtcdSpec) => Promise<boolean>,
+): KubeObject {
+  return onlyIf(
+    certificate,
+    "secretName",
+    trusted,
+    (found) => demandTrusted(found, spec, certificate.metadata.name),
+    waits,
+  );
 }
 
 export function demandTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): void {
@@ -149,7 +167,7 @@ export function demandTrusted(trusted: EtcdSpec, spec: EtcdSpec, name: string): 
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",
-      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude`,
+      `Certificate ${spec.namespace}/${name}: the members may not trust the CA of this certificate yet. Run the update for the whole stack, without --target or --exclude, or leave out all of the component`,
     ),
   );
 }

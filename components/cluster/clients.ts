@@ -16,6 +16,7 @@ import { dependingOn } from "../resources/depending-on";
 import type { ChildContext } from "../resources/dynamic";
 import { demandAccess, demandCertificate, readClientOptions } from "./client-checks";
 import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "./client-types";
+import type { AsApplied } from "./left-out";
 
 /** The applications of one cluster. */
 export class Clients {
@@ -27,22 +28,26 @@ export class Clients {
     private readonly cluster: ClusterArgs,
     private readonly caBundle: pulumi.Output<string | undefined>,
     private readonly ready: pulumi.Resource[],
+    private readonly applied: AsApplied,
   ) {}
 
   of(application: string, options: EtcdClientOptions = {}): EtcdClient {
     const { name, mountPath, plaintext } = readingArgsOf(this.place.name, () =>
       readClientOptions(application, options),
     );
-    const source = this.cluster.from((spec): core.v1.Volume => {
-      readingArgsOf(this.place.name, () => demandAccess(spec, application, plaintext));
+    const volumeOf = (spec: EtcdSpec): core.v1.Volume => {
       // Only Pulumi's type requires `sources`. Kubernetes returns an empty list as null, a change in every preview.
       const files = spec.tls && !plaintext ? { sources: sourcesOf(spec, application) } : {};
       // It keeps its type without TLS. Pulumi would drop an empty `projected`, so that has Kubernetes' default mode.
       return { name, projected: { defaultMode: 0o644, ...files } as core.v1.ProjectedVolumeSource };
+    };
+    const source = this.cluster.from((spec) => {
+      readingArgsOf(this.place.name, () => demandAccess(spec, application, plaintext));
+      return volumeOf(spec);
     });
-    const volume = dependingOn(source, this.ready);
+    const volume = dependingOn(this.applied(source, volumeOf), this.ready);
     const urlsOf = (of: typeof endpointsOf): pulumi.Output<string[]> =>
-      dependingOn(this.cluster.urls(of), this.ready).apply((urls) =>
+      dependingOn(this.applied(this.cluster.urls(of), of), this.ready).apply((urls) =>
         plaintext ? urls.map((url) => url.replace("https:", "http:")) : urls,
       );
     return {

@@ -2,13 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   applicationSecrets,
   certificateOf,
-  describeProblem,
   type EtcdSpec,
   endpointsOf,
   httpEndpointsOf,
   newBackupSize,
   trustBundleName,
-  wrapWarning,
 } from "../../config";
 import {
   CLIENT_STAGE,
@@ -28,6 +26,7 @@ import { ClusterArgs } from "../arguments/cluster-args";
 import { originsOf } from "../arguments/detached";
 import { mapInput } from "../arguments/inputs";
 import { offeredVersion, withKeptDefaults } from "../arguments/kept-defaults";
+import { warningText } from "../arguments/key-prefix";
 import { takeArguments } from "../arguments/origins";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
 import { componentOptions } from "../options/component-options";
@@ -54,6 +53,7 @@ import { Clients } from "./clients";
 import { declareOnce } from "./declared";
 import { withForceOnConflict } from "./force-on-conflict";
 import { lastSpecOf } from "./last-spec";
+import { asApplied, mayWait } from "./left-out";
 import { declareMigration } from "./migration";
 import { declareMonitoring } from "./monitoring";
 import { failIfOutageIsNear } from "./near-outages";
@@ -171,7 +171,7 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
       name,
       { ...others, protect: protectOf(this, protect) },
       opts,
-      (problem) => pulumi.log.warn(wrapWarning(describeProblem(problem)), this),
+      (problem) => pulumi.log.warn(warningText(problem), this),
       () => lastSpecOf(this),
     );
     mapInput(given.namespace, (namespace) => declareOnce({ ...given.shape, namespace }, providerOf(this)));
@@ -188,18 +188,22 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
     this.workloadName = dependingOn(given.shape.name, [workload]);
     const { tls, backup } = cluster.shape;
     const forClients = <T>(value: pulumi.Input<T>): pulumi.Output<T> => dependingOn(value, ready);
-    this.trustBundleName = ifConfigured(tls, forClients(trustBundleName(given.shape))) as TlsOutput<Given>;
-    this.endpoints = forClients(given.urls(endpointsOf));
-    this.httpEndpoints = forClients(given.urls(httpEndpointsOf));
+    const applied = asApplied(this, rollout);
+    const bundleName = ifConfigured(tls, forClients(trustBundleName(given.shape)));
+    this.trustBundleName = applied(bundleName, (spec) => spec.tls && trustBundleName(spec)) as TlsOutput<Given>;
+    this.endpoints = forClients(applied(given.urls(endpointsOf), endpointsOf));
+    this.httpEndpoints = forClients(applied(given.urls(httpEndpointsOf), httpEndpointsOf));
     this.members = forClients(membership.members);
-    const clientSecret = given.from((spec) => certificateOf(spec.tls, "client")?.secretName);
-    this.clientSecretName = ifConfigured(tls, forClients(clientSecret)) as TlsOutput<Given>;
-    this.clientSecretNames = tls?.clients
-      ? forClients(given.from(applicationSecrets))
-      : pulumi.output<Record<string, string>>({});
-    this.caBundle = ifConfigured(tls, forClients(membership.caBundle)) as TlsOutput<Given>;
+    const secretOf = (spec: EtcdSpec): string | undefined => certificateOf(spec.tls, "client")?.secretName;
+    this.clientSecretName = applied(ifConfigured(tls, forClients(given.from(secretOf))), secretOf) as TlsOutput<Given>;
+    this.clientSecretNames = applied(
+      tls?.clients ? forClients(given.from(applicationSecrets)) : {},
+      applicationSecrets,
+    );
+    const caBundle = ifConfigured(tls, forClients(membership.caBundle));
+    this.caBundle = applied(caBundle, (spec) => spec.tls && membership.caBundle) as TlsOutput<Given>;
     this.trustHoldsUntil = ifConfigured(tls, membership.horizon);
-    clientsOf.set(this, new Clients(place, given, this.caBundle, ready));
+    clientsOf.set(this, new Clients(place, given, this.caBundle, ready, applied));
     this.trust = membership.trust.apply((lines) => lines ?? []);
     // Before the first snapshot the state lacks this output, which a preview would take for unknown.
     const lastBackup = membership.members.apply(() => ifPresent(membership.lastBackup));
@@ -380,7 +384,10 @@ export class EtcdCluster<Given = EtcdClusterArgs> extends ObjectParent {
         ...opts,
         ...protection(cluster.protect),
       },
-      (object, spec) => requireRollout(withForceOnConflict(object, place), rollout.spec, spec),
+      (object, spec, urn) =>
+        requireRollout(withForceOnConflict(object, place), rollout.spec, spec, (last) =>
+          mayWait(this, urn, last, spec),
+        ),
     );
   }
 }

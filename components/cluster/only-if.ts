@@ -4,7 +4,8 @@ import { appliesNothing } from "../state/cli-command";
 
 /**
  * Makes an object depend on a check of another resource's output: if `demand` throws, the program fails, and Pulumi
- * plans nothing for the object. A refresh or a destroy with `--run-program` goes on, because it applies no inputs.
+ * plans nothing for the object. A refresh or a destroy with `--run-program` goes on, because it applies no inputs. So does
+ * an update for which `mayWait` is true.
  *
  * @param leaf A field of the object's spec that always exists. It becomes an Output, so it must not have fields itself:
  * previews do not show differences inside an Output.
@@ -14,13 +15,14 @@ export function onlyIf<T>(
   leaf: string,
   output: pulumi.Output<T>,
   demand: (value: T) => void,
+  mayWait: (value: T) => Promise<boolean>,
 ): KubeObject {
   const fields = object.spec as Record<string, unknown>;
-  const value = output.apply((known) => {
+  const value = output.apply(async (known) => {
     try {
       demand(known);
     } catch (refusal) {
-      if (!appliesNothing()) throw refusal;
+      if (!appliesNothing() && !(await mayWait(known))) throw refusal;
     }
     return fields[leaf];
   });

@@ -97,8 +97,13 @@ export function withOwner(workload: KubeObject, owner: pulumi.Output<string>): K
  * Fails the program if Rollout did not run for this spec, as with `pulumi up --target`. Without Rollout nothing has
  * checked that Pulumi does not replace the workload, and no member has the new template.
  */
-export function requireRollout(workload: KubeObject, rolledOut: pulumi.Output<EtcdSpec>, spec: EtcdSpec): KubeObject {
-  return onlyIf(workload, "replicas", rolledOut, (found) => demandRolledOut(found, spec));
+export function requireRollout(
+  workload: KubeObject,
+  rolledOut: pulumi.Output<EtcdSpec>,
+  spec: EtcdSpec,
+  mayWait: (last: EtcdSpec) => Promise<boolean>,
+): KubeObject {
+  return onlyIf(workload, "replicas", rolledOut, (found) => demandRolledOut(found, spec), mayWait);
 }
 
 export function demandRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
@@ -106,7 +111,7 @@ export function demandRolledOut(rolledOut: EtcdSpec, spec: EtcdSpec): void {
   throw runError(
     withCode(
       "ETCD_PARTIAL_UPDATE",
-      `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude`,
+      `${spec.workload.kind} ${spec.namespace}/${spec.name}: the members have not been updated to this config. Run the update for the whole stack, without --target or --exclude, or leave out all of the component`,
     ),
   );
 }

@@ -34,7 +34,7 @@ export function declareObject(
   cluster: ClusterArgs,
   render: (spec: EtcdSpec) => KubeObject,
   opts: ObjectOptions,
-  guard?: Guard,
+  guard?: (...args: [...Parameters<Guard>, urn: pulumi.Output<string>]) => KubeObject,
 ): ComingObject {
   const outline = render(cluster.shape);
   // Releases before 0.1.0 named the resource like its Kubernetes object.
@@ -43,7 +43,9 @@ export function declareObject(
   const renamed =
     formerName === name ? [] : (former.length > 0 ? former : [{}]).map((alias) => ({ ...alias, name: formerName }));
   const aliases = [...former, ...renamed];
-  return kubernetesResource(name, cluster.object(render, guard), { ...opts, aliases }, outline);
+  const guarded: Guard | undefined =
+    guard && ((object, spec) => guard(object, spec, pulumi.createUrn(name, typeOf(outline), opts.parent)));
+  return kubernetesResource(name, cluster.object(render, guarded), { ...opts, aliases }, outline);
 }
 
 /** A Kubernetes object as the Pulumi resource of its kind. `outline`: the same object, with a name that is no Output. */

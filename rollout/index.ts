@@ -4,6 +4,7 @@ export {
   type CertificateSecret,
   claimSecret,
   differs,
+  LONGEST_CLOCK_WAIT_MS,
   releaseIssuedSecret,
   releaseSecret,
   releaseTrustBundle,

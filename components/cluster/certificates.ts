@@ -7,6 +7,7 @@ import {
   issuedFor,
   type LeafAlias,
   ownCertificates,
+  same,
   secretMetadata,
   withCode,
 } from "../../config";
@@ -27,7 +28,6 @@ import {
 } from "../resources/dynamic";
 import { type Dependency, declareObject } from "../resources/kubernetes-resource";
 import { ResourceGroup } from "../resources/resource-group";
-import { same } from "../state/same";
 import { withForceOnConflict } from "./force-on-conflict";
 import { mayWait } from "./left-out";
 import { onlyIf } from "./only-if";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type EtcdSpec, withCode } from "../../config";
+import { type EtcdSpec, same, withCode } from "../../config";
 import {
   DEFAULT_CONTAINER,
   type KubeObject,
@@ -17,7 +17,6 @@ import type { Rollout } from "../resources/dynamic";
 import { ifPresent } from "../resources/known";
 import type { ExistingObjects } from "../resources/kubernetes-resource";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
-import { same } from "../state/same";
 import { onlyIf } from "./only-if";
 
 type Rendered = KubeObject & { spec: { template: Template } };

@@ -1,4 +1,4 @@
-import { hasUnknown } from "../../config";
+import { hasUnknown, same } from "../../config";
 import {
   accountStep,
   Cluster,
@@ -12,7 +12,6 @@ import {
   settleAccounts,
   UNKNOWN_USER_STEPS,
 } from "../../rollout";
-import { same } from "../state/same";
 import type { AwaitingInputs } from "./base";
 import type { ProviderPorts } from "./ports";
 import type { KubeMethods } from "./read-only";

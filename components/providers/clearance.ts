@@ -1,4 +1,4 @@
-import { CodedError, withCode } from "../../config";
+import { CodedError, same, withCode } from "../../config";
 import { OWNER } from "../../manifests";
 import {
   type ExistingObjects,
@@ -7,7 +7,6 @@ import {
   sharedManagers,
   type WorkloadPlace,
 } from "../../rollout";
-import { same } from "../state/same";
 import { configuredAccess } from "./access";
 import type { CommonInputs } from "./base";
 import type { ProviderPorts } from "./ports";

@@ -1,7 +1,6 @@
-import type { Alias, EtcdSpec } from "../../config";
+import { type Alias, type EtcdSpec, same } from "../../config";
 import { fingerprint } from "../../manifests";
 import { Cluster, copyGiven, differs, wantedCopy } from "../../rollout";
-import { same } from "../state/same";
 import { type AwaitingInputs, pendingPrerequisites } from "./base";
 import { type HeldSecret, secretMethods } from "./held-secret";
 

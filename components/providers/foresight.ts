@@ -1,4 +1,4 @@
-import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates } from "../../config";
+import { certificateName, certificateOf, type EtcdSpec, type LeafAlias, ownCertificates, same } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   comingHorizon,
@@ -8,7 +8,6 @@ import {
   readableLifetimes,
   readBundle,
 } from "../../rollout";
-import { same } from "../state/same";
 
 /*
  * A preview takes the inputs of a resource that changes for its outputs, and all other outputs for unknown. Whatever uses these

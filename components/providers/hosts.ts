@@ -1,4 +1,4 @@
-import { codedProblem, droppedHosts, type LeafSpec } from "../../config";
+import { codedProblem, droppedHosts, type LeafSpec, same } from "../../config";
 import {
   ANY_FAILURE,
   Cluster,
@@ -25,7 +25,6 @@ import {
 } from "../../rollout";
 import { Memory, openHosts } from "../../rollout/adapters";
 import type { LastOperation } from "../state/outputs";
-import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, provider, UNKNOWN } from "./base";
 import { endWithEngine } from "./engine-connection";

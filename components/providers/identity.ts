@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { CodedError, type EtcdSpec, type Liveness } from "../../config";
+import { CodedError, type EtcdSpec, type Liveness, same } from "../../config";
 import { fullName, ownerText } from "../../manifests";
 import {
   Cluster,
@@ -24,7 +24,6 @@ import {
   shareFields,
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
-import { same } from "../state/same";
 import { holder } from "./access";
 import { isReadOnlyPreview } from "./account";
 import { type CommonInputs, ifKnown, isUnknown, type Methods } from "./base";

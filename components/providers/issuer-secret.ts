@@ -1,4 +1,4 @@
-import { CodedError, changedCaProblems, type IssuerSpec, movedCaProblem, withoutCode } from "../../config";
+import { CodedError, changedCaProblems, type IssuerSpec, movedCaProblem, same, withoutCode } from "../../config";
 import { renderOwnedIssuer } from "../../manifests";
 import {
   deletedObjects,
@@ -10,7 +10,6 @@ import {
   releaseIssuedSecret,
 } from "../../rollout";
 import { renamedText } from "../state/renamed";
-import { same } from "../state/same";
 import { ifKnown, isUnknown } from "./base";
 import { type Clearance, checkRoute } from "./clearance";
 import type { Connection } from "./connection";

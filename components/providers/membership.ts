@@ -1,4 +1,4 @@
-import { CodedError, codedProblem, type EtcdSpec, type LeafAlias, maintainsUsers } from "../../config";
+import { CodedError, codedProblem, type EtcdSpec, type LeafAlias, maintainsUsers, same } from "../../config";
 import { finalStage, type KubeObject } from "../../manifests";
 import {
   backupAccountDrift,
@@ -34,7 +34,6 @@ import {
   verifyMembership,
 } from "../../rollout";
 import type { NearOutages } from "../state/outputs";
-import { same } from "../state/same";
 import { configProtectsMigration, holder } from "./access";
 import { type CommonInputs, viewOf } from "./base";
 import { foreseenOutputs } from "./foresight";

@@ -1,6 +1,5 @@
-import type { EtcdSpec } from "../../config";
+import { type EtcdSpec, same } from "../../config";
 import { Cluster, giveUpMigration, hasVoted } from "../../rollout";
-import { same } from "../state/same";
 import { holder } from "./access";
 import type { CommonInputs, Methods } from "./base";
 import { deleteMarks, mark, readMarks } from "./migration-marks";

@@ -1,4 +1,4 @@
-import type { EtcdSpec, PemLeaf, TlsSpec } from "../../config";
+import { type EtcdSpec, type PemLeaf, same, type TlsSpec } from "../../config";
 import {
   Cluster,
   type Cost,
@@ -24,7 +24,6 @@ import {
 } from "../../rollout";
 import type { LastOperation, WorkloadChange } from "../state/outputs";
 import { declaredSpec, type RolloutSpec } from "../state/rollout-spec";
-import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites, UNKNOWN } from "./base";
 import { isReconnected } from "./connection";

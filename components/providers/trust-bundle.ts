@@ -1,4 +1,4 @@
-import { trustBundleName } from "../../config";
+import { same, trustBundleName } from "../../config";
 import { trustRevision } from "../../manifests";
 import {
   awaitOwnIssuer,
@@ -15,7 +15,6 @@ import {
   type TrustRequest,
   withLiveBackupClaim,
 } from "../../rollout";
-import { same } from "../state/same";
 import { holder } from "./access";
 import { type AwaitingInputs, claimOf, ifKnown, isUnknown, pendingPrerequisites } from "./base";
 import type { ProviderPorts } from "./ports";

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { codedProblem } from "../../config";
-import { type Clock, Refusal } from "../../rollout";
+import { type Clock, LONGEST_CLOCK_WAIT_MS, Refusal } from "../../rollout";
 import { isUnknown } from "./base";
 import type { EngineReport } from "./report";
 
@@ -8,9 +8,6 @@ import type { EngineReport } from "./report";
  * @pulumi/tls makes a certificate valid from the present time of this machine. If that clock is ahead, members refuse the
  * certificate until theirs has caught up.
  */
-
-/** As long as the engine waits for a clock that is behind. */
-const LONGEST_WAIT_MS = 5 * 60_000;
 
 interface Waiting {
   clock: Clock;
@@ -32,11 +29,11 @@ export async function awaitValidity({ clock, report }: Waiting, { news, olds, ke
   const fresh = news.flatMap((pem) => (pem && !olds.includes(pem) ? [pem] : []));
   if (fresh.length === 0) return;
   const aheadMs = clock.machine() - clock.now();
-  if (key && isUnknown(fresh) && aheadMs > LONGEST_WAIT_MS) throw tooFarAhead(aheadMs);
+  if (key && isUnknown(fresh) && aheadMs > LONGEST_CLOCK_WAIT_MS) throw tooFarAhead(aheadMs);
   const start = Math.max(...fresh.map(startOf));
   const waitMs = start - clock.now();
-  if (key && waitMs > LONGEST_WAIT_MS) throw notValidYet(key, start);
-  if (dryRun || waitMs <= 0 || waitMs > LONGEST_WAIT_MS) return;
+  if (key && waitMs > LONGEST_CLOCK_WAIT_MS) throw notValidYet(key, start);
+  if (dryRun || waitMs <= 0 || waitMs > LONGEST_CLOCK_WAIT_MS) return;
   const seconds = Math.ceil(waitMs / 1000);
   report.progress(`waiting ${seconds} s until new certificates are valid: the clock of this machine may be ahead`);
   // The cluster tells its time in whole seconds.

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import { same } from "../../config";
 import type { KubeObject } from "../../manifests";
-import { same } from "../state/same";
 import { knownOf } from "./known";
 import { stateIfReadable } from "./own-state";
 

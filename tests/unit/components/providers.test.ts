@@ -2,9 +2,8 @@ import { createServer } from "node:net";
 import { copiedSecret, leafSecret, membership, rollout, trustBundle } from "../../../components/providers";
 import { provider } from "../../../components/providers/base";
 import { endWithEngine } from "../../../components/providers/engine-connection";
-import { same } from "../../../components/state/same";
 import { fromWire, toWire } from "../../../components/state/wire";
-import { parseSpec } from "../../../config";
+import { parseSpec, same } from "../../../config";
 import { Refusal } from "../../../rollout";
 
 const TLS = { issuerRef: { kind: "ClusterIssuer", name: "ca-a" } };

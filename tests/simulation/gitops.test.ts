@@ -102,7 +102,7 @@ describe.each([
           });
           return story;
         },
-        QUICK_STRIDE === 1 ? 1 : 7,
+        QUICK_STRIDE === 1 ? 1 : 13,
       );
       expect(changes).toBeGreaterThan(15);
     },

@@ -91,7 +91,12 @@ function* imageProblems({ image, version }: ClusterConfig, spec: EtcdSpec): Iter
   }
   if (tagged !== undefined && minorOf(tagged) !== minorOf(spec.version)) {
     const rule = `has etcd ${tagged}, but etcd:version is ${spec.version}: both must be of the same minor release`;
-    yield problem("image", image, rule, "Remove etcd:version if the image is right, or etcd:image if the version is");
+    yield problem(
+      "image",
+      image,
+      rule,
+      "Remove etcd:version if the image is right. Otherwise change or remove etcd:image",
+    );
   }
 }
 

@@ -103,13 +103,15 @@ function lacksQuorum({ cluster, workload, pods, members }: Observation): boolean
 }
 
 /** Tells at once, because a refusal ends the preview before its warnings are printed. */
-export async function warnWithoutQuorum(observation: KubeObservation): Promise<void> {
+export async function warnWithoutQuorum(observation: KubeObservation, previous: EtcdSpec | undefined): Promise<void> {
   const { cluster, pods, blamed, silence } = observation;
   const { spec, ports } = cluster;
   if (blamed) return ports.report.warn?.(`${silence}. See docs/recovery.md#etcd_data_corrupt`);
   if (!lacksQuorum(observation)) return;
   const ready = pods.filter((pod) => pod.ready).length;
-  const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${spec.replicas} members are ready`;
+  // Without an answer, the observation counts pods, and somebody may have scaled the workload down.
+  const members = Math.max(spec.replicas, previous?.replicas ?? 0);
+  const state = `the cluster has no quorum, and accepts no writes: ${ready} of ${members} members are ready`;
   const causes = await Promise.all([lostDataCause(observation), oldMembersCause(observation)]);
   const failures = [...causeLines(cluster, pods.filter(isFailing)), "See docs/recovery.md#etcd_no_answer"];
   ports.report.warn?.(`${state}. ${causes.filter(Boolean).join(". ") || failures.join(". ")}`);

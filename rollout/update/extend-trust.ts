@@ -61,7 +61,7 @@ export async function previewTrust(ports: KubePorts, request: TrustRequest): Pro
   const { rehearsal, attempt } = await begun;
   const { previous } = rehearsal;
   const { observation, bundle } = await rehearsal.live();
-  if (hasKubernetes(observation)) await warnWithoutQuorum(observation);
+  if (hasKubernetes(observation)) await warnWithoutQuorum(observation, previous);
   await rehearsal.check(checkMembers);
   const settled = await beforeCertificates(rehearsal);
   const [lockouts, { lockout, work }] = await Promise.all([

@@ -98,7 +98,7 @@ const admit: KubeAction<FirstHalf, "running" | "new" | undefined> = {
     const { observation } = await planning.live();
     const { workload } = observation;
     // With TLS, the preview of the first half has done so.
-    if (!request.spec.tls) await warnWithoutQuorum(observation);
+    if (!request.spec.tls) await warnWithoutQuorum(observation, previous);
     if (!workload) return { ...(await planNewCluster(planning)), result: "new" };
     refuse(checkOwnership(request.spec, request, workload, previous));
     refuse(checkReplacement(request.spec, workload, previous));

@@ -1,8 +1,9 @@
 import "./world/quick";
+import { previewRollout } from "../../rollout";
 import { type Edit, issuer, memory, Operator, RESTART } from "./advice/operator";
 import { printed } from "./world/failures";
 import { needMemory } from "./world/mistakes";
-import { upWithoutPreview } from "./world/program";
+import { OWNER, upWithoutPreview } from "./world/program";
 
 const COMMAND = /Run `kubectl -n data scale statefulset db --replicas=(\d)`, and then the update again/;
 
@@ -28,6 +29,20 @@ async function follow(operator: Operator, advice: string): Promise<void> {
   await operator.succeeds();
   await operator.verify();
 }
+
+test("the warning counts the members of the cluster, not its pods", async () => {
+  const { scenario } = await scaled(1);
+  const warnings = [];
+  const { spec } = scenario.state;
+  const preview = (ports) =>
+    previewRollout(
+      { ...ports, report: { ...ports.report, warn: (line) => warnings.push(line) } },
+      { spec, owner: OWNER },
+      spec,
+    );
+  await expect(scenario.faults.run(preview)).rejects.toThrow(COMMAND);
+  expect(warnings).toEqual([expect.stringContaining("0 of 3 members are ready")]);
+});
 
 describe.each([0, 1])("a workload of three members that is scaled to %i", (replicas) => {
   test.each([

@@ -78,7 +78,7 @@ describe("image and version", () => {
         path: "etcd:image",
         value: "quay.io/coreos/etcd:v3.5.36",
         rule: "has etcd 3.5.36, but etcd:version is 3.6.17: both must be of the same minor release",
-        fix: "Remove etcd:version if the image is right, or etcd:image if the version is",
+        fix: "Remove etcd:version if the image is right. Otherwise change or remove etcd:image",
       },
     ]);
   });

@@ -1,6 +1,6 @@
 import { planRestarts } from "../../../commands/synth/walk";
 import { accessAfter, changeLines, classify, parseFormerSpec, parseHosts, parseSpec } from "../../../config";
-import { settledObjects } from "../../../construct/objects";
+import { asYaml, settledObjects } from "../../../construct/objects";
 import { summarizePlan, summaryLines } from "../../../rollout";
 import { problemsOf } from "./problems-of";
 
@@ -169,7 +169,7 @@ describe("YAML for GitOps", () => {
     const { stages } = await planRestarts(old, next, { from: undefined, to: undefined });
     expect(stages.map(({ folder }) => folder)).toEqual(["1-restart"]);
     expect(stages[0].objects).toContainEqual(
-      expect.objectContaining({ spec: settledObjects(next, undefined).workload.spec }),
+      expect.objectContaining({ spec: asYaml(settledObjects(next, undefined).workload).spec }),
     );
   });
 });

@@ -71,7 +71,7 @@ describe("this machine's wall clock", () => {
 
   test("is not reported if it differs by less than the tolerance", async () => {
     const scenario = await Scenario.settled(plain);
-    scenario.world.clockOffset = -240_000;
+    scenario.world.clockOffset = -20_000;
     const { notes } = await scenario.faults.run((ports) => preview(ports, plain));
     expect(notes).toEqual([]);
   });

@@ -83,8 +83,9 @@ export class ArgoCd {
   async awaitSyncedAndHealthy(): Promise<void> {
     await eventually("the Application to be Synced and Healthy", 120_000, async () => {
       const { status } = await this.scenario.kube.get(API, "Application", NAME, this.scenario.namespace);
+      // With tracking by label, Argo CD lists the objects that it must not prune, but they do not count for its status.
       const differing = status.resources
-        .filter((each) => each.status === "OutOfSync")
+        .filter((each) => each.status === "OutOfSync" && !each.requiresPruning)
         .map(({ kind, name }) => `${kind} ${name}`);
       expect([status.sync.status, status.health.status, differing]).toEqual(["Synced", "Healthy", []]);
       return true;

@@ -140,7 +140,7 @@ test("the phases add up to the time of the command", () => {
 
 test("parts are selected by name, and there is a default", () => {
   expect(readSettings({})).toEqual({
-    parts: ["preview", "changes", "peers", "restart", "busy", "proxy", "pods"],
+    parts: ["preview", "changes", "peers", "restart", "busy", "proxy", "pods", "gitops"],
     runs: 3,
   });
   expect(readSettings({ PULUMI_ETCD_BENCH_PARTS: "fifty,preview" }).parts).toEqual(["preview", "fifty"]);

@@ -185,6 +185,7 @@ export class Faults {
         now: () => this.world.now(),
         machine: () => this.world.wallClock(),
         monotonic: () => this.world.now(),
+        paused: () => 0,
         sleep,
       },
       report,

@@ -1,4 +1,5 @@
 import { CodedError, classify, describeProblem, type EtcdSpec, same } from "../../config";
+import { digestOf } from "../../construct/lock";
 import { type LockedSource, wantedConfig } from "../../construct/locked-cluster";
 import { Cluster, FatalError, labellingPort, overriding, runningUpdate, withLease } from "../../rollout";
 import { markVolumesWithData } from "./adoption";
@@ -32,7 +33,7 @@ export async function update(
   for (const warning of warnings) report.warn(describeProblem(warning));
   const other = await runningUpdate(ports, spec);
   if (other !== undefined) report.warn(`another update is running (${other}), so this plan may be out of date`);
-  const isBehind = found.rewrite !== undefined || found.unapplied.length > 0;
+  const isBehind = found.rewrite !== undefined || found.unapplied.length > 0 || isUnfinished(found);
   if (isBehind) report.plan(catchUpLines(found));
   if (isBehind && options.isPreview) return true;
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
@@ -41,7 +42,6 @@ export async function update(
   if (plan.hasWork && !options.isPreview) {
     const wasAsked = await operator.confirm();
     await withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {
-      await pipeline.deliver("apply the lock file", []);
       const clock = overriding(guarded.clock, { paused: () => pipeline.pausedMs });
       await carryOut(
         forEngine({ ...guarded, clock }, spec, pipeline),
@@ -57,11 +57,18 @@ export async function update(
   return plan.hasWork || isBehind;
 }
 
-function catchUpLines({ rewrite, unapplied }: Start): string[] {
+/** Objects that have left the lock may still exist then, and a plan must not count on them. */
+function isUnfinished({ lock, record }: Start): boolean {
+  return digestOf(lock) !== digestOf(record.lock);
+}
+
+function catchUpLines(start: Start): string[] {
+  const { rewrite, unapplied } = start;
   return [
     "Plan: make the lock file and the cluster agree; no member restarts",
     ...(rewrite ? [`  ${rewrite}`] : []),
     ...(unapplied.length > 0 ? [`  apply ${unapplied.join(", ")}`] : []),
+    ...(isUnfinished(start) ? ["  delete the objects that have left the lock file, if there are any"] : []),
     "  the remaining steps are planned afterwards",
   ];
 }

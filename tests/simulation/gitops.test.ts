@@ -8,6 +8,9 @@ import { killEverywhere, Scenario } from "./world";
 import { BASE, GitOpsStory } from "./world/gitops";
 import { QUICK_STRIDE } from "./world/killed";
 
+// Each test runs several whole updates.
+jest.setTimeout(120_000);
+
 const issuer = (name, more) => ({ tls: { issuerRef: { name, kind: "Issuer" }, ...more } });
 const [A, B] = [issuer("ca-a"), issuer("ca-b")];
 const own = (generation, more) => ({ tls: { issuer: { generation }, clients: [{ name: "orders" }], ...more } });

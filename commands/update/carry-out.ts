@@ -24,7 +24,7 @@ import { previewFirstHalf, previewSecondHalf } from "./halves";
 import { finalObjects, supportingObjects } from "./objects";
 import type { Pipeline } from "./pipeline";
 import { type Plan, secretsOf } from "./plan";
-import type { UpdatePorts } from "./ports";
+import { type UpdatePorts, viewOf } from "./ports";
 
 /**
  * Runs the engine in the order of a Pulumi program's resources. As there, each half is previewed right before it, because only
@@ -38,7 +38,9 @@ export async function carryOut(
 ): Promise<void> {
   const cluster = new Cluster(ports, spec);
   const { finished: previous, passwords } = pipeline.record;
-  await pipeline.note({ isRunning: true });
+  const possible = [...secretsOf(previous), ...(pipeline.record.secrets ?? []), ...secretsOf(spec)];
+  const secretsInUse = [...new Map(possible.map((each) => [each.secretName, each])).values()];
+  await pipeline.note({ isRunning: true, secrets: secretsInUse });
   await pipeline.put(supportingObjects(spec), "update the objects that the members need");
   const isCurrent = (): boolean => pipeline.applies === 0;
   const firstRecord = spec.tls && (await runFirstHalf(cluster, pipeline, isCurrent() ? plan?.first : undefined));
@@ -52,22 +54,17 @@ export async function carryOut(
     ? await settleAccounts(ports, spec, { spec: previous, secrets: passwords })
     : undefined;
   const workload = await cluster.despiteOutage(() => settledWorkload(new Cluster(viewOf(ports), spec), request));
-  // Secrets of certificates that an interrupted update has added are in no config.
-  const secretsInUse = [...secretsOf(previous), ...secretsOf(pipeline.record.trust?.spec ?? previous)];
   await pipeline.finish(finalObjects(spec, pipeline.objects, workload), outputsOf(spec));
   await releaseUnused(cluster, secretsInUse);
   await pipeline.note({
     finished: spec,
     isRunning: undefined,
+    secrets: undefined,
     pausedFrom: holdsServer && (request.formerTls ?? spec.tls),
     leaves: request.leaves,
     passwords: secrets,
     ...(!spec.tls && { trust: undefined }),
   });
-}
-
-function viewOf(ports: UpdatePorts): UpdatePorts {
-  return ports.view?.() ?? ports;
 }
 
 /** Members trust the new CA before any certificate is requested from it. Returns what was done for that, if anything. */

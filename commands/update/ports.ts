@@ -7,6 +7,10 @@ export interface UpdatePorts extends KubePorts {
   view?(): UpdatePorts;
 }
 
+export function viewOf(ports: UpdatePorts): UpdatePorts {
+  return ports.view?.() ?? ports;
+}
+
 /** The user, and their way of applying. */
 export interface Operator {
   /** Names this process in the cluster's Lease. */

@@ -2,7 +2,7 @@ import type { EtcdSpec, TlsSpec } from "../../config";
 import { NOT_PRUNED } from "../../construct/appliers";
 import type { Lock } from "../../construct/lock";
 import { labels } from "../../manifests";
-import type { KubePort, LiveWorkload, Named, SecretVersions, TrustFacts } from "../../rollout";
+import type { CertificateSecret, KubePort, LiveWorkload, Named, SecretVersions, TrustFacts } from "../../rollout";
 
 /** What Pulumi would have in its state. It is kept in the cluster, where no revert of a commit reaches it. */
 export interface UpdateRecord {
@@ -12,6 +12,8 @@ export interface UpdateRecord {
   finished: EtcdSpec;
   /** Whether another one has begun since. */
   isRunning?: true | undefined;
+  /** The Secrets that updates since then may have added. After a revert, they are in no config. */
+  secrets?: CertificateSecret[] | undefined;
   /** From the last first half. `settled`: the final trust bundle, PEM. */
   trust?: (TrustFacts & { settled: string }) | undefined;
   /** During a paused CA rotation: the settings before it. */

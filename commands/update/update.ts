@@ -7,7 +7,7 @@ import { carryOut } from "./carry-out";
 import { gitOpsPort, type LockedObjects } from "./gitops-port";
 import { Pipeline } from "./pipeline";
 import { showPlan } from "./plan";
-import type { Operator, UpdatePorts } from "./ports";
+import { type Operator, type UpdatePorts, viewOf } from "./ports";
 import { readRecord } from "./record";
 import { findStart, type Start } from "./start";
 
@@ -38,7 +38,7 @@ export async function update(
   if (isBehind && options.isPreview) return true;
   const start = isBehind ? await catchUp(ports, operator, spec, found) : found;
   const reading = { lock: start.lock, put: () => Promise.reject(new Error("a preview must not write")) };
-  const plan = await showPlan(forEngine(ports.view?.() ?? ports, spec, reading), spec, start);
+  const plan = await showPlan(forEngine(viewOf(ports), spec, reading), spec, start);
   if (plan.hasWork && !options.isPreview) {
     const wasAsked = await operator.confirm();
     await withPipeline(ports, operator, spec, start, async (guarded, pipeline) => {

@@ -157,6 +157,21 @@ test("a stage that the pipeline rejects does not hold up the reverted config", a
   expect(restarts(story)).toBe(0);
 });
 
+test("a revert deletes the Secrets that unfinished updates have added", async () => {
+  const story = await running(A);
+  story.rejects = (change) => change === "finish the update";
+  for (const name of ["orders", "billing"]) {
+    const config = {
+      ...issuer("ca-a", { clients: [{ name }] }),
+      backup: { schedule: "@daily", s3: { bucket: "etcd" } },
+    };
+    expect(await refusal(story.update(config))).toMatch(/^ETCD_NOT_APPLIED/);
+  }
+  expect([...story.world.certManager.secrets.keys()].join()).toMatch(/orders.*billing/);
+  story.rejects = () => false;
+  await story.finish(A);
+});
+
 test("after --timeout, the next run continues", async () => {
   const story = await running({}, { pipeline: "argo" });
   story.reviewMs = 600_000;

@@ -54,4 +54,8 @@ export const SLOW_PROXY = {
   longer: `slow kube-proxy: \`pod.shutdownDelaySeconds: ${LONG_SHUTDOWN_SECONDS}\``,
 };
 
-export const GITOPS = { restart: "pulumi-etcd-update: rolling restart", add: "pulumi-etcd-update: add TLS" };
+export const GITOPS = {
+  restart: "pulumi-etcd-update: rolling restart",
+  add: "pulumi-etcd-update: add TLS",
+  idle: "pulumi-etcd-update: a preview without changes",
+};

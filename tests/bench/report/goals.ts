@@ -12,7 +12,7 @@ export const medianMs = (samples: { ms: number }[]): number => median(samples.ma
 const side = <K extends string>(turns: Record<K, Sample>[], key: K): Sample[] => turns.map((turn) => turn[key]);
 const noDiff = (samples: Sample[]): Count => ["false diffs", samples.filter((each) => each.falseDiff).length, 0];
 
-function measured(what: string, samples: { ms: number }[], ...counts: Count[]): TimeRow {
+export function measured(what: string, samples: { ms: number }[], ...counts: Count[]): TimeRow {
   return { what, samplesMs: samples.map(({ ms }) => ms), counts };
 }
 

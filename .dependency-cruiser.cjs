@@ -76,7 +76,7 @@ const MAY_USE = {
     ...engine("applications", "certificates", "sources", "tls", "hosts", "operations", "scheduling", "users"),
   ],
   "rollout/summary": ["config", "manifests", ...engine("cluster", "checks", "update", "users")],
-  "rollout/adapters": ["config", "manifests"],
+  "rollout/adapters": ["config", "manifests", "rollout/x509"],
   components: ["config", "manifests", "rollout", "rollout/adapters"],
   "components/state": ["config", "manifests"],
   "components/arguments": ["config", "manifests"],

@@ -26,6 +26,7 @@ export * from "./common-metadata";
 export { calendarOf, longestPause } from "./cron";
 export { CodedError, type CodedProblem, codedProblem, type FailureCode, withCode, withoutCode } from "./failure-codes";
 export { canonicalIp, durationMinutes, durationSeconds, hoursOf, isDnsLabel, quantityValue } from "./formats";
+export { goBoolean, goDuration } from "./go-values";
 export {
   CIPHER_SUITES,
   DEFAULT_VERSION,
@@ -67,7 +68,7 @@ export {
   withoutContents,
 } from "./problems";
 export { type QualifiedUser, qualifiedUsers } from "./qualified-users";
-export { electionTimes, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
+export { electionTimes, hasFlag, isEtcdFlag, isServed, maintainsUsers, servableKeys, versionInTag } from "./rules";
 export { same } from "./same";
 export { IN_KUBERNETES, secretKeyProblems } from "./secret-values";
 export { chosenFlags } from "./setting-flags";

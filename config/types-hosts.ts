@@ -12,6 +12,8 @@ export interface HostsSpec {
   service: string;
   /** System user (and group) that etcd runs as; created if missing. */
   user: string;
+  /** Whether members with TLS also serve plaintext on 127.0.0.1. */
+  plaintextOnLoopback?: true | undefined;
 }
 
 export interface HostSpec {

@@ -66,7 +66,7 @@ export type TlsVersion = "TLS1.2" | "TLS1.3";
 /** How members serve clients while TLS is on. */
 export interface ClientTlsSpec {
   /** Whether clients need a certificate. With `none`, any client can connect. */
-  auth: "required" | "none";
+  auth: "required" | "verify" | "none";
   /** Whether port 2379 serves plaintext in addition to TLS. While true, the client port stays at the stage `bridge`. */
   alsoPlaintext: boolean;
   /** Names that are admitted besides those of the cluster's own certificates, sorted. Absent: every name. */

@@ -68,8 +68,9 @@ function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage, httpPo
   const schemes = { plain: ["http"], bridge: ["https", "http"], tls: ["https"] }[stage];
   const urls = (hosts: string[], port = CLIENT_PORT) =>
     schemes.flatMap((scheme) => hosts.map((each) => `${scheme}://${each}:${port}`)).join(",");
+  const local = stage === "tls" && listen.plaintext ? `,http://${listen.plaintext}:${CLIENT_PORT}` : "";
   const [listened, advertised] = [
-    `--listen-client-urls=${urls(listen.client)}`,
+    `--listen-client-urls=${urls(listen.client)}${local}`,
     `--advertise-client-urls=${urls([host])}`,
   ];
   if (httpPort === undefined) return [listened, advertised];
@@ -81,7 +82,8 @@ function clientUrlFlags({ listen, host }: MemberPlace, stage: PlaneStage, httpPo
 
 function clientTlsFlags(spec: MemberSpec, place: MemberPlace, stage: PlaneStage): string[] {
   if (stage === "plain") return [];
-  return [...leafFlags("", place.server), ...(asksClients(spec) ? trustFlags("", place) : [])];
+  const trust = asksClients(spec) ? trustFlags("", place, spec.tls?.client?.auth !== "verify") : [];
+  return [...leafFlags("", place.server), ...trust];
 }
 
 /** Whether clients need a certificate when they use TLS. */
@@ -95,9 +97,9 @@ function leafFlags(plane: Plane, path: string): string[] {
   return [`--${plane}cert-file=${path}/tls.crt`, `--${plane}key-file=${path}/tls.key`];
 }
 
-/** Both flags or none: etcd demands client certificates as soon as a CA file is set. */
-function trustFlags(plane: Plane, { trustFile }: MemberPlace): string[] {
-  return [`--${plane}trusted-ca-file=${trustFile}`, `--${plane}client-cert-auth=true`];
+/** etcd demands client certificates as soon as a CA file is set. The second flag makes their common name the user. */
+function trustFlags(plane: Plane, { trustFile }: MemberPlace, namesUser = true): string[] {
+  return [`--${plane}trusted-ca-file=${trustFile}`, ...(namesUser ? [`--${plane}client-cert-auth=true`] : [])];
 }
 
 /** These flags apply to both planes. */

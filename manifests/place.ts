@@ -26,8 +26,8 @@ export interface MemberPlace {
   name: string;
   /** Host in the URLs that the member advertises. */
   host: string;
-  /** Hosts in the URLs on which the member listens. */
-  listen: { client: string[]; peer: string; metrics: string };
+  /** Hosts in the URLs on which the member listens. `plaintext`: one that serves clients without TLS on every stage. */
+  listen: { client: string[]; peer: string; metrics: string; plaintext?: string };
   dataDir: string;
   /** Folder with the server certificate, as `tls.crt` and `tls.key`. */
   server: string;

@@ -50,19 +50,21 @@ export interface EtcdHostsKeys {
 export interface HostTlsArgs {
   /** The cluster's own CA, for clusters without cert-manager. `ca: {}` uses every default. Only `pulumi up` renews its certificates. */
   ca?: HostCaArgs | undefined;
-  /** Settings of individual certificates of `tls.ca`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager. */
+  /** Settings of individual certificates of `tls.ca` or `caKey`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager. */
   certificates?: HostCertificateArgs[] | undefined;
   /** Set this if your CA restricts names. Certificates then need only the `name` and `address` of each host, without localhost and the loopback addresses. Clients on a host must then connect to its `address`. */
   qualifiedNamesOnly?: pulumi.Input<boolean> | undefined;
-  /** A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca`, and TLS must be on already. */
+  /** A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca` or `caKey`, and TLS must be on already. */
   rotate?: string | number | undefined;
+  /** A client certificate for each application, which `client(name).files()` returns. It needs `tls.ca` or `caKey`. Adding one restarts no member. */
+  clients?: HostClientCertificateArgs[] | undefined;
   /** Pauses a change of the CA for clients that an update cannot restart. Members trust both CAs and keep their old server certificate, and `caBundle` has both CAs. Remove this setting to complete the change. */
   pauseCAChange?: boolean | undefined;
   /** How members serve clients on port 2379 while TLS is on. */
   client?: HostClientArgs | undefined;
   /** Whom members admit on port 2380. */
   peer?: HostPeerArgs | undefined;
-  /** Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca`. With your own certificates, add these CAs to the argument `ca` instead. */
+  /** Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca` or `caKey`. With your own certificates, add these CAs to the argument `ca` instead. */
   trustedCAs?: HostTrustedCAArgs[] | undefined;
   /** Oldest TLS version that members use with clients and with each other. Default: etcd's own default, TLS1.2. */
   minVersion?: pulumi.Input<"TLS1.2" | "TLS1.3"> | undefined;
@@ -81,12 +83,29 @@ export interface HostPeerArgs {
 }
 
 export interface HostClientArgs {
-  /** With `required`, clients need a certificate from a trusted CA. With `none`, only the server presents a certificate, and any client can connect. Default: `"required"`. */
-  auth?: pulumi.Input<"required" | "none"> | undefined;
+  /** With `required`, clients need a certificate from a trusted CA, whose common name is their user. With `verify`, they need one too, but it names no user, so clients of the HTTP gateway can sign in with a password whatever their common name. With `none`, any client can connect. Default: `"required"`. */
+  auth?: pulumi.Input<"required" | "verify" | "none"> | undefined;
   /** Serves plaintext in addition to TLS on port 2379, so that clients can switch one at a time. The members still use TLS with each other. Set it when you add TLS, and remove it once all clients use TLS. To remove TLS, set it in an earlier update. Default: `false`. */
   alsoPlaintext?: pulumi.Input<boolean> | undefined;
   /** Port 2379 admits only the cluster's own certificates, and those with one of these DNS names or IP addresses. `[]` admits only the cluster's own. It turns etcd's HTTP gateway off, and needs etcd 3.5.15 or later. Default: every certificate of a trusted CA. */
   allowedNames?: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** Also serves plaintext on 127.0.0.1:2379, for clients on the same host. Default: false. */
+  plaintextOnLoopback?: pulumi.Input<boolean> | undefined;
+}
+
+export interface HostClientCertificateArgs {
+  /** Name of the application, which you pass to `client()`. */
+  name: string;
+  /** Common name (CN) of the subject, which etcd takes as the user. `""` leaves it out, as clients of the HTTP gateway need with authentication, unless `tls.client.auth` is `verify`. Default: the `name` of the application. */
+  commonName?: pulumi.Input<string> | undefined;
+  /** Fields of the subject other than the common name. */
+  subject?: HostCertificateSubjectArgs | undefined;
+  /** Lifetime as a Go duration, at least 1h. Default: cert-manager's 2160h (90 days). With `tls.ca`, it is 8760h (a year), because only `pulumi up` renews those certificates. */
+  duration?: pulumi.Input<string> | undefined;
+  /** How long before its expiry the certificate is renewed, as a Go duration: at least 5m, and less than the lifetime. Default: a third of the lifetime. */
+  renewBefore?: pulumi.Input<string> | undefined;
+  /** The certificate's key. */
+  privateKey?: HostCertificatePrivateKeyArgs | undefined;
 }
 
 export interface HostCertificateArgs {

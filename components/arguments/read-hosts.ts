@@ -7,23 +7,29 @@ import { ON_HOSTS } from "./secrets";
 
 const ALIASES = ["server", "peer", "client"] as const;
 
+interface Sources {
+  certificates?: Partial<Record<(typeof ALIASES)[number], unknown>> | undefined;
+  caKey?: unknown;
+}
+
 /**
  * Validates the arguments of `EtcdHosts`, as `readArgs`.
  *
  * @param component its name
- * @param certificates those that the program provides
+ * @param sources the certificates that the program provides, or the key with which it signs them
  * @param opts the component's options
  */
 export function readHosts(
   component: string,
   keys: EtcdHostsKeys,
-  certificates: Partial<Record<(typeof ALIASES)[number], unknown>> = {},
+  sources: Sources | undefined,
   opts: pulumi.ComponentResourceOptions | undefined,
   warn: Reader<ParsedHosts>["warn"],
 ): ReadArgs<ParsedHosts> {
+  const { certificates = {}, caKey } = sources ?? {};
   refuseDeciding(component, deferredValues({ certificates }));
   const provided = ALIASES.filter((alias) => certificates[alias] !== undefined);
-  const parse = (known: Args) => parseHosts(known, provided);
+  const parse = (known: Args) => parseHosts(known, provided, caKey != null);
   return readArgs({ ...keys }, opts, { component, parse, decidingOnly, secretRule: ON_HOSTS, warn });
 }
 

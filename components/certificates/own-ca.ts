@@ -73,9 +73,11 @@ export class OwnCa {
     this.certificate = signed.certPem;
     this.keyId = this.#key.id;
     announceRenewal(signed, `the CA ${ca.commonName}`, ca);
-    this.leaves = ownCertificates(made).map(({ alias }) =>
-      this.#leaf(name, `-${alias}`, alias, leaf(alias), made.rotate),
-    );
+    this.leaves = signLeaves(name, made, this.#signer, this.#opts, leaf);
+  }
+
+  get #signer(): Signer {
+    return { certificate: this.certificate, key: this.#key.privateKeyPem };
   }
 
   /** Declares a CA without leaf certificates. Returns its last resource. */
@@ -92,60 +94,88 @@ export class OwnCa {
     rotate: string | undefined,
   ): pulumi.Output<PemLeaf> {
     const own = new OwnCa(name, { certificates: [] }, ca, opts, () => server);
-    const { certificate, key } = own.#leaf(name, `-server-held-${ca.generation}`, "server", server, rotate);
+    const { certificate, key } = signLeaf(
+      name,
+      `-server-held-${ca.generation}`,
+      "server",
+      server,
+      rotate,
+      own.#signer,
+      own.#opts,
+    );
     return pulumi.secret({ certificate, key });
   }
+}
 
-  #leaf(
-    name: string,
-    suffix: string,
-    alias: LeafAlias,
-    spec: pulumi.Input<LeafSpec>,
-    rotate: string | undefined,
-  ): OwnLeaf {
-    const title = name + suffix;
-    const settings = <T extends object>(type: string, all: T): T =>
-      withLastSettings(all, this.#opts.parent, type, suffix);
-    const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
-    const kind = settings("privateKey:PrivateKey", fieldsOf(of((leaf) => keyArgs(leaf.privateKey))));
-    // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
-    // set, because Pulumi ignores a change from no trigger to a first one.
-    const key = new tls.PrivateKey(title, kind, { ...this.#opts, replacementTrigger: rotate ?? NEVER_ROTATED });
-    const request = new tls.CertRequest(
-      title,
-      {
-        privateKeyPem: key.privateKeyPem,
-        ...settings("certRequest:CertRequest", {
-          subject: of(({ commonName, subject }) => subjectArgs(commonName, subject)),
-          dnsNames: of(({ dnsNames }) => dnsNames),
-          ipAddresses: of(({ ipAddresses }) => ipAddresses),
-          uris: of(({ uris }) => uris),
-        }),
-      },
-      this.#opts,
-    );
-    const ends = of(({ duration, renewBefore }) => ({ duration: duration!, renewBefore: renewBefore! }));
-    const signed = new tls.LocallySignedCert(
-      title,
-      {
-        certRequestPem: request.certRequestPem,
-        caPrivateKeyPem: this.#key.privateKeyPem,
-        caCertPem: this.certificate,
-        setSubjectKeyId: true,
-        ...settings("locallySignedCert:LocallySignedCert", {
-          allowedUses: of(({ usages }) => usages.map(allowedUse)),
-          validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
-          earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
-        }),
-      },
-      this.#opts,
-    );
-    announceRenewal(signed, `the ${alias} certificate`, ends);
-    const pem = pulumi
-      .all([of(({ privateKey }) => privateKey.encoding), key.privateKeyPem, key.privateKeyPemPkcs8])
-      .apply(([encoding, pkcs1, pkcs8]) => (encoding === "PKCS8" ? pkcs8 : pkcs1));
-    return { alias, certificate: signed.certPem, key: pulumi.secret(pem) };
-  }
+/** The CA that signs leaf certificates, in PEM. */
+export interface Signer {
+  certificate: pulumi.Input<string>;
+  key: pulumi.Input<string>;
+}
+
+/** Declares the certificates of a cluster. `leaf` returns the spec of an alias's certificate. */
+export function signLeaves(
+  name: string,
+  made: Pick<TlsSpec, "certificates" | "clients" | "rotate">,
+  signer: Signer,
+  opts: pulumi.CustomResourceOptions,
+  leaf: (alias: LeafAlias) => pulumi.Input<LeafSpec>,
+): OwnLeaf[] {
+  return ownCertificates(made).map(({ alias }) =>
+    signLeaf(name, `-${alias}`, alias, leaf(alias), made.rotate, signer, opts),
+  );
+}
+
+function signLeaf(
+  name: string,
+  suffix: string,
+  alias: LeafAlias,
+  spec: pulumi.Input<LeafSpec>,
+  rotate: string | undefined,
+  signer: Signer,
+  opts: pulumi.CustomResourceOptions,
+): OwnLeaf {
+  const title = name + suffix;
+  const settings = <T extends object>(type: string, all: T): T => withLastSettings(all, opts.parent, type, suffix);
+  const of = <T>(map: (leaf: LeafSpec) => T) => mapInput(spec, map);
+  const kind = settings("privateKey:PrivateKey", fieldsOf(of((leaf) => keyArgs(leaf.privateKey))));
+  // A new key leads to a new request and a new certificate, so only the key needs the trigger. The trigger is always
+  // set, because Pulumi ignores a change from no trigger to a first one.
+  const key = new tls.PrivateKey(title, kind, { ...opts, replacementTrigger: rotate ?? NEVER_ROTATED });
+  const request = new tls.CertRequest(
+    title,
+    {
+      privateKeyPem: key.privateKeyPem,
+      ...settings("certRequest:CertRequest", {
+        subject: of(({ commonName, subject }) => subjectArgs(commonName, subject)),
+        dnsNames: of(({ dnsNames }) => dnsNames),
+        ipAddresses: of(({ ipAddresses }) => ipAddresses),
+        uris: of(({ uris }) => uris),
+      }),
+    },
+    opts,
+  );
+  const ends = of(({ duration, renewBefore }) => ({ duration: duration!, renewBefore: renewBefore! }));
+  const signed = new tls.LocallySignedCert(
+    title,
+    {
+      certRequestPem: request.certRequestPem,
+      caPrivateKeyPem: signer.key,
+      caCertPem: signer.certificate,
+      setSubjectKeyId: true,
+      ...settings("locallySignedCert:LocallySignedCert", {
+        allowedUses: of(({ usages }) => usages.map(allowedUse)),
+        validityPeriodHours: mapInput(ends, (each) => lifetime(each).validityPeriodHours),
+        earlyRenewalHours: mapInput(ends, (each) => lifetime(each).earlyRenewalHours),
+      }),
+    },
+    opts,
+  );
+  announceRenewal(signed, `the ${alias} certificate`, ends);
+  const pem = pulumi
+    .all([of(({ privateKey }) => privateKey.encoding), key.privateKeyPem, key.privateKeyPemPkcs8])
+    .apply(([encoding, pkcs1, pkcs8]) => (encoding === "PKCS8" ? pkcs8 : pkcs1));
+  return { alias, certificate: signed.certPem, key: pulumi.secret(pem) };
 }
 
 /** The arguments of a key, each as an Output if `args` is one: the resource needs an object. */

@@ -1,6 +1,6 @@
 import { applicationSecrets, ConfigError, type EtcdSpec, isDnsLabel } from "../../config";
 import { isDeferred } from "../arguments/inputs";
-import type { EtcdClientOptions } from "./client-types";
+import type { EtcdClientOptions } from "../certificates/client-types";
 
 /** The options of `client`, with their defaults. Throws `ConfigError`, as do the other checks. */
 export function readClientOptions(

@@ -11,11 +11,12 @@ import {
 import { TRUST_BUNDLE_KEY } from "../../manifests";
 import type { ClusterArgs } from "../arguments/cluster-args";
 import { readingArgsOf } from "../arguments/run-error";
+import { inBase64 } from "../certificates/client-files";
+import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "../certificates/client-types";
 import { ClientFiles } from "../resources/client-files";
 import { dependingOn } from "../resources/depending-on";
 import type { ChildContext } from "../resources/dynamic";
 import { demandAccess, demandCertificate, readClientOptions } from "./client-checks";
-import type { EtcdClient, EtcdClientFiles, EtcdClientOptions } from "./client-types";
 import type { AsApplied } from "./left-out";
 
 /** The applications of one cluster. */
@@ -79,12 +80,6 @@ export class Clients {
     const { certificate, key } = new ClientFiles(`${name}-${alias}`, { spec: this.cluster.spec, alias }, opts);
     return { "ca.crt": pulumi.secret(this.caBundle as pulumi.Output<string>), "tls.crt": certificate, "tls.key": key };
   }
-}
-
-function inBase64(files: EtcdClientFiles): EtcdClientFiles {
-  // Under Pulumi's mocks, the CAs are undefined.
-  const encode = (pem = ""): string => Buffer.from(pem).toString("base64");
-  return Object.fromEntries(Object.entries(files).map(([name, file]) => [name, file.apply(encode)])) as EtcdClientFiles;
 }
 
 /** One volume for all files, so that they change together. The Secret's own `ca.crt` lacks a CA while that changes. */

@@ -1,60 +1,50 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  certificateOf,
-  type EtcdSpec,
-  endpointsOf,
-  httpEndpointsOf,
-  type LeafAlias,
-  type LeafSpec,
-  type ParsedHosts,
-  type PemLeaf,
-  parseHosts,
-  type TrustedCa,
-} from "../../config";
-import { cloudInit, type HostMaterial, installScript, smallCloudInit } from "../../manifests";
+import { type EtcdSpec, endpointsOf, httpEndpointsOf } from "../../config";
+import { cloudInit, installScript, smallCloudInit } from "../../manifests";
 import type { EtcdHostsKeys } from "../arguments/hosts-args";
 import { mapInput } from "../arguments/inputs";
 import { offeredVersion } from "../arguments/kept-defaults";
 import { warningText } from "../arguments/key-prefix";
 import { takeArguments } from "../arguments/origins";
-import type { ReadArgs } from "../arguments/read-args";
 import { readHosts } from "../arguments/read-hosts";
 import type { Inferring, TlsOutput } from "../arguments/tls-types";
-import { casToKeep } from "../certificates/former-ca";
-import { OwnCa } from "../certificates/own-ca";
-import { keepProtectedCas } from "../certificates/protected-cas";
-import { casOfHosts } from "../certificates/stored-cas";
 import { componentOptions } from "../options/component-options";
 import { keptChildren, settledMark } from "../options/formerly-protected";
 import { protectOf } from "../options/protect-option";
 import { dependingOn } from "../resources/depending-on";
 import { HostRollout, Identity } from "../resources/dynamic";
-import { findOwner, readLastUpdate } from "../resources/own-state";
+import { findOwner } from "../resources/own-state";
 import { lastOperation, stackName } from "../resources/rollout-outputs";
 import type { Condition, LastOperation, Member } from "../state/outputs";
-import { handedCa, handedLeaves } from "./handed-pem";
+import { type ClientSources, clientOf, type EtcdHostsClient } from "./clients";
+import {
+  type DeclaredTls,
+  declareFormerCas,
+  declareTls,
+  type GivenTls,
+  type HandedLeaves,
+  serverOfOwnCa,
+} from "./declared-tls";
+import { handedPassword } from "./handed-password";
 import { findMachines, machineInputs } from "./machine-inputs";
 import { requireHostRollout } from "./skipped-rollout";
 
-export interface HostCertificate {
-  /** PEM, with the intermediate certificates in any order. */
-  certificate: pulumi.Input<string>;
-  /** PEM. */
-  key: pulumi.Input<string>;
-}
+export type { HostCertificate } from "./declared-tls";
 
 /**
- * The keys of `hostsSchema()`, and the certificates. With `tls.ca` the program creates the certificates. With `tls`
- * alone, `certificates` and `ca` are required, and each certificate must have the names of every host (`hostSans`).
+ * The keys of `hostsSchema()`, and the secrets. With `tls.ca`, or with `ca` and `caKey`, the program issues the certificates.
+ * Otherwise `tls` needs `certificates` and `ca`, and each certificate must have the names of every host (`hostSans`).
  */
-export interface EtcdHostsArgs extends EtcdHostsKeys {
-  /** `peer` and `client` default to the server's certificate. Pulumi keeps them as secrets. */
-  certificates?:
-    | { server: HostCertificate; peer?: HostCertificate | undefined; client?: HostCertificate | undefined }
-    | undefined;
-  /** The CA certificates that members accept, PEM. Members trust a new CA before its certificates are served. */
-  ca?: pulumi.Input<string> | undefined;
+export interface EtcdHostsArgs extends EtcdHostsKeys, GivenTls {
+  /**
+   * The password of etcd's user root, with which updates and snapshots sign in if authentication is on. It is kept as a Pulumi
+   * secret. Only a restore sets it in etcd.
+   */
+  rootPassword?: pulumi.Input<string> | undefined;
 }
+
+/** Not a field, because a program that exports the component would export its fields. */
+const clientSources = new WeakMap<pulumi.Resource, ClientSources>();
 
 /**
  * An etcd cluster on hosts without Kubernetes: each host runs a member as a systemd service. Its TLS can be added,
@@ -85,23 +75,31 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     // The type in releases before 0.1.0.
     const aliases = [...(opts?.aliases ?? []), { type: "etcd:index:EtcdHost" }];
     super("etcd:index:EtcdHosts", name, {}, componentOptions(name, { ...opts, aliases }));
-    const { certificates, ca: _, ...others } = args;
+    const { certificates, ca: _, caKey, rootPassword, ...others } = args;
     // The certificates reach only HostRollout, which is never replaced.
     const keys = takeArguments(this, others);
-    const hosts = readHosts(name, keys, certificates, opts, (problem) => pulumi.log.warn(warningText(problem), this));
+    const hosts = readHosts(name, keys, { certificates, caKey }, opts, (problem) =>
+      pulumi.log.warn(warningText(problem), this),
+    );
     const spec = mapInput(hosts.real, (real) => real.spec);
     const access = mapInput(hosts.real, (real) => real.access);
     const knownAs = keys.adopt ? pulumi.output(keys.adopt).apply((id) => findOwner(String(id))) : undefined;
     const identity = new Identity(name, { stack: stackName(), knownAs }, { parent: this });
     const { owner } = identity;
-    const former = hosts.shape.spec.tls?.pauseCAChange ? this.declareFormerCas(name, hosts, owner) : undefined;
-    const { ca, leaves } = this.declareTls(name, args, hosts, former);
+    const component = { name, parent: this };
+    const former = hosts.shape.spec.tls?.pauseCAChange ? declareFormerCas(component, hosts, owner) : undefined;
+    const { ca, leaves, issued } = declareTls(component, args, hosts, former);
     const formerLeaves = former && pulumi.secret(former);
-    const ownServer = hosts.shape.own?.ca && mapInput(hosts.real, serverOfOwnCa);
+    const ownServer = hosts.shape.own && mapInput(hosts.real, serverOfOwnCa);
     const { protect } = hosts.shape.access;
     const argument = keys.protect == null ? undefined : Boolean(protect);
     const protection = (protectOf(this, argument) ?? protect) && { protect: true };
     const machines = findMachines(args.hosts, opts?.dependsOn);
+    const { tls, extraArgs, extraEnv, settings, binary } = keys;
+    const adopting = {
+      program: { hosts: keys.hosts, tls, extraArgs, extraEnv, settings, binary },
+      hasCaKey: caKey != null,
+    };
     const rollout = new HostRollout(
       name,
       {
@@ -112,13 +110,19 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
         leaves,
         formerLeaves,
         ownServer,
+        rootPassword: handedPassword(name, rootPassword),
+        adopting: keys.adopt ? mapInput(access, ({ adopt }) => (adopt === true ? adopting : undefined)) : undefined,
         ca,
         defaultVersion: offeredVersion(keys),
         ...machineInputs(machines, hosts.shape.spec.replicas),
       },
       {
         parent: this,
-        additionalSecretOutputs: ["__leaves", ...(former ? ["__formerLeaves"] : [])],
+        additionalSecretOutputs: [
+          "__leaves",
+          ...(former ? ["__formerLeaves"] : []),
+          ...(rootPassword == null ? [] : ["__rootPassword"]),
+        ],
         dependsOn: keptChildren(this),
         ...protection,
       },
@@ -131,6 +135,8 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     const included = machines && requireHostRollout(rollout, hosts.real, machines);
     this.members = included ? pulumi.all([rollout.members, included]).apply(([members]) => members) : rollout.members;
     this.caBundle = (former ? rollout.caBundle : pulumi.output(ca)) as TlsOutput<Given>;
+    const { endpoints, httpEndpoints, caBundle } = this;
+    clientSources.set(this, { name, leaves: issued, caBundle, rollout, endpoints, httpEndpoints });
     this.conditions = rollout.conditions;
     this.lastOperation = lastOperation(rollout);
     const chosen = pulumi.output(mapInput(hosts.real, (real) => real.rollCall));
@@ -148,70 +154,16 @@ export class EtcdHosts<Given = EtcdHostsArgs> extends pulumi.ComponentResource {
     });
   }
 
-  /** Keeps the generations of `tls.ca` from before a paused change. Returns a server certificate of each. */
-  private async declareFormerCas(
-    name: string,
-    { shape: { own }, real }: ReadArgs<ParsedHosts>,
-    owner: pulumi.Output<string>,
-  ): Promise<pulumi.Output<PemLeaf>[]> {
-    const last = await readLastUpdate("HostRollout", { name, parent: this }, owner);
-    const server = mapInput(real, serverOfOwnCa);
-    return casToKeep(last ? casOfHosts(last) : [], own?.ca).map((ca) =>
-      OwnCa.former(name, ca, { parent: this }, server, own?.rotate),
-    );
+  /** What the application of this name in `tls.clients` needs to connect. */
+  client(name: string): EtcdHostsClient {
+    return clientOf(name, clientSources.get(this)!);
   }
-
-  /** The members' CA and certificates: those of the cluster's own CA, or those that the program provides. */
-  private declareTls(
-    name: string,
-    { certificates, ca }: EtcdHostsArgs,
-    { shape, real }: ReadArgs<ParsedHosts>,
-    former?: Promise<unknown>,
-  ): Tls {
-    const { spec, own } = shape;
-    if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}) };
-    const leafOf = (alias: LeafAlias) => mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
-    // A CA that the pause refuses must not take the place of the present one.
-    const opts = { parent: this, dependsOn: former?.then(() => []) };
-    const made = own?.ca && new OwnCa(name, own, own.ca, opts, leafOf);
-    if (own) keepProtectedCas(name, this, own, opts);
-    const leaves = pulumi.output(made ? byAlias(made) : handedLeaves(name, certificates));
-    const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
-    return {
-      ca: made ? bundle(made.certificate, trusted) : handedCa(name, ca),
-      leaves: pulumi.secret(leaves) as pulumi.Output<HandedLeaves>,
-    };
-  }
-}
-
-type HandedLeaves = HostMaterial["leaves"];
-
-interface Tls {
-  /** PEM. */
-  ca?: pulumi.Input<string> | undefined;
-  leaves: pulumi.Output<HandedLeaves>;
-}
-
-/** On hosts, trusted CAs are always given as PEM. */
-function bundle(ca: pulumi.Output<string>, trusted: pulumi.Input<TrustedCa[]>): pulumi.Output<string> {
-  const pems = (all: TrustedCa[]) => all.flatMap((each) => ("pem" in each ? each.pem : []));
-  return pulumi.all([ca, trusted]).apply(([own, others]) => [own, ...pems(others as TrustedCa[])].join("\n"));
-}
-
-/** If the program provides the certificates now, it has the defaults of `tls.ca`. */
-function serverOfOwnCa({ own, spec }: ParsedHosts): LeafSpec {
-  const tls = own?.ca ? own : parseHosts({ name: spec.name, hosts: spec.hosts!.members, tls: { ca: {} } }, []).own;
-  return certificateOf(tls, "server")!;
-}
-
-function byAlias({ leaves }: OwnCa): Record<string, HostCertificate> {
-  return Object.fromEntries(leaves.map(({ alias, certificate, key }) => [alias, { certificate, key }]));
 }
 
 function scripts(
   spec: pulumi.Input<EtcdSpec>,
-  ca: Tls["ca"],
-  leaves: Tls["leaves"],
+  ca: DeclaredTls["ca"],
+  leaves: DeclaredTls["leaves"],
   owner: pulumi.Output<string>,
   rollCall: pulumi.Output<boolean>,
   enablesFirst: Promise<boolean | undefined>,

@@ -44,6 +44,10 @@ interface HostsInputs extends AwaitingInputs, VersionInputs {
   formerLeaves?: HandedLeaf[];
   /** See `HostsRequest`. `check` removes it from the inputs. */
   ownServer?: LeafSpec;
+  /** A Pulumi secret. */
+  rootPassword?: string;
+  /** See `HostsRequest`. `check` removes it from the inputs. */
+  adopting?: Pick<HostsRequest, "program" | "hasCaKey">;
   /** Found by `check`, as are the fields below. */
   operation?: LastOperation["operation"];
   plan?: string[];
@@ -61,6 +65,10 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
 
   async check(own, olds, given, session) {
     demandSamePlace(given.spec, earlierOf(olds));
+    if (isUnknown(given.rootPassword) && mayRun(olds, given)) {
+      own.report.plan([UNKNOWN_PASSWORD]);
+      return {};
+    }
     const ports = withFormer(own, olds, given, session);
     const version = await keepVersion(ports, olds, given);
     const news = { ...given, ...version };
@@ -132,6 +140,9 @@ export const hosts = provider<HostsInputs, Ports>(portsOf, {
   delete: (ports, { spec, owner }) => destroyHosts(ports, spec, { owner }, holder),
 });
 
+const UNKNOWN_PASSWORD =
+  "rootPassword comes from a resource that this update creates or changes: the steps are checked and planned during the update";
+
 /** Members on hosts serve a certificate as soon as it is written. */
 async function awaitNewCertificates(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs): Promise<void> {
   const leavesOf = ({ leaves, formerLeaves }: Partial<HostsInputs>): string[] =>
@@ -147,7 +158,13 @@ async function awaitNewCertificates(ports: Ports, olds: Partial<HostsInputs>, ne
 }
 
 function changesHosts(olds: Partial<HostsInputs>, news: HostsInputs): boolean {
-  const wanted = ({ spec, ca, leaves, discarded }: Partial<HostsInputs>) => [spec, ca, leaves, discarded];
+  const wanted = ({ spec, ca, leaves, discarded, rootPassword }: Partial<HostsInputs>) => [
+    spec,
+    ca,
+    leaves,
+    discarded,
+    rootPassword,
+  ];
   return !same(wanted(olds), wanted(news)) || (news.plan ?? []).length > 0;
 }
 
@@ -177,7 +194,7 @@ function mayRun(olds: Partial<HostsInputs>, { access }: Pick<HostsInputs, "acces
 
 function requestOf(
   olds: Partial<HostsInputs>,
-  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer }: HostsInputs,
+  { spec, access, owner, ca, leaves = {}, formerLeaves, ownServer, adopting }: HostsInputs,
 ): HostsRequest {
   const adopt = typeof access.adopt === "string" ? access.adopt : undefined;
   return {
@@ -186,6 +203,7 @@ function requestOf(
     leaves,
     formerLeaves,
     ownServer: ifKnown(ownServer),
+    ...ifKnown(adopting),
     ca,
     discardData: access.discardData,
     discarded: olds.discarded,
@@ -206,14 +224,14 @@ function withFormer(ports: Ports, olds: Partial<HostsInputs>, news: HostsInputs,
 }
 
 /** The engine's ports to the hosts. Progress is reported in the resource's row. */
-function portsOf({ spec, access, resourceUrn, dryRun }: HostsInputs, session: Session): Ports {
+function portsOf({ spec, access, resourceUrn, dryRun, rootPassword }: HostsInputs, session: Session): Ports {
   const opened = session.command.hosts;
   endWithEngine();
   // Only a check knows `dryRun`. It reads each thing once.
   const isCheck = dryRun !== undefined;
-  const key = JSON.stringify([spec.name, spec.hosts, access, isCheck]);
+  const key = JSON.stringify([spec.name, spec.hosts, access, isCheck, rootPassword]);
   const memory = opened.get(key)?.memory ?? (isCheck ? new Memory() : undefined);
-  const ports = opened.get(key)?.ports ?? openHosts(spec, access, memory);
+  const ports = opened.get(key)?.ports ?? openHosts(spec, access, memory, rootPassword);
   opened.set(key, { ports, memory });
   memory?.forget();
   return { ...ports, report: new EngineReport(resourceUrn, session.command.logOf(resourceUrn)) };

@@ -39,6 +39,10 @@ export class EngineReport implements ReportPort {
     this.log(ephemeral ? line : wrapWarning(line), { severity: "warning", ephemeral });
   }
 
+  warnWithCode(line: string, code: string[]): void {
+    this.log([wrapWarning(line), ...code.map((each) => `  ${each}`)].join("\n"), { severity: "warning" });
+  }
+
   /** Shows a line only in a row, until the next line. */
   progress(line: string): void {
     if (this.update) this.update.progress(line);

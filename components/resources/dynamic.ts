@@ -355,6 +355,10 @@ export interface HostRolloutArgs {
   /** A Pulumi secret. */
   formerLeaves?: pulumi.Input<PemLeaf[]> | undefined;
   ownServer?: pulumi.Input<LeafSpec> | undefined;
+  /** A Pulumi secret. */
+  rootPassword?: pulumi.Input<string> | undefined;
+  /** Only with `adopt: true`. */
+  adopting?: pulumi.Input<{ program: object; hasCaKey: boolean } | undefined>;
 }
 
 /** Installs, restarts and verifies the members on hosts. */

@@ -6,7 +6,7 @@ import { fromWire } from "../state/wire";
 import { FIXED_SDK, loggingSdks, type SdkCopy } from "./logging-sdks";
 import { declaresResource } from "./other-resources";
 
-type Secrets = "private keys" | "a kubeconfig with credentials" | "Kubernetes Secrets";
+type Secrets = "private keys" | "a password" | "a kubeconfig with credentials" | "Kubernetes Secrets";
 type Recorded = { type: string; outputs: Record<string, unknown> };
 
 const SECRET = /^kubernetes:core\/v1:Secret(Patch)?$/;

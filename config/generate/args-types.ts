@@ -79,7 +79,8 @@ export function argsTypes(schema: SchemaNode, { name, description, prefix = "", 
     const last = path.split(".").at(-1)!;
     const outer = path === last ? undefined : schema.properties![last];
     const taken = outer?.properties ? fieldsOf(outer, last) : interfaces.get(short);
-    const unique = NAMES[path] ?? ((taken ?? fields) === fields ? short : `${prefix}${parent}${key}Args`);
+    const named = NAMES[path] && prefix + NAMES[path];
+    const unique = named ?? ((taken ?? fields) === fields ? short : `${prefix}${parent}${key}Args`);
     interfaces.set(unique, fields);
     return unique;
   }

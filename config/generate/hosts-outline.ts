@@ -4,8 +4,8 @@ export const HOSTS_OUTLINE: Outline = {
   file: "hosts-keys.md",
   opening: `# Keys of EtcdHosts
 
-These are the arguments of \`EtcdHosts\`. The guide to [hosts](../hosts.md) explains two more, \`ca\` and \`certificates\`, with which you pass
-your own certificates. In a key, \`[]\` stands for an entry of a list. \`make schema\` generates this page.`,
+These are the arguments of \`EtcdHosts\`. The guide to [hosts](../hosts.md) explains four more: \`ca\`, \`caKey\` and \`certificates\` for your own
+CA or certificates, and \`rootPassword\`. In a key, \`[]\` stands for an entry of a list. \`make schema\` generates this page.`,
   essentials: {
     defaults: "Select the recommended defaults. Write `2` for every new cluster.",
     "hosts[].name": "Name each member.",
@@ -23,7 +23,8 @@ your own certificates. In a key, \`[]\` stands for an entry of a list. \`make sc
   sections: [
     {
       title: "The cluster",
-      introduction: "The guide to [hosts](../hosts.md) shows how to create or adopt a cluster.",
+      introduction:
+        "The guide to [hosts](../hosts.md) shows how to create a cluster, and another how to [adopt one](../hosts-adoption.md).",
       keys: ["defaults", "name", "version", "protect", "adopt"],
     },
     {

@@ -43,7 +43,7 @@ const VERSION: Check<string>[] = [
   {
     test: isSupported,
     rule: `must be ${OLDEST_VERSION} or later, because older releases have no /readyz to probe`,
-    fix: `Choose \`${DEFAULT_VERSION}\`. To adopt one on hosts, see docs/hosts.md (An etcd that is too old)`,
+    fix: `Choose \`${DEFAULT_VERSION}\`. To adopt one on hosts, see docs/hosts-adoption.md (An etcd that is too old)`,
   },
 ];
 

@@ -5,7 +5,7 @@ export const DEFAULT_VERSION = "3.7.5";
 
 export const DEFAULT_SERVICE_TYPE = "ClusterIP";
 
-export const DEFAULT_CLIENT: ClientTlsSpec = { auth: "required", alsoPlaintext: false };
+export const DEFAULT_CLIENT = { auth: "required", alsoPlaintext: false } as const satisfies ClientTlsSpec;
 export const DEFAULT_RESTART: TlsSpec["restartPolicy"] = "IfRequired";
 
 /** Defaults that depend on other keys of the section `backup`. */

@@ -3,8 +3,9 @@ import { type Check, flag, list, section, text, wholeNumber } from "../fields";
 import { canonicalIp, isDnsSubdomain } from "../formats";
 import { containsPrivateKey } from "../pem";
 import { backup as clusterBackup } from "./backup";
+import { application } from "./certificate";
 import { clusterConfig, REPLACED, rolloutFields } from "./cluster";
-import { DEFAULT_VERSION } from "./constants";
+import { DEFAULT_CLIENT, DEFAULT_VERSION } from "./constants";
 import { defaultsKey } from "./defaults";
 import { CERTIFICATES, tls as clusterTls } from "./tls";
 
@@ -153,6 +154,40 @@ const peerOnHosts = section({
   .optional()
   .describe("Whom members admit on port 2380.");
 
+const clientOnHosts = section({
+  ...client.unwrap().out.shape,
+  auth: z
+    .enum(["required", "verify", "none"])
+    .prefault(DEFAULT_CLIENT.auth)
+    .describe(
+      "With `required`, clients need a certificate from a trusted CA, whose common name is their user. With `verify`, they need one too, but it names no user, so clients of the HTTP gateway can sign in with a password whatever their common name. With `none`, any client can connect.",
+    ),
+  plaintextOnLoopback: flag()
+    .optional()
+    .describe("Also serves plaintext on 127.0.0.1:2379, for clients on the same host. Default: false."),
+})
+  .prefault({})
+  .describe("How members serve clients on port 2379 while TLS is on.");
+
+const applicationKeys = application.out.shape;
+
+const clients = list(
+  section({
+    name: applicationKeys.name.describe("Name of the application, which you pass to `client()`."),
+    commonName: applicationKeys.commonName.describe(
+      'Common name (CN) of the subject, which etcd takes as the user. `""` leaves it out, as clients of the HTTP gateway need with authentication, unless `tls.client.auth` is `verify`. Default: the `name` of the application.',
+    ),
+    subject: applicationKeys.subject,
+    duration: applicationKeys.duration,
+    renewBefore: applicationKeys.renewBefore,
+    privateKey: applicationKeys.privateKey,
+  }),
+)
+  .optional()
+  .describe(
+    "A client certificate for each application, which `client(name).files()` returns. It needs `tls.ca` or `caKey`. Adding one restarts no member.",
+  );
+
 const qualifiedNamesOnly = flag()
   .optional()
   .describe(
@@ -163,7 +198,7 @@ const { name, version, settings, extraArgs, extraEnv, maintenance } = clusterCon
 const trustedCAs = list(section({ pem: text(...CERTIFICATES).describe("CA certificates in PEM, without keys.") }))
   .prefault([])
   .describe(
-    "Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca`. With your own certificates, add these CAs to the argument `ca` instead.",
+    "Additional CAs that members accept, such as that of clients from another PKI. It needs `tls.ca` or `caKey`. With your own certificates, add these CAs to the argument `ca` instead.",
   );
 
 const rollout = section({
@@ -280,14 +315,15 @@ export const hostsConfig = z.strictObject({
   tls: section({
     ca,
     certificates: certificates.describe(
-      "Settings of individual certificates of `tls.ca`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager.",
+      "Settings of individual certificates of `tls.ca` or `caKey`. Each alias may appear once. The keys `issuerRef`, `emailAddresses` and `privateKey.rotationPolicy` are refused, because they need cert-manager.",
     ),
     qualifiedNamesOnly,
     rotate: rotate.describe(
-      "A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca`, and TLS must be on already.",
+      "A token of your choice, such as a date. Each new value reissues every certificate once, and so does removing the token. It needs `tls.ca` or `caKey`, and TLS must be on already.",
     ),
+    clients,
     pauseCAChange,
-    client,
+    client: clientOnHosts,
     peer: peerOnHosts,
     trustedCAs,
     minVersion,

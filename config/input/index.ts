@@ -6,6 +6,7 @@ export type { ClusterConfig } from "./cluster";
 export * from "./constants";
 export { isDeciding, isDecidingForIssuer } from "./deciding-keys";
 export type { HostsConfig } from "./hosts";
+export { asTlsInput } from "./hosts-tls";
 export type { IssuerInput } from "./issuer";
 export type { SchemaNode } from "./json-schema";
 export { type ListedLeaf, listedLeaves } from "./listed";

@@ -91,6 +91,10 @@ export function isEtcdFlag(name: string): boolean {
   return FLAGS.has(name);
 }
 
+export function hasFlag(minor: Minor, name: string): boolean {
+  return isEtcdFlag(name) && flagProblem(name, minor) === undefined;
+}
+
 /** The feature gates, and the first release with each. */
 const GATES: Record<string, Minor> = {
   AllAlpha: "3.6",

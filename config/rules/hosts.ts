@@ -1,4 +1,4 @@
-import { DEFAULT_RESTART, type HostsConfig } from "../input";
+import { asTlsInput, type HostsConfig } from "../input";
 import { type ConfigProblem, problem } from "../problems";
 import type { Alias, EtcdSpec, TlsSpec } from "../types";
 import { admissionProblems } from "./admission";
@@ -7,7 +7,7 @@ import { flagProblems } from "./etcd-flags";
 import { goVariableProblems } from "./go-variables";
 import { repeated } from "./repeated";
 import { requestProblems } from "./restore";
-import { riskyFlagProblems } from "./risky-flags";
+import { allowedNameProblems, riskyFlagProblems } from "./risky-flags";
 import { settingsProblems } from "./settings";
 import { cipherProblems, tlsProblems } from "./tls";
 
@@ -35,8 +35,10 @@ export function* hostsProblems(
   yield* riskyFlagProblems(spec);
   if (!tls) return;
   yield* admissionProblems(spec);
+  yield* loopbackProblems(spec);
   if (own && provided.length === 0) {
-    yield* tlsProblems({ restartPolicy: DEFAULT_RESTART, ...tls }, { ...spec, tls: own });
+    yield* tlsProblems(asTlsInput(tls), { ...spec, tls: own });
+    yield* allowedNameProblems(spec.extraArgs, { tls: own });
     return;
   }
   yield* cipherProblems(tls);
@@ -45,11 +47,37 @@ export function* hostsProblems(
     yield problem("tls.ca", undefined, rule, "Keep one of the two");
     return;
   }
-  const rule = "requires etcd:tls.ca: the program provides the certificates";
-  const fix = "Leave it out, or set etcd:tls.ca";
+  const rule = "requires etcd:tls.ca or caKey: the program provides the certificates";
+  const fix = "Leave it out, or set one of the two";
+  if (tls.clients?.length) yield problem("tls.clients", undefined, rule, fix);
   if (tls.certificates.length > 0) yield problem("tls.certificates", undefined, rule, fix);
   if (tls.rotate !== undefined) yield problem("tls.rotate", undefined, rule, fix);
   if (tls.trustedCAs.length > 0) yield problem("tls.trustedCAs", undefined, rule, "Add these CAs to `ca`");
+}
+
+/** `caKey` is a source of certificates, like `tls.ca` and `certificates`. */
+export function* caKeyProblems({ tls }: HostsConfig, provided: readonly Alias[]): Iterable<ConfigProblem> {
+  const other = tls?.ca ? "etcd:tls.ca" : provided.length > 0 ? "certificates" : undefined;
+  const fix = `To sign with the CA in \`ca\`, remove ${other}. Otherwise remove caKey`;
+  if (other) yield problem("caKey", undefined, `cannot be combined with ${other}`, fix);
+}
+
+function* loopbackProblems({ hosts, settings }: EtcdSpec): Iterable<ConfigProblem> {
+  if (!hosts!.plaintextOnLoopback) return;
+  const path = "tls.client.plaintextOnLoopback";
+  if (settings?.httpPort !== undefined) {
+    const rule = "cannot be combined with etcd:settings.httpPort: a port for gRPC alone cannot serve both schemes";
+    yield problem(path, true, rule, "Leave one of the two out");
+  }
+  const shared = hosts!.members.find(({ listenAddress }) => /^(127\..*|0\.0\.0\.0|::)$/.test(listenAddress));
+  if (!shared) return;
+  const rule = `needs a listener of its own on 127.0.0.1, but ${shared.name} listens on ${shared.listenAddress}`;
+  yield problem(
+    path,
+    true,
+    rule,
+    "Set its listenAddress to the host's IP address, or use etcd:tls.client.alsoPlaintext",
+  );
 }
 
 function* directoryProblems(directory: string, others: Record<string, string>): Iterable<ConfigProblem> {

@@ -1,9 +1,9 @@
 export { canAdmitOnlyMembers, sharesServerCertificate } from "./admission";
 export { maintainsUsers } from "./auth";
 export { clusterProblems, isBuiltInNamespace, versionInTag, warnings } from "./cluster";
-export { isEtcdFlag } from "./etcd-flags";
+export { hasFlag, isEtcdFlag } from "./etcd-flags";
 export { exposureWarnings } from "./exposure";
-export { hostsProblems } from "./hosts";
+export { caKeyProblems, hostsProblems } from "./hosts";
 export { issuerSettingsProblems, LEAF_DURATION } from "./issuer";
 export { allowedNameProblems } from "./risky-flags";
 export { electionKey, electionTimes } from "./settings";

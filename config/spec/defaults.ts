@@ -33,7 +33,8 @@ export function withClusterDefaults(config: ClusterConfig): ClusterConfig {
 
 export function withHostsDefaults(config: HostsConfig): HostsConfig {
   if (config.defaults !== 2) return config;
-  return { ...config, protect: config.protect ?? true, settings: withCompaction(config) };
+  const tls = config.tls && { ...config.tls, clients: config.tls.clients?.map(withPkcs8) };
+  return { ...config, protect: config.protect ?? true, settings: withCompaction(config), tls };
 }
 
 function withCompaction({ settings, extraArgs }: ClusterConfig | HostsConfig): ClusterConfig["settings"] {

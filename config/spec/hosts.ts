@@ -1,7 +1,7 @@
 import { canonicalIp } from "../formats";
-import { DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
+import { asTlsInput, DEFAULT_RESTART, DEFAULT_VERSION, type HostsConfig, schemas } from "../input";
 import { type ConfigProblem, refuse } from "../problems";
-import { hostsProblems, warnings } from "../rules";
+import { caKeyProblems, hostsProblems, warnings } from "../rules";
 import { ownCertificates, roleOf } from "../source";
 import type { Alias, EtcdSpec, HostAccess, HostSpec, HostsAccess, HostsSpec, SshAccess, TlsSpec } from "../types";
 import { backupOnHosts } from "./backup";
@@ -16,7 +16,7 @@ import { settingsSpec } from "./settings";
 export interface ParsedHosts {
   spec: EtcdSpec;
   access: HostsAccess;
-  /** The TLS spec of the cluster's own CA; absent if the program provides the certificates. Not part of the spec. */
+  /** The certificates to issue, and the CA of `tls.ca`. Absent if the program provides them. Not part of the spec. */
   own?: TlsSpec;
   /** Absent: it depends on the release that has created the stack. */
   rollCall?: boolean | undefined;
@@ -43,11 +43,25 @@ const KUBERNETES_ONLY = {
  * The spec for the keys of `EtcdHosts`, with every default filled in, and how to reach the hosts.
  *
  * @param provided certificates that the program provides instead of `tls.ca`
+ * @param hasCaKey whether the program provides the private key of an existing CA instead
  * @throws ConfigError
  */
-export function parseHosts(raw: Record<string, unknown>, provided: ProvidedCertificates = []): ParsedHosts {
+export function parseHosts(
+  raw: Record<string, unknown>,
+  provided: ProvidedCertificates = [],
+  hasCaKey = false,
+): ParsedHosts {
   const { hostsConfig, readConfig } = schemas();
-  const config = withHostsDefaults(readConfig(hostsConfig, raw));
+  const given = readConfig(hostsConfig, raw);
+  if (!hasCaKey || !given.tls) return parsed(given, provided);
+  refuse(caKeyProblems(given, provided));
+  // The certificates follow the same rules as those of `tls.ca`.
+  const { own, ...others } = parsed(readConfig(hostsConfig, { ...raw, tls: { ...(raw.tls as object), ca: {} } }), []);
+  return { ...others, own: { ...own!, ca: undefined } };
+}
+
+function parsed(given: HostsConfig, provided: ProvidedCertificates): ParsedHosts {
+  const config = withHostsDefaults(given);
   const own = ownTls(config);
   const separate = own ? ownCertificates(own).map(({ alias }) => roleOf(alias)) : provided;
   // An adopted etcd restarts onto its new units with the certificates that it had.
@@ -62,7 +76,7 @@ function ownTls({ name, hosts, tls }: HostsConfig): TlsSpec | undefined {
   if (!tls?.ca) return undefined;
   const sans = hostSans({ members: hosts.map(hostSpec) }, tls);
   // Hosts have no domain that common names could end with.
-  const input = { restartPolicy: DEFAULT_RESTART, ...tls, qualifiedNamesOnly: false };
+  const input = { ...asTlsInput(tls), qualifiedNamesOnly: false };
   const identity = { name, namespace: NAMESPACE, clusterDomain: "" };
   return plainJson(tlsSpec(input, identity, (alias) => (alias === "client" ? NO_SANS : sans)));
 }
@@ -101,7 +115,7 @@ function clusterSpec(config: HostsConfig, separate: readonly Alias[]): EtcdSpec 
   });
 }
 
-function hostsSpec({ hosts, binary, dataDir, configDir, service, user }: HostsConfig): HostsSpec {
+function hostsSpec({ hosts, binary, dataDir, configDir, service, user, tls }: HostsConfig): HostsSpec {
   const { path = "/usr/local/bin/etcd", sha256 } = binary;
   return {
     members: hosts.map(hostSpec),
@@ -111,6 +125,7 @@ function hostsSpec({ hosts, binary, dataDir, configDir, service, user }: HostsCo
     configDir,
     service,
     user,
+    plaintextOnLoopback: tls?.client.plaintextOnLoopback || undefined,
   };
 }
 
@@ -136,7 +151,7 @@ function tlsOnHosts(tls: NonNullable<HostsConfig["tls"]>, hosts: HostsSpec, sepa
     certificates,
     qualifiedNamesOnly: tls.qualifiedNamesOnly || undefined,
     pauseCAChange: tls.pauseCAChange || undefined,
-    ...admissionSpec(tls),
+    ...admissionSpec(asTlsInput(tls)),
     trustedCAs: [],
     minVersion: tls.minVersion,
     cipherSuites: [...new Set(tls.cipherSuites)],

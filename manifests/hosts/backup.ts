@@ -15,8 +15,8 @@ export function backupUnits(hosts: HostsSpec): { service: string; timer: string;
   return { service, timer, paths: [script, `/etc/systemd/system/${service}`, `/etc/systemd/system/${timer}`] };
 }
 
-/** The script, the service and the timer of one host. */
-export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number): HostFile[] {
+/** The script, the service and the timer of one host. `password`: that of etcd's user root, which only the script has. */
+export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number, password?: string): HostFile[] {
   const hosts = spec.hosts!;
   const { paths } = backupUnits(hosts);
   const head = ["# Made by pulumi-etcd; what is changed here by hand is overwritten.", "[Unit]"];
@@ -43,15 +43,24 @@ export function backupFiles(spec: EtcdSpec, backup: BackupSpec, ordinal: number)
     "[Install]",
     "WantedBy=timers.target",
   ];
-  const contents = [snapshotScript(spec, backup, ordinal), `${service.join("\n")}\n`, `${timer.join("\n")}\n`];
-  return paths.map((path, index) => ({ path, mode: "0644", owner: "root:root", content: contents[index]! }));
+  const script = snapshotScript(spec, backup, ordinal, { password });
+  const contents = [script, `${service.join("\n")}\n`, `${timer.join("\n")}\n`];
+  return paths.map((path, index) => {
+    const mode = index === 0 && password !== undefined ? "0600" : "0644";
+    return { path, mode, owner: "root:root", content: contents[index]! };
+  });
 }
 
 /**
  * Takes a snapshot of the host's own member, verifies it, and deletes old ones. `keptAs`: a name outside of retention; then
  * nothing is deleted.
  */
-export function snapshotScript(spec: EtcdSpec, backup: BackupSpec, ordinal: number, keptAs?: string): string {
+export function snapshotScript(
+  spec: EtcdSpec,
+  backup: BackupSpec,
+  ordinal: number,
+  { keptAs, password }: { keptAs?: string | undefined; password?: string | undefined } = {},
+): string {
   const hosts = spec.hosts!;
   const { name, address } = hosts.members[ordinal]!;
   const [etcdctl, etcdutl] = [toolPath(hosts, "etcdctl"), toolPath(hosts, "etcdutl")].map(quote);
@@ -67,6 +76,8 @@ export function snapshotScript(spec: EtcdSpec, backup: BackupSpec, ordinal: numb
     `exec 9>${quote(`${layoutOf(hosts).state}/backup.lock`)}`,
     "flock 9",
     ...connection(spec, hosts, ordinal),
+    // In the environment, because every user of the host can read a command line.
+    ...(password === undefined ? [] : [`export ETCDCTL_USER=root ETCDCTL_PASSWORD=${quote(password)}`]),
     `suffix=${suffix}`,
     `file="${spec.name}$suffix.unverified"`,
     `trap 'rm -f "$file" "$file.part"' EXIT; trap 'exit 1' TERM`,

@@ -21,6 +21,14 @@ export interface HostLayout {
   unit: string;
   /** The service file that somebody else had written, before a takeover. */
   replaced: string;
+  /** Folder with the drop-ins of the service. */
+  dropIns: string;
+  /** The settings of that service file that stay, until they become a drop-in. */
+  adopted: string;
+  /** The paths of the certificates that the host had before a takeover. */
+  formerFiles: string;
+  /** Exists once an update has installed the service file. */
+  installed: string;
   /** Folder with etcd's write-ahead log. */
   log: string;
   /** The mark of data that `pulumi destroy` has kept. */
@@ -45,6 +53,10 @@ export function layoutOf({ configDir, dataDir, service }: HostsSpec): HostLayout
     bootstrap: `${state}/bootstrap.env`,
     unit: `/etc/systemd/system/${service}.service`,
     replaced: `/etc/systemd/system/${service}.service.replaced`,
+    dropIns: `/etc/systemd/system/${service}.service.d`,
+    adopted: `${state}/adopted.conf`,
+    formerFiles: `${state}/former-certificates`,
+    installed: `${state}/installed`,
     log: `${dataDir}/member/wal`,
     kept: `${dataDir}/pulumi-etcd.json`,
     notes: `${state}/ledger.json`,
@@ -145,6 +157,7 @@ export function hostPlace(spec: MemberSpec, ordinal: number, trustRevision: stri
       client: listensOnLoopback(host) ? [own] : [own, "127.0.0.1"],
       peer: own,
       metrics: metricsAddress(host),
+      ...(hosts.plaintextOnLoopback && { plaintext: "127.0.0.1" }),
     },
     dataDir: hosts.dataDir,
     server: folderOf("server"),

@@ -57,11 +57,15 @@ export async function refreshApplications(cluster: Cluster): Promise<void> {
 /** One line for each port on which a member does not serve the leaf of the Secret that it mounts. */
 export async function notServing(cluster: Cluster): Promise<string[]> {
   const [server, peer, pods] = await Promise.all([leafOf(cluster, "server"), leafOf(cluster, "peer"), cluster.pods()]);
-  const wanted = { server, peer };
+  const wanted = (
+    pod: LivePod,
+    alias: Port["alias"],
+  ): Promise<SecretMaterial | undefined> | SecretMaterial | undefined =>
+    isOnKubernetes(cluster) ? { server, peer }[alias] : leafOf(cluster, alias, pod);
   const shown = await credentialsFor(cluster, peer);
   const lines = await Promise.all(
     pods.flatMap((pod) =>
-      tlsPorts(pod).map((port) => compare(cluster, pod, port, wanted[port.alias], shown[port.alias])),
+      tlsPorts(pod).map(async (port) => compare(cluster, pod, port, await wanted(pod, port.alias), shown[port.alias])),
     ),
   );
   return lines.filter((line) => line !== undefined);
@@ -77,9 +81,10 @@ function tlsPorts(pod: LivePod): Port[] {
   ];
 }
 
-async function leafOf(cluster: Cluster, alias: Alias): Promise<SecretMaterial | undefined> {
+async function leafOf(cluster: Cluster, alias: Alias, pod?: LivePod): Promise<SecretMaterial | undefined> {
   const secretName = certificateOf(cluster.tls, alias)?.secretName;
-  return secretName === undefined ? undefined : cluster.secret(secretName);
+  if (secretName === undefined) return undefined;
+  return pod ? cluster.secretOf(pod, secretName) : cluster.secret(secretName);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type AuthSpec, type CodedProblem, certificateOf, type EtcdSpec } from "../../config";
+import { type AuthSpec, type CodedProblem, certificateOf, codedProblem, type EtcdSpec } from "../../config";
 import { quote } from "../../manifests";
 import {
   AUTH_PATH,
@@ -43,15 +43,28 @@ export async function denialProblems(cluster: Cluster, pods: LivePod[]): Promise
       }),
     )
     .catch(tolerate("no-answer"));
-  const problem = found?.on ? userProblem(cluster.spec, found) : undefined;
+  const problem = found?.on ? (cluster.spec.hosts ? rootProblem : userProblem)(cluster.spec, found) : undefined;
   return problem ? [problem] : [];
+}
+
+/** On hosts, the update signs in as root, or shows a certificate that names such a user. */
+function rootProblem(spec: EtcdSpec, { denied, user }: Answer): CodedProblem | undefined {
+  if (denied === undefined && (user !== undefined || showsCertificates(spec))) return undefined;
+  const [rule, fix] =
+    user === undefined
+      ? [
+          `is required, because etcd's authentication is on (${denied ?? "after this update, no certificate names a user"})`,
+          "Pass the password of etcd's user root, as a Pulumi secret",
+        ]
+      : [`etcd refuses it: ${denied}`, "Pass the present password of etcd's user root"];
+  return codedProblem("ETCD_AUTH_FAILED", "rootPassword", undefined, rule, fix);
 }
 
 function userProblem(spec: EtcdSpec, answer: Answer): CodedProblem | undefined {
   const { denied } = answer;
   const { auth, namespace } = spec;
   if (auth) return denied === undefined ? undefined : wrongUser(namespace, auth, answer);
-  const isNameless = !spec.hosts && spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
+  const isNameless = spec.tls?.qualifiedNamesOnly && !certificateOf(spec.tls, "client")?.commonName;
   if (denied === undefined && showsCertificates(spec) && !isNameless) return undefined;
   const why =
     denied ??

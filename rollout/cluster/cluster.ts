@@ -141,6 +141,13 @@ export class Cluster<P extends Ports = Ports> {
     return this.platform.certificates.leaf(this.spec, name);
   }
 
+  /** As `secret`, for one member. Only hosts can differ. */
+  secretOf({ name: member }: Pick<LivePod, "name">, name: string): Promise<SecretMaterial | undefined> {
+    if (!isOnHosts(this)) return this.secret(name);
+    const others = this.spec.hosts!.members.map((host) => host.name).filter((host) => host !== member);
+    return this.ports.certificates.leafOnAll(name, others);
+  }
+
   private podAddress({ name, uid, ordinal, host = memberHost(this.spec, ordinal) }: LivePod): PodAddress {
     return { namespace: this.spec.namespace, pod: name, uid, host };
   }
@@ -151,12 +158,18 @@ export class Cluster<P extends Ports = Ports> {
       ...this.podAddress(pod),
       scheme,
       ...(scheme === "https" && { credentials: await this.loadCredentials() }),
-      ...(this.spec.auth && { user: await this.loadUser(this.spec.auth) }),
+      ...(this.signsIn && { user: await this.loadUser(this.spec.auth) }),
     };
   }
 
-  private async loadUser(auth: AuthSpec): Promise<EtcdUser | undefined> {
-    if (isOnKubernetes(this)) this.user ??= readUser(this.ports, this.spec.namespace, auth);
+  /** Whether calls to the members have a user with a password. */
+  get signsIn(): boolean {
+    return this.spec.auth !== undefined || (isOnHosts(this) && this.ports.root !== undefined);
+  }
+
+  private async loadUser(auth: AuthSpec | undefined): Promise<EtcdUser | undefined> {
+    if (isOnHosts(this)) return this.ports.root;
+    if (isOnKubernetes(this)) this.user ??= readUser(this.ports, this.spec.namespace, auth!);
     return this.user?.catch((error: Error) => {
       this.user = undefined;
       // No member can be asked then. The check of `auth` makes a refusal of it.

@@ -48,6 +48,9 @@ export function secretsShown(tls: MemberTls | undefined): string[] {
   return (["client", "peer", "server"] as const).flatMap((alias) => certificateOf(tls, alias)?.secretName ?? []);
 }
 
+/** The extended key usages for clients, and for everything. */
+const CLIENT_USAGES = ["1.3.6.1.5.5.7.3.2", "2.5.29.37.0"];
+
 /**
  * The client certificate. If it is missing, has expired, or its CA is no longer trusted, a certificate of the members
  * is used: members accept that from clients, too.
@@ -60,7 +63,8 @@ function usableMaterial(
   const existing = found.filter((material) => material !== undefined);
   const valid = existing.filter(({ certificate }) => {
     const [leaf] = certificatesOf(certificate);
-    return leaf !== undefined && Date.parse(leaf.validTo) > ports.clock.now();
+    const isForClients = leaf?.keyUsage?.some((usage) => CLIENT_USAGES.includes(usage)) ?? true;
+    return leaf !== undefined && isForClients && Date.parse(leaf.validTo) > ports.clock.now();
   });
   return valid.find(({ certificate }) => chainsTo(certificate, bundle)) ?? valid[0] ?? existing[0];
 }

@@ -30,6 +30,10 @@ export interface HostsRequest extends HostsClaim, HandedTls, Pick<UpdateRequest,
   formerLeaves?: HandedLeaf[] | undefined;
   /** What `tls.ca` is asked for, which a preview knows before the certificate exists. */
   ownServer?: LeafSpec | undefined;
+  /** Only while `adopt` is true: the program's arguments, for the block that completes them. */
+  program?: Record<string, unknown> | undefined;
+  /** Whether an existing CA signs the certificates. */
+  hasCaKey?: boolean | undefined;
 }
 
 /** What an update does on hosts, where Kubernetes or Pulumi would do it by themselves. */

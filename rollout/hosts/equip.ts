@@ -17,7 +17,7 @@ import { renderStage } from "../restarts";
 import { chainsTo } from "../x509";
 import type { HostsWork } from "./actions";
 import { closeHosts, hostsToClose } from "./bootstrap";
-import { foldersOf, writeFirstTls } from "./tls";
+import { foldersOf, keepersOf, writeFirstTls } from "./tls";
 
 /**
  * Gives their files to the hosts on which members are about to start, and tells all hosts of the new list. It starts and
@@ -93,11 +93,14 @@ async function presentTemplate(observation: Observation, work: HostsWork): Promi
     const handed = request.leaves[folder];
     const material = handed && isTrustedByAll(handed, trusted) ? handed : await cluster.secret(folder);
     if (material)
-      await cluster.ports.certificates.writeLeafOn(needyHosts(work, observation), {
-        secretName: folder,
-        madeFor: folder,
-        material,
-      });
+      await cluster.ports.certificates.writeLeafOn(
+        needyHosts(work, observation).filter((name) => !keepersOf(request, folder).includes(name)),
+        {
+          secretName: folder,
+          madeFor: folder,
+          material,
+        },
+      );
   }
   // `setTemplate` writes only the revision that members read.
   const files = tls && (await readRevisions(cluster));

@@ -2,7 +2,8 @@ import { certificateOf, codedProblem } from "../../config";
 import { type HostsCluster, Refusal, readBundle } from "../cluster";
 import { anchorsOf, casNotIn, chainsTo, firstEnding, union } from "../x509";
 import type { HostsRequest } from "./actions";
-import { type HandedLeaf, leafProblem } from "./tls";
+import { leafProblem, namesInUse } from "./handed";
+import type { HandedLeaf } from "./tls";
 
 const KEY = "etcd:tls.pauseCAChange";
 
@@ -23,7 +24,8 @@ export async function withOldServer(cluster: HostsCluster, request: HostsRequest
   const bundle = request.spec.tls?.pauseCAChange && (await readBundle(cluster));
   if (!bundle) return unchanged;
   const { leaves, formerLeaves = [], ca = "" } = request;
-  const live = await serverLeaves(cluster);
+  const byHost = await serverLeaves(cluster);
+  const live = [...byHost.values()];
   const cas = (live.length > 0 ? live : formerLeaves)
     .map(({ certificate }) => anchorsOf(certificate, bundle).join(""))
     .find((pem) => pem !== "" && !chainsTo(leaves.server!.certificate, pem));
@@ -33,23 +35,53 @@ export async function withOldServer(cluster: HostsCluster, request: HostsRequest
   }
   const old = [...formerLeaves, ...live].filter(({ certificate }) => chainsTo(certificate, cas));
   const server = old.find((leaf) => faultOf(cluster, leaf, cas) === undefined);
+  const both = { ...request, ca: union(`${ca}\n${bundle}`) };
+  const differ = new Set(old.map(({ certificate }) => certificate)).size > 1 && !formerLeaves.includes(server!);
+  if (differ || (!server && live.length === cluster.spec.replicas)) return withOwnServers(cluster, both, byHost, cas);
   if (!server) throw cannotKeep(faultOf(cluster, old[0]!, cas)!);
   return {
-    request: { ...request, leaves: { ...leaves, server }, ca: union(`${ca}\n${bundle}`) },
+    request: { ...both, leaves: { ...leaves, server } },
     warnings: [...(formerLeaves.includes(server) ? [] : expiry(cluster, server, cas)), ...sharedFolder(cluster)],
   };
 }
 
-/** Hosts differ after an interrupted update, or if one has run its install script. */
-async function serverLeaves({ ports, spec }: HostsCluster): Promise<HandedLeaf[]> {
-  const names = spec.hosts!.members.map(({ name }) => name);
-  const others = (host: string): string[] => names.filter((name) => name !== host);
-  const all = await Promise.all(names.map((host) => ports.certificates.leafOnAll("server", others(host))));
-  return all.filter((leaf) => leaf !== undefined);
+/** Installers issue a certificate for each host. A host that has none of the old CA gets that of the new one. */
+function withOwnServers(
+  cluster: HostsCluster,
+  request: HostsRequest,
+  byHost: Map<string, HandedLeaf>,
+  cas: string,
+): Held {
+  const kept = [...byHost].filter(([, { certificate }]) => chainsTo(certificate, cas));
+  const unnamed = { ...certificateOf(cluster.spec.tls, "server")!, dnsNames: [], ipAddresses: [] };
+  for (const [name, leaf] of kept) {
+    const fault = leafProblem(cluster.spec, unnamed, leaf, cas, cluster.ports.clock.now());
+    if (fault) throw cannotKeep(`${name}: ${fault.rule}`);
+  }
+  const keptOn = kept.map(([name]) => name);
+  const others = cluster.spec.hosts!.members.filter(({ name }) => !keptOn.includes(name));
+  const warnings = [
+    ...kept.flatMap(([, leaf]) => expiry(cluster, leaf, cas)).slice(0, 1),
+    ...others.map(
+      ({ name }) => `${name} has no certificate of the old CA, so it serves only clients that trust the new one`,
+    ),
+    ...sharedFolder(cluster),
+  ];
+  return { request: { ...request, keptOn }, warnings };
+}
+
+/** By host. They differ after a takeover or an interrupted update, or if one has run its install script. */
+export async function serverLeaves(cluster: HostsCluster): Promise<Map<string, HandedLeaf>> {
+  const all = cluster.spec.hosts!.members.map(async (host): Promise<[string, HandedLeaf][]> => {
+    const leaf = await cluster.secretOf(host, "server");
+    return leaf ? [[host.name, leaf]] : [];
+  });
+  return new Map((await Promise.all(all)).flat());
 }
 
 function faultOf({ ports, spec }: HostsCluster, leaf: HandedLeaf, cas: string): string | undefined {
-  return leafProblem(spec, certificateOf(spec.tls, "server")!, leaf, cas, ports.clock.now())?.rule;
+  const asked = namesInUse(spec, certificateOf(spec.tls, "server")!, leaf, leaf);
+  return leafProblem(spec, asked, leaf, cas, ports.clock.now())?.rule;
 }
 
 function cannotKeep(why: string): Refusal {

@@ -11,17 +11,17 @@ export const schedule: Action<HostsWork> = {
   keepsState: true,
   readOnly: "skip",
 
-  plan: async (_, { cluster: { spec }, standing: { facts } }) => ({
-    steps: stepsFor(spec, outdatedHosts(spec, facts)),
-    warnings: spec.backup && facts.flatMap((host) => failureOf(spec, host)),
+  plan: async (_, { cluster, standing: { facts } }) => ({
+    steps: stepsFor(cluster.spec, outdatedHosts(cluster, facts)),
+    warnings: cluster.spec.backup && facts.flatMap((host) => failureOf(cluster.spec, host)),
     kind: "none",
   }),
 
   async run({ journal }, { cluster }) {
     const { ports, spec } = cluster;
     const facts = await cluster.retry("the hosts to answer", () => ports.hosts.survey());
-    const names = outdatedHosts(spec, facts);
-    const install = (name: string): Promise<void> => ports.snapshots.schedule(name, filesOn(spec, name));
+    const names = outdatedHosts(cluster, facts);
+    const install = (name: string): Promise<void> => ports.snapshots.schedule(name, filesOn(cluster, name));
     if (names.length > 0)
       await cluster.retry("the timers to be set", () => untilAnswered(cluster, Promise.all(names.map(install))));
     for (const step of stepsFor(spec, names)) journal.note(step, "UpdateDatabase");
@@ -44,18 +44,18 @@ export async function toolProblems({ ports, spec }: HostsCluster): Promise<Coded
     : [];
 }
 
-function filesOn(spec: EtcdSpec, host: string): HostFile[] {
+function filesOn({ spec, ports }: HostsCluster, host: string): HostFile[] {
   const ordinal = spec.hosts!.members.findIndex(({ name }) => name === host);
-  return spec.backup ? backupFiles(spec, spec.backup, ordinal) : [];
+  return spec.backup ? backupFiles(spec, spec.backup, ordinal, ports.root?.password) : [];
 }
 
-function outdatedHosts(spec: EtcdSpec, facts: HostFacts[]): string[] {
+function outdatedHosts(cluster: HostsCluster, facts: HostFacts[]): string[] {
   const isCurrent = ({ name, schedule: { files, isActive } }: HostFacts): boolean =>
     files ===
-      filesOn(spec, name)
+      filesOn(cluster, name)
         .map(({ content }) => content)
         .join("") &&
-    (isActive || !spec.backup);
+    (isActive || !cluster.spec.backup);
   return facts.filter((host) => !isCurrent(host)).map(({ name }) => name);
 }
 

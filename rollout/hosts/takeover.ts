@@ -8,38 +8,89 @@ import {
   upgradesToSupported,
 } from "../../config";
 import { FOREIGN_TEMPLATE } from "../../manifests";
-import { Cluster, lastingProblem, observe, refuse } from "../cluster";
-import { ANY_FAILURE, type HostsPorts, type Member, tolerate } from "../ports";
+import { denialProblems } from "../checks";
+import { Cluster, type HostsCluster, lastingProblem, observe, refuse } from "../cluster";
+import { ANY_FAILURE, type HostsPorts, type Member, type Takeover, type TakeoverProblem, tolerate } from "../ports";
 import { type LiveVersions, readVersions, refuseUnhealthy } from "../restarts";
+import type { HostsRequest } from "./actions";
+import { argumentsBlock, Code } from "./arguments-block";
 import { namesOf } from "./health";
+import { oneClusterProblems } from "./stranded";
+import { sourceProblems } from "./takeover-tls";
 
 /**
- * Refuses what others have on the hosts, unless it is an etcd that the config takes over. Returns the notes of this
- * takeover. Throws `Refusal` before anything is written.
+ * Refuses what others have on the hosts, unless it is an etcd that the config takes over. Returns what this takeover changes.
+ * Throws `Refusal` before anything is written.
  */
-export async function checkHosts(ports: HostsPorts, spec: EtcdSpec): Promise<string[]> {
-  refuse(await ports.hosts.occupied());
+export async function checkHosts(
+  ports: HostsPorts,
+  request: HostsRequest,
+  isEarly = false,
+): Promise<Pick<Takeover, "notes" | "warnings">> {
+  const { spec } = request;
+  const occupied = await ports.hosts.occupied();
   const takeover = await ports.hosts.takeover(spec);
-  if (!takeover) return [];
-  const asked = new Cluster(ports, spec);
-  if (takeover.problems.length > 0) {
-    // The upgrade comes first: it may need other flags than those that the problems name.
-    await lastingProblem(ports.clock, async () => {
-      const { cluster, pods } = await observe(asked);
-      const versions = await readVersions(cluster, pods);
-      refuse(tooOldProblems(spec, versions));
-      return pods.find(({ name }) => versions.silent.includes(name));
-    }).catch(tolerate(...ANY_FAILURE));
-    refuse(takeover.problems);
+  if (!takeover) {
+    refuse(occupied);
+    return { notes: [] };
   }
-  const unanswered = await lastingProblem(ports.clock, () => checkMembers(asked));
+  // The upgrade comes first: it may need other flags than those that the problems name.
+  const versions = Object.entries(takeover.versions ?? {}).map(([name, server]) => ({ name, server }));
+  refuse(tooOldProblems(spec, versions));
+  const asked = new Cluster(ports, spec);
+  refuseWithBlock(ports, request, [
+    ...occupied,
+    ...takeover.problems,
+    ...(await lacks(asked, request, takeover, isEarly)),
+  ]);
+  const expired = (await asked.pods()).filter(({ stranded }) => stranded === "expired");
+  if (expired.length === 0) await demandHealthy(asked);
+  else refuse(oneClusterProblems(spec, await ports.hosts.survey()));
+  // A preview that does not know the new certificates has no plan that would say this.
+  const restarts = expired.length === 0 ? RESTARTS : `${namesOf(expired)}: ${RESTARTS_EXPIRED}`;
+  return { ...takeover, notes: [...takeover.notes, ...(isEarly ? [restarts] : [])] };
+}
+
+const RESTARTS = "the takeover restarts every member, one at a time";
+
+const RESTARTS_EXPIRED =
+  "the certificates have expired. All hosts have the data of one cluster, so these members are restarted with new ones, without a health check. Writes may pause until a majority runs";
+
+const PASSWORD = new Code('new pulumi.Config().requireSecret("rootPassword")');
+
+/** What only the members and their certificates can tell. If they do not answer, the health check says why. */
+async function lacks(
+  asked: HostsCluster,
+  request: HostsRequest,
+  takeover: Takeover,
+  isEarly: boolean,
+): Promise<TakeoverProblem[]> {
+  const seen = await observe(asked).catch(tolerate(...ANY_FAILURE));
+  if (!seen) return [];
+  const [source, denials] = await Promise.all([
+    // Certificates that the program provides cannot be judged before they exist.
+    isEarly && !request.ownServer ? [] : sourceProblems(asked, request, takeover, seen.pods),
+    denialProblems(seen.cluster, seen.pods),
+  ]);
+  const edits: TakeoverProblem["edits"] = asked.signsIn ? [] : [[["rootPassword"], PASSWORD]];
+  return [...source, ...denials.map((problem) => ({ ...problem, edits }))];
+}
+
+function refuseWithBlock({ report }: HostsPorts, { program }: HostsRequest, problems: TakeoverProblem[]): void {
+  const edits = problems.flatMap((problem) => problem.edits ?? []);
+  const heading = "to adopt the cluster, paste these arguments, instead of any of the same name:";
+  if (program && edits.length > 0) report.warnWithCode?.(heading, argumentsBlock(program, edits));
+  const distinct = new Map(problems.map((problem) => [`${problem.path} ${problem.fix}`, problem]));
+  refuse([...distinct.values()]);
+}
+
+async function demandHealthy(asked: HostsCluster): Promise<void> {
+  const unanswered = await lastingProblem(asked.ports.clock, () => checkMembers(asked));
   // The health check tells best why a member does not answer.
   await refuseUnhealthy((await observe(asked)).cluster);
-  if (unanswered) {
-    const rule = `needs the member list and the version and ID of every member, but ${unanswered}`;
-    refuse([codedProblem("ETCD_NO_ANSWER", "adopt", true, rule, "Run the update again when all members answer")]);
-  }
-  return takeover.notes;
+  if (!unanswered) return;
+  const rule = `needs the member list and the version and ID of every member, but ${unanswered}`;
+  refuse([codedProblem("ETCD_NO_ANSWER", "adopt", true, rule, "Run the update again when all members answer")]);
 }
 
 /** Throws `Refusal` for a wrong version or member. Returns which answers are missing, if any. */
@@ -62,7 +113,7 @@ async function checkMembers(asked: Cluster): Promise<string | undefined> {
 
 /** An upgrade is an update of its own: until then, a person can go back to the former service file. */
 function versionProblems(spec: EtcdSpec, versions: LiveVersions): CodedProblem[] {
-  const tooOld = tooOldProblems(spec, versions);
+  const tooOld = tooOldProblems(spec, versions.members);
   const other = versions.members.find(({ server }) => minorOf(server) !== minorOf(spec.version));
   if (tooOld.length > 0 || !other) return tooOld;
   const rule = `${other.name} runs etcd ${other.server}, and members are taken over with the release that they run`;
@@ -77,12 +128,12 @@ function versionProblems(spec: EtcdSpec, versions: LiveVersions): CodedProblem[]
   ];
 }
 
-function tooOldProblems({ version, hosts }: EtcdSpec, { members }: LiveVersions): CodedProblem[] {
+function tooOldProblems({ version, hosts }: EtcdSpec, members: { name: string; server: string }[]): CodedProblem[] {
   const old = members.find(({ server }) => !isSupported(server));
   if (!old) return [];
   const way = upgradesToSupported(old.server);
   const rule = `${old.name} runs etcd ${old.server}, and pulumi-etcd needs ${OLDEST_VERSION} or later`;
-  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts.md (An etcd that is too old)`;
+  const fix = `Upgrade it by hand to ${way.join(", then to ")}: take a snapshot, and on one host after the other replace the program and run \`systemctl restart ${hosts!.service}\`. Then set version to ${way.at(-1)}. See docs/hosts-adoption.md (An etcd that is too old)`;
   return [codedProblem("ETCD_HOST_MISMATCH", "version", version, rule, fix)];
 }
 

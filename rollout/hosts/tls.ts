@@ -1,17 +1,10 @@
-import { type CodedProblem, certificateOf, type EtcdSpec, type LeafSpec } from "../../config";
+import type { EtcdSpec } from "../../config";
 import { type MemberTls, trustRevision } from "../../manifests";
-import {
-  awaitServing,
-  checkMaterial,
-  connectionProblems,
-  purposesIn,
-  rootWarnings,
-  type TrustChange,
-} from "../certificates";
-import { type Cluster, type Journal, observe, readBundle, refuse, writeBundle } from "../cluster";
+import { awaitServing } from "../certificates";
+import { type Cluster, type Journal, observe, writeBundle } from "../cluster";
 import type { PlanStep } from "../plan";
-import type { HostsPort, HostsPorts, LostFolder, Ports } from "../ports";
-import { unadmitted, union, unservableKey } from "../x509";
+import type { HostsPort, HostsPorts, LostFolder } from "../ports";
+import { union } from "../x509";
 
 /** A certificate with its intermediates, and its key; PEM. */
 export interface HandedLeaf {
@@ -29,6 +22,8 @@ export interface HandedTls {
    * certificates.
    */
   leaves: Record<string, HandedLeaf>;
+  /** During a paused CA rotation: the hosts that keep a server certificate of their own. */
+  keptOn?: string[];
 }
 
 const FOLDERS = ["server", "peer", "client"] as const;
@@ -62,7 +57,7 @@ export async function installLeaves(
   const changed = await leavesToInstall(cluster, request);
   if (changed.length === 0) return changed;
   for (const folder of changed) {
-    await writeLeaf(cluster, folder, request.leaves[folder]!);
+    await writeLeaf(cluster, folder, request.leaves[folder]!, keepersOf(request, folder));
     journal.note(leafStep(folder), "CertificateSynced");
   }
   await awaitServing((await observe(cluster)).cluster);
@@ -75,24 +70,39 @@ export async function installLeaves(
  */
 export async function leavesToInstall(
   cluster: Cluster<HostsPorts>,
-  { leaves }: HandedTls,
+  request: HandedTls,
   isCopied: (folder: string) => boolean = () => false,
   equipped: string[] = [],
 ): Promise<string[]> {
   const changed: string[] = [];
   for (const folder of foldersOf(cluster.spec)) {
+    const keepers = keepersOf(request, folder);
+    if (keepers.length === cluster.spec.hosts!.members.length) continue;
     const live = await (isCopied(folder)
       ? cluster.secret(folder)
-      : cluster.ports.certificates.leafOnAll(folder, equipped));
-    const { certificate, key } = leaves[folder]!;
+      : cluster.ports.certificates.leafOnAll(folder, [...equipped, ...keepers]));
+    const { certificate, key } = request.leaves[folder]!;
     if (live?.certificate !== withLineBreak(certificate) || live.key !== withLineBreak(key)) changed.push(folder);
   }
   return changed;
 }
 
-function writeLeaf({ platform, spec }: Cluster, folder: string, { certificate, key }: HandedLeaf): Promise<void> {
+/** The hosts on which this folder must not be written. */
+export function keepersOf({ keptOn = [] }: Pick<HandedTls, "keptOn">, folder: string): string[] {
+  return folder === "server" ? keptOn : [];
+}
+
+export function writeLeaf(
+  { ports, spec }: Cluster<HostsPorts>,
+  folder: string,
+  { certificate, key }: HandedLeaf,
+  except: string[] = [],
+): Promise<void> {
   const material = { certificate: withLineBreak(certificate), key: withLineBreak(key) };
-  return platform.certificates.writeLeaf(spec, { secretName: folder, madeFor: folder, material });
+  const leaf = { secretName: folder, madeFor: folder, material };
+  if (except.length === 0) return ports.certificates.writeLeaf(spec, leaf);
+  const names = spec.hosts!.members.map(({ name }) => name).filter((name) => !except.includes(name));
+  return ports.certificates.writeLeafOn(names, leaf);
 }
 
 /** A file's content always ends with a line break. */
@@ -107,77 +117,6 @@ export async function removeUnused({ ports, spec }: Cluster<HostsPorts>): Promis
     if (!used.includes(folder)) await ports.certificates.removeLeaf(folder);
   }
   if (!spec.tls) await ports.certificates.removeBundle();
-}
-
-/** Problems of the certificates that the program passes. The messages never quote them. */
-export async function handedProblems({ clock }: Ports, { spec, ca, leaves }: HandedTls): Promise<CodedProblem[]> {
-  if (!spec.tls) return [];
-  if (!ca?.includes("BEGIN CERTIFICATE")) {
-    return [
-      {
-        code: null,
-        path: "ca",
-        rule: "is required with etcd:tls, in PEM",
-        fix: "Pass the CA that signed the certificates",
-      },
-    ];
-  }
-  return spec.tls.certificates
-    .filter(({ alias, secretName }) => alias === secretName)
-    .flatMap((asked): CodedProblem[] => {
-      const path = `certificates.${asked.alias}`;
-      const leaf = leaves[asked.alias];
-      if (!leaf)
-        return [{ code: null, path, rule: "is required with etcd:tls", fix: "Pass a certificate and its key, in PEM" }];
-      const found = leafProblem(spec, asked, leaf, ca, clock.now());
-      return found ? [{ code: "ETCD_CERTIFICATE_UNUSABLE", path, ...found }] : [];
-    });
-}
-
-/** Why members that trust `ca` cannot use this certificate. */
-export function leafProblem(
-  spec: EtcdSpec,
-  asked: LeafSpec,
-  leaf: HandedLeaf,
-  ca: string,
-  now: number,
-): Pick<CodedProblem, "rule" | "fix"> | undefined {
-  const rule = wrongWith(leaf, asked, ca, now, purposesIn(spec, asked)) ?? unservableKey(spec, asked, leaf.certificate);
-  const fix =
-    "Reissue it for the names of every host (hostSans), signed by the CA in `ca`. If that may not sign localhost and the loopback addresses, set etcd:tls.qualifiedNamesOnly";
-  return rule === undefined ? unadmitted(spec, asked, leaf.certificate) : { rule, fix };
-}
-
-/**
- * Throws `Refusal` if the engine could not connect to the members on the way to these certificates. Returns warnings about
- * other clients.
- */
-export async function checkGivenCertificates(
-  cluster: Cluster<HostsPorts>,
-  { spec, ca, leaves }: HandedTls,
-  runs: boolean,
-): Promise<string[]> {
-  if (!spec.tls || ca === undefined) return [];
-  const bundle = runs ? await readBundle(cluster) : undefined;
-  const live = bundle ? { bundle, server: () => cluster.secret("server") } : undefined;
-  const change: TrustChange = { casPath: "ca", settled: ca, leaves: {}, live };
-  for (const side of ["server", "client"] as const) {
-    const folder = certificateOf(spec.tls, side)!.secretName;
-    change.leaves[side] = { path: `certificates.${folder}`, material: leaves[folder]! };
-  }
-  refuse(await connectionProblems(cluster.ports.tls, change));
-  return rootWarnings({ ...change, casPath: "`ca`" });
-}
-
-type JudgedBy = Parameters<typeof checkMaterial> extends [unknown, ...infer Rest] ? Rest : never;
-
-function wrongWith(leaf: HandedLeaf, ...terms: JudgedBy) {
-  try {
-    return checkMaterial(leaf, ...terms);
-  } catch {
-    // The error could quote the certificate or key.
-    return "must have a readable certificate and private key, in PEM";
-  }
 }
 
 /** Puts the CAs into the spec, where the engine reads them. */

@@ -71,7 +71,7 @@ async function lagOf(
   if (!learner || !leader)
     return `${learner ? "the leader" : memberName(cluster.spec, ordinal)} has no ${cluster.platform.words.pod}`;
   // A learner gives no tokens, and without one it does not answer. Then only etcd's own check counts.
-  if (cluster.spec.auth) return learner.exit ? withAdvice(cluster, learner) : undefined;
+  if (cluster.signsIn) return learner.exit ? withAdvice(cluster, learner) : undefined;
   const { raftIndex } = await cluster.status(leader);
   // Its pod is not Ready before its promotion.
   const answer = await cluster.status(learner).catch((error: unknown) => expected(error, "no-answer").message);

@@ -29,6 +29,8 @@ export interface HostFacts {
   /** Whether somebody else has set its service up. */
   isForeign: boolean;
   isInstalled: boolean;
+  /** Whether somebody has replaced the installed service file with their own. */
+  isOverwritten?: boolean;
   /** Whether it has the next service file. */
   hasTemplate: boolean;
   /** Whether it has etcd's log. A member that cannot join leaves an empty database, but no log. */
@@ -59,12 +61,34 @@ export interface LostFolder {
   source?: string;
 }
 
+/** A value for an argument of the program. In the path, an object stands for the entry of a list that has its fields. */
+export type ArgumentEdit = [path: (string | number | Record<string, string>)[], value: unknown, when?: "unless set"];
+
+export interface TakeoverProblem extends CodedProblem {
+  /** The arguments that solve it, if any do. */
+  edits?: ArgumentEdit[];
+}
+
 /** What a takeover of running members keeps and changes. */
 export interface Takeover {
   /** Why members cannot be taken over as they are. */
-  problems: CodedProblem[];
+  problems: TakeoverProblem[];
   /** Lines for the preview: what stays, and the flags that change. */
   notes: string[];
+  /** What is not kept. */
+  warnings?: string[];
+  /** The names that the members' flags demand of certificates, for those that the program issues. */
+  demandedNames?: ArgumentEdit[];
+  /** What the members' programs say, by host. */
+  versions?: Record<string, string>;
+}
+
+/** A certificate that a host had before its takeover, and that other programs may still read. */
+export interface FormerCertificate {
+  host: string;
+  path: string;
+  /** PEM. */
+  certificate: string;
 }
 
 /** Work on hosts that Kubernetes does by itself. */
@@ -85,9 +109,11 @@ export interface HostsPort {
   keep(marks: KeptData[]): Promise<void>;
   forgetKept(names: string[]): Promise<void>;
   /** Services and files of others that an installation would replace, or mix with its own. */
-  occupied(): Promise<CodedProblem[]>;
+  occupied(): Promise<TakeoverProblem[]>;
   /** The takeover of members that somebody else has set up; undefined if there are none, or if it was not asked for. */
   takeover(spec: EtcdSpec): Promise<Takeover | undefined>;
+  /** The certificates in the folders from which a member that somebody else had set up has read its own. */
+  formerCertificates?(): Promise<FormerCertificate[]>;
   /** Certificates, CAs and the copied etcd, if somebody has deleted them on a host whose member needs them. */
   lostFolders(): Promise<LostFolder[]>;
   /** Copies these folders from where they still are. */

@@ -1,6 +1,6 @@
 import type { EtcdSpec } from "../../config";
 import type { KubeObject } from "../../manifests";
-import type { EtcdPort } from "./etcd";
+import type { EtcdPort, EtcdUser } from "./etcd";
 import type { Objection } from "./failure";
 import type { HostsCertificates, HostsLock, HostsPort, ProgramExit, SnapshotsPort } from "./hosts";
 import type { LivePod, LiveWorkload, PlatformPorts, SecretMaterial, Unscaled } from "./platform";
@@ -212,6 +212,8 @@ export interface HostsPorts extends CommonPorts, PlatformPorts {
   lock: HostsLock;
   hosts: HostsPort;
   snapshots: SnapshotsPort;
+  /** The user as whom calls sign in, if the program has the password of root. */
+  root?: EtcdUser | undefined;
 }
 
 export type Ports = KubePorts | HostsPorts;
@@ -239,14 +241,14 @@ export const PLAIN_READS = {
     "registeredUrls",
     "servedCertificate",
   ],
-  hosts: ["survey", "occupied", "takeover", "lostFolders", "formerPod"],
+  hosts: ["survey", "occupied", "takeover", "formerCertificates", "lostFolders", "formerPod"],
   snapshots: ["missingTools", "list", "trialPod"],
   members: ["ping"],
   certificates: ["leaf", "bundle"],
   lock: [],
   ledger: [],
 } as const satisfies {
-  [Port in Exclude<keyof AllPorts, "clock" | "report" | "events" | "tls">]: (keyof AllPorts[Port])[];
+  [Port in Exclude<keyof AllPorts, "clock" | "report" | "events" | "tls" | "root">]: (keyof AllPorts[Port])[];
 };
 
 type AllPorts = KubePorts & HostsPorts;

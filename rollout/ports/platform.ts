@@ -81,6 +81,11 @@ export interface LivePod {
   node?: string;
   /** Only on hosts: the free space for its data directory, in bytes. */
   freeBytes?: number;
+  /**
+   * Only on hosts: why a member with another unit than the package's cannot take part in a rolling restart. `expired`: so have its
+   * certificates. `overwritten`: an installer has replaced the unit with one that the other members cannot work with.
+   */
+  stranded?: "expired" | "overwritten";
   /** Whether its first process runs, and has never been ready. */
   starting?: true;
   /** Only in a preview, after a planned restart: the annotations of the pod that still runs, and answers calls. */

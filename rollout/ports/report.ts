@@ -20,4 +20,6 @@ export interface ReportPort {
   progress?(line: string): void;
   /** For a line that the user must not miss. */
   warn?(line: string): void;
+  /** A warning that ends with code, whose lines are never broken. */
+  warnWithCode?(line: string, code: string[]): void;
 }

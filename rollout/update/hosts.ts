@@ -10,6 +10,7 @@ import {
   demandAnswers,
   endAfterGathering,
   endingChains,
+  formerCertificateWarnings,
   type HostsRequest,
   type HostsWork,
   handedProblems,
@@ -21,6 +22,7 @@ import {
   memberTroubles,
   PAUSE_IS_SET,
   readStanding,
+  rescueStranded,
   type Standing,
   schedule,
   settleHosts,
@@ -72,7 +74,10 @@ async function updateHosts(update: Update, work: HostsWork): Promise<OperationKi
     hasNewLeaves = await update.do(handOverLeaves, work);
     return settled;
   };
-  const kind = (await update.do(install, work)) ?? (await update.do(wholeUpdate, { firstHalf }));
+  const kind =
+    (await update.do(install, work)) ??
+    (await update.do(rescueStranded, work)) ??
+    (await update.do(wholeUpdate, { firstHalf }));
   await update.do(close, work);
   await update.do(settleHosts);
   // New certificates of a trusted CA are not in the spec, so the comparison of specs does not find them.
@@ -131,18 +136,23 @@ export async function previewHosts(
   isEarly = false,
 ): Promise<HostsPreview> {
   demandSamePlace(request.spec, earlier);
-  if (!isEarly) refuse(await handedProblems(ports, request));
+  const faults = isEarly ? [] : await handedProblems(ports, request);
+  // A takeover says what to pass instead, together with all else that the program lacks.
+  if (!request.program) refuse(faults);
   const { spec } = isEarly ? request : withCas(request);
   const cluster = new Cluster(ports, spec);
   await demandAnswers(ports, earlier !== undefined);
-  const notes = await checkHosts(ports, spec);
+  const { notes, warnings = [] } = await checkHosts(ports, { ...request, spec }, isEarly);
+  refuse(faults);
   refuse(await toolProblems(cluster));
   const standing = await readStanding(ports, { ...request, spec }, earlier?.spec);
   const rehearsal = new Rehearsal(cluster, { spec, owner: request.owner }, previousOf(standing, earlier));
   if (!isEarly)
     rehearsal.add({ warnings: await checkGivenCertificates(cluster, request, standing.start === "continue") });
   const held = isEarly ? { request, warnings: [] } : await withOldServer(cluster, request);
-  rehearsal.add({ notes, warnings: held.warnings, place: "first" });
+  const coming = { isTakeover: notes.length > 0, ca: isEarly ? undefined : (held.request.ca ?? "") };
+  const former = standing.start === "continue" ? await formerCertificateWarnings(cluster, coming) : [];
+  rehearsal.add({ notes, warnings: [...held.warnings, ...warnings, ...former], place: "first" });
   if (!isEarly) rehearsal.add({ warnings: endingChains(request, ports.clock.now()) });
   if (!isEarly && standing.start === "continue") rehearsal.add({ warnings: await keptOldCa(cluster, request) });
   const work = { cluster, request: held.request, standing, isEarly };
@@ -171,7 +181,7 @@ export async function carryOutHosts(
   refuse(await handedProblems(ports, request));
   const { spec } = withCas(request);
   // Before the Lease, which is a file on the first host.
-  await checkHosts(ports, spec);
+  await checkHosts(ports, { ...request, spec });
   await readStanding(ports, request, earlier?.spec);
   return withLease(ports, request.spec, request.holder, async (guarded) => {
     const journal = new Journal(guarded, spec);

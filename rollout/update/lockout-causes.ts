@@ -60,6 +60,7 @@ export async function findCauses(planning: Planning, trust: ComingTrust, handed:
     ...scheme,
     ...ca,
     ...authCauses(observation, spec),
+    ...commonNameCauses(observation, spec),
     ...nameCauses(observation, spec),
     ...(server && !(await keepsServer(planning, trust)) ? serverCauses(server, former, spec) : []),
     ...(servesTls ? protocolCauses(observation, spec, server?.served.key) : []),
@@ -200,6 +201,18 @@ function authCauses({ liveTls, lastTls }: Observation, { tls }: EtcdSpec): Cause
       isUncertain: true,
     },
   ];
+}
+
+/** Only hosts have `verify`. */
+function commonNameCauses({ liveTls, cluster }: Observation, { tls }: EtcdSpec): Cause[] {
+  const [before, after] = [liveTls?.client?.auth, tls!.client.auth];
+  if (!cluster.signsIn || [before, after].sort().join() !== "required,verify") return [];
+  const [change, victims] =
+    after === "required"
+      ? ["members begin to take the common name for the user", "clients of the HTTP gateway that have a common name"]
+      : ["members stop taking the common name for the user", "clients without a password"];
+  const fix = `keep \`etcd:tls.client.auth: ${before}\``;
+  return [{ kind: "auth", change, victims, fix, hits: lacksOurCertificate, isUncertain: true }];
 }
 
 function nameCauses({ pods }: Observation, spec: EtcdSpec): Cause[] {

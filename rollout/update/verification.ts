@@ -143,7 +143,7 @@ function onEveryPort({ spec }: Cluster, all: Attempt[]): Attempt[] {
 
 async function attempts(cluster: Cluster, pod: LivePod): Promise<Attempt[]> {
   const { spec } = cluster;
-  const base = { namespace: spec.namespace, pod: pod.name, host: memberHost(spec, pod.ordinal) };
+  const base = { namespace: spec.namespace, pod: pod.name, host: pod.host ?? memberHost(spec, pod.ordinal) };
   const plaintext: Attempt = {
     what: "plaintext",
     address: { ...base, scheme: "http" },

@@ -4,6 +4,7 @@ import {
   CALL_DEADLINE_MS,
   type Cluster,
   FatalError,
+  isOnHosts,
   isOnKubernetes,
   makeSecret,
   Refusal,
@@ -12,7 +13,7 @@ import {
   showsCertificates,
 } from "../cluster";
 import { displayText } from "../plan";
-import type { AccountChange, Accounts, MemberAddress } from "../ports";
+import type { AccountChange, Accounts, EtcdUser, MemberAddress } from "../ports";
 import { wantedAccounts } from "./accounts";
 import { accountStep, accountSteps, administratorSteps, qualifiedSteps } from "./steps";
 
@@ -41,15 +42,23 @@ export function restoreAccounts(cluster: Cluster, root: MemberAddress, present: 
   });
 }
 
+/** The other users stay as the snapshot has them. One from before authentication was turned on must not open the cluster. */
+function rootStepsOnHosts(found: Accounts, root: EtcdUser, { wasOn }: PresentAccounts): AccountChange[] {
+  if (!found.on && !wasOn) return [];
+  return [...administratorSteps(found, root), ...(found.on ? [] : [{ kind: "enable" } as const])];
+}
+
 async function stepsFor(cluster: Cluster, found: Accounts, present: PresentAccounts): Promise<AccountChange[]> {
   const { auth, namespace } = cluster.spec;
   const qualified = qualifiedUsers(cluster.spec);
+  const root = isOnHosts(cluster) ? cluster.ports.root : undefined;
+  if (root) return rootStepsOnHosts(found, root, present);
   if (!auth && (!found.on || showsCertificates(cluster.spec))) return qualifiedSteps(found, qualified);
   const rule = "is required, because etcd's authentication is on in this data";
   if (!isOnKubernetes(cluster))
     throw new FatalError(
       "ETCD_AUTH_FAILED",
-      describeProblem({ path: "etcd:tls", rule, fix: "Set it, with client certificates" }),
+      describeProblem({ path: "etcd:rootPassword", rule, fix: "Pass any password, which the restore then sets" }),
     );
   const { ports, spec } = cluster;
   if (!auth) {

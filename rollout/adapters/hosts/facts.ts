@@ -14,13 +14,14 @@ const KEPT = z.object({
 });
 
 export async function readFacts(host: Host): Promise<HostFacts> {
-  const { foreign, installed, next, record, logHead, hasLease, bootstrap, place, kept, copies, schedule } =
+  const { foreign, overwritten, installed, next, record, logHead, hasLease, bootstrap, place, kept, copies, schedule } =
     await host.state();
   const { clusterId, memberId } = logHead ? idsIn(logHead) : {};
   return {
     name: host.name,
     isForeign: foreign !== undefined,
     isInstalled: installed !== undefined,
+    ...(overwritten && { isOverwritten: true }),
     hasTemplate: next !== undefined,
     hasData: logHead !== undefined,
     hasDataElsewhere: await host.hasLogElsewhere(place.dataDir),

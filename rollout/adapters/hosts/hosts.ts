@@ -49,6 +49,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
   readonly #spec: HostsSpec;
   readonly #cluster: Pick<EtcdSpec, "name" | "namespace">;
   readonly #upload: HostsAccess["upload"];
+  readonly #adopts: boolean;
   readonly #memory: Memory | undefined;
   /** How far the hosts' clocks are ahead of this machine's, in milliseconds; undefined before the first `ping`. */
   #aheadMs: number | undefined;
@@ -58,11 +59,11 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
     this.#cluster = { name: spec.name, namespace: spec.namespace };
     this.#upload = access.upload;
     this.#memory = memory;
-    const adopts = access.adopt === true;
+    this.#adopts = access.adopt === true;
     this.#hosts = this.#spec.members.flatMap((place, ordinal) => {
       const ssh = access.hosts.find(({ name }) => name === place.name);
       if (!ssh) throw new Error(`${place.name}: there are no SSH settings for this host`);
-      return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, adopts)];
+      return ssh.gone ? [] : [new Host(new Ssh(ssh, memory), place, ordinal, this.#spec, this.#adopts)];
     });
     this.#former = (access.former ?? []).map((ssh) => {
       // Its answers must not be remembered as those of the member's new machine.
@@ -112,7 +113,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
   }
 
   async #inspect(): Promise<void> {
-    const script = lacksScript(this.#spec, this.#upload !== undefined);
+    const script = lacksScript(this.#spec, this.#upload !== undefined, this.#adopts);
     const aheads: number[] = [];
     const found = await Promise.allSettled(
       this.#hosts.map(async (host) => {
@@ -190,7 +191,7 @@ export class HostsAdapter implements MembersPort, UnitRestarting {
         { path: nextUnit, ...own, content: spec.template.units[host.name] ?? "" },
       ];
       await host.write(files);
-      await (await host.foreignMember())?.copyLeaves(this.#spec);
+      await host.prepareTakeover();
     });
   }
 

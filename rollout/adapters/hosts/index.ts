@@ -12,6 +12,7 @@ export function openHosts(
   spec: EtcdSpec,
   access: HostsAccess,
   memory?: Memory,
+  rootPassword?: string,
 ): Omit<HostsPorts, "report"> & { close: () => Promise<void> } {
   const hosts = new HostsAdapter(spec, access, memory);
   const etcd = new EtcdAdapter(hosts.transport());
@@ -19,6 +20,7 @@ export function openHosts(
     ...hosts.ports,
     etcd: memory ? etcd.remembering(memory) : etcd,
     tls: nodeTls,
+    ...(rootPassword !== undefined && { root: { name: "root", password: rootPassword } }),
     clock: new SystemClock(
       () => hosts.serverTime,
       () => memory?.forget(),

@@ -1,19 +1,36 @@
 import { basename, dirname } from "node:path/posix";
-import type { CodedProblem, EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
-import { type Bootstrap, bootstrapFile, type HostFile, OWNER, trustFiles } from "../../../manifests";
-import type { HostFacts, HostsPort, KeptData, LivePod, LostFolder, Takeover } from "../../ports";
+import type { EtcdSpec, HostsAccess, HostsSpec } from "../../../config";
+import { type Bootstrap, bootstrapFile, type HostFile, OWNER, quote, trustFiles } from "../../../manifests";
+import type {
+  FormerCertificate,
+  HostFacts,
+  HostsPort,
+  KeptData,
+  LivePod,
+  LostFolder,
+  Takeover,
+  TakeoverProblem,
+} from "../../ports";
 import type { HostsDeleting } from "../../ports/deleting";
 import type { HostsStopping } from "../../ports/stopping";
-import { takeoverOf } from "./adoption";
+import {
+  type Found,
+  formerCertificatesScript,
+  otherProgram,
+  readFormerCertificates,
+  runningScript,
+  takeoverOf,
+} from "./adoption";
 import { binaryVersions } from "./binary-version";
 import { wipeScript } from "./data-scripts";
 import { readFacts } from "./facts";
 import type { FormerHosts } from "./former-hosts";
 import type { Host } from "./host";
 import { jointFailure } from "./host-error";
+import type { HostState } from "./host-state";
 import type { NotesFiles } from "./notes";
 import { readFolderScript, removeScript, retireScript, sectionsOf, uninstallScript } from "./scripts";
-import { strangersOn } from "./strangers";
+import { otherEtcdOn, strangersOn } from "./strangers";
 
 /** What is installed on the hosts: finds what others have there, and starts, restores and removes members. */
 export class Installation implements HostsPort, HostsStopping, HostsDeleting {
@@ -90,20 +107,39 @@ export class Installation implements HostsPort, HostsStopping, HostsDeleting {
     return this.#on(names, (host) => host.ssh.run(removeScript([host.layout().kept])));
   }
 
-  async occupied(): Promise<CodedProblem[]> {
-    const states = await this.#each((host) => host.state());
-    return this.#hosts.flatMap(({ name }, i) => strangersOn(name, states[i]!, this.#spec, this.#adopts));
+  async occupied(): Promise<TakeoverProblem[]> {
+    const found = await this.#each(async (host) => {
+      const state = await host.state();
+      const etcd = state.overwritten ? (await host.foreignMember())?.etcd : undefined;
+      return [...strangersOn(host.name, state, this.#spec, this.#adopts), ...otherEtcdOn(host.name, etcd, this.#spec)];
+    });
+    return found.flat();
   }
 
   async takeover(spec: EtcdSpec): Promise<Takeover | undefined> {
     if (!this.#adopts) return undefined;
     const states = await this.#each((host) => host.state());
     if (states.every(({ installed }) => installed !== undefined)) return undefined;
-    const found = await this.#each((host) => host.foreignMember());
-    return takeoverOf(
-      spec,
-      found.map((member, i) => ({ etcd: member?.etcd, isOwn: states[i]!.installed !== undefined })),
-    );
+    return takeoverOf(spec, await Promise.all(this.#hosts.map((host, i) => this.#foundOn(host, states[i]!))));
+  }
+
+  async #foundOn(host: Host, { installed, hasBinary }: HostState): Promise<Found> {
+    if (installed) return { isOwn: true };
+    const member = await host.foreignMember();
+    if (!member) return { isOwn: false, other: otherProgram(await host.ssh.run(runningScript(this.#spec.service))) };
+    const lacksBinary = !hasBinary && !this.#upload;
+    const [hasTwoCas, refusesUpdates] = await Promise.all([member.hasTwoCas(), member.refusesUpdates()]);
+    return { isOwn: false, etcd: member.etcd, lacksBinary, hasTwoCas, refusesUpdates };
+  }
+
+  async formerCertificates(): Promise<FormerCertificate[]> {
+    const found = await this.#each(async (host) => {
+      const { formerFiles } = await host.state();
+      const recorded = formerFiles.length > 0 && `printf '%s\\n' ${formerFiles.map(quote).join(" ")}`;
+      const listing = (await host.foreignMember())?.certificateListing() ?? recorded;
+      return listing ? readFormerCertificates(host.name, await host.ssh.run(formerCertificatesScript(listing))) : [];
+    });
+    return found.flat();
   }
 
   async lostFolders(): Promise<LostFolder[]> {

@@ -23,6 +23,13 @@ import { putTogether } from "./put-together";
 /** Begins a section in a script's output. */
 export const SECTION = "pulumi-etcd-section ";
 
+/** Stands for the template hash of whatever runs under a service file that somebody else has written, even if nothing does. */
+export const ANY_FOREIGN = "foreign";
+
+/** A line with which a drop-in decides what the service starts, as a pattern for `grep -E`. */
+export const DEFINES_PROCESS =
+  "^[[:space:]]*((ExecStart|Type|User|Group|EnvironmentFile|WorkingDirectory)[[:space:]]*=|Environment.*ETCD_)";
+
 /** Shell function that prints the environment of a running service; nothing if it does not run. */
 const RUNNING = [
   "running() {",
@@ -42,7 +49,8 @@ const PROGRAM = [
 
 /** Prints the state of a host, read at one moment. */
 export function inspectScript(hosts: HostsSpec): string {
-  const { bootstrap, kept, log, nextUnit, notes, record, staging, state, tls, unit } = layoutOf(hosts);
+  const { bootstrap, formerFiles, installed, kept, log, nextUnit, notes, record, replaced, staging, state, tls, unit } =
+    layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const show = (name: string, path: string) => [`section ${name}`, `cat ${quote(path)} 2>/dev/null || true`];
   const lastLines = `journalctl --quiet --lines=60 --output=cat _SYSTEMD_UNIT=${service} 2>/dev/null || true`;
@@ -58,10 +66,15 @@ export function inspectScript(hosts: HostsSpec): string {
     `stat -c %Y ${quote(hosts.binary)} 2>/dev/null || true`,
     "section program",
     `program ${service}`,
-    ...show("unit", unit),
+    // An installer may leave the last line break out.
+    "section unit",
+    `grep -s "" ${quote(unit)} || true`,
+    "section marks",
+    `ls ${quote(installed)} ${quote(replaced)} 2>/dev/null || true`,
     ...show("next", nextUnit),
     ...show("record", record),
     ...show("notes", notes),
+    ...show("former", formerFiles),
     ...scheduleLines(hosts),
     "section copies",
     `ls ${quote(staging)} 2>/dev/null || true`,
@@ -99,6 +112,8 @@ export function inspectScript(hosts: HostsSpec): string {
     "section strangers",
     // This program makes the folder for its state before it writes any certificate.
     `if [ ! -e ${quote(state)} ]; then find ${quote(tls)} ! -type d 2>/dev/null | head -n 4; fi`,
+    "section private",
+    `[ -e ${quote(state)} ] || find ${quote(hosts.configDir)} -maxdepth 0 ! -empty ! -perm -o=x 2>/dev/null || true`,
   ]);
 }
 
@@ -126,8 +141,9 @@ export function sectionsOf(output: string): Record<string, string> {
   );
 }
 
-/** Prints the host's time in seconds since 1970, and one line for each prerequisite that the host lacks. */
-export function lacksScript(hosts: HostsSpec, uploads: boolean): string {
+/** Prints the host's time in seconds since 1970, and one line for each prerequisite that the host lacks. A takeover finds a missing etcd by itself. */
+export function lacksScript(hosts: HostsSpec, uploads: boolean, adopts = false): string {
+  const isForeign = adopts ? `[ ! -e ${quote(layoutOf(hosts).nextUnit)} ] || ` : "";
   return shellScript([
     "date +%s",
     '[ "$(id -u)" = 0 ] || echo "commands do not run as root"',
@@ -137,7 +153,7 @@ export function lacksScript(hosts: HostsSpec, uploads: boolean): string {
     ...(uploads
       ? []
       : [
-          `[ -x ${quote(hosts.binary)} ] || echo ${quote(`etcd is not at ${hosts.binary}: install it, or set binary.file`)}`,
+          `${isForeign}[ -x ${quote(hosts.binary)} ] || echo ${quote(`etcd is not at ${hosts.binary}: install it, or set binary.file`)}`,
         ]),
   ]);
 }
@@ -171,17 +187,22 @@ function ensureFolder({ dataDir, configDir }: HostsSpec, folder: HostFolder): st
   return [`case $(stat -c %a ${path} 2>/dev/null) in *[1357]) ;; *)`, ...makeFolder(folder), ";; esac"];
 }
 
+/** The drop-ins that this program writes. Those of users come later in the alphabet, and so take precedence. */
+const [MOUNTS, ADOPTED] = ["10-pulumi-etcd-mounts.conf", "10-pulumi-etcd-adopted.conf"];
+
+const ROOTS = { mode: "0644", owner: "root:root" };
+
 /** Shell function: whether this program has written the service file. */
 const isOwn = (unit: string) => `own() { grep -qs '^Environment="PULUMI_ETCD_TEMPLATE_HASH=' ${unit}; }`;
 
 /**
  * Installs the next service file and restarts the member, if the member's template hash is still `expected` (`absent`:
  * no service file is installed; `stopped`: the member does not run; `edited`: somebody has edited the service file, or replaced the copied etcd;
- * `process-ID`: somebody else has set the member up).
+ * `process-ID` or `foreign`: somebody else has written the service file).
  * systemd completes the restart even if the SSH connection breaks.
  */
 export function activateScript(hosts: HostsSpec, expected: string): string {
-  const { nextUnit, replaced, unit } = layoutOf(hosts);
+  const { adopted, dropIns, installed, nextUnit, replaced, unit } = layoutOf(hosts);
   const service = quote(`${hosts.service}.service`);
   const data = quote(hosts.dataDir);
   const stamp = stampOf(hosts.binary);
@@ -196,7 +217,8 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
       ? []
       : [`if [ "$now" != "" ]; then case $(program ${service}) in '' | ${stamp}) ;; *) other=yes ;; esac; fi`]),
     `pid=$(systemctl show ${service} --property=MainPID | sed -n "s/^MainPID=//p")`,
-    `if [ "$now" = "" ] && ! own && [ "\${pid:-0}" != 0 ]; then now=process-$pid`,
+    `if [ "$now" = "" ] && ! own && [ ${quote(expected)} = ${ANY_FOREIGN} ]; then now=${ANY_FOREIGN}`,
+    `elif [ "$now" = "" ] && ! own && [ "\${pid:-0}" != 0 ]; then now=process-$pid`,
     `elif [ ! -e ${unit} ]; then now=absent`,
     'elif [ "$now" = "" ]; then',
     `  now=$(sed -n 's/^Environment="PULUMI_ETCD_TEMPLATE_HASH=\\(.*\\)"$/\\1/p' ${unit})`,
@@ -215,10 +237,21 @@ export function activateScript(hosts: HostsSpec, expected: string): string {
     ...makeUser(hosts),
     // The service file of a member that is taken over is kept, so that a person can go back.
     `if [ -e ${unit} ] && ! own; then cp -a ${unit} ${replaced}; fi`,
+    `mkdir -p -m 0755 ${dropIns}`,
+    // Not in the service file, whose text restarts all members if it changes.
+    ...putFile({ ...ROOTS, path: `${dropIns}/${MOUNTS}`, content: `[Unit]\nRequiresMountsFor=${hosts.dataDir}` }),
+    `if [ -e ${quote(adopted)} ]; then mv -f ${quote(adopted)} ${dropIns}/${ADOPTED}; fi`,
     `put ${unit} 0644 root:root <${quote(nextUnit)}`,
+    `: >${quote(installed)}`,
+    `former=${quote(hosts.user)}`,
+    `case $now in process-* | ${ANY_FOREIGN})`,
+    `  for each in $(grep -lsE ${quote(DEFINES_PROCESS)} ${dropIns}/*.conf); do mv -f "$each" "$each.replaced"; done`,
+    // A process of another user leaves files of that user, whoever owns the folder.
+    '  former=$(stat -c %U "/proc/$pid" 2>/dev/null || echo unknown) ;;',
+    "esac",
     `systemctl enable --no-reload ${service} >/dev/null 2>&1`,
     // If the spec names another user than before, that user must own the data.
-    `if [ "$(stat -c %U ${data})" != ${quote(hosts.user)} ]; then`,
+    `if [ "$(stat -c %U ${data})" != ${quote(hosts.user)} ] || [ "$former" != ${quote(hosts.user)} ]; then`,
     `  systemctl stop ${service} >/dev/null 2>&1 || true`,
     `  chown -R ${quote(`${hosts.user}:${hosts.user}`)} ${data}`,
     "fi",
@@ -277,12 +310,15 @@ export function removeSchedule(hosts: HostsSpec): string[] {
 /** A service that somebody else has set up, and that was not taken over yet, runs on. */
 export function removeServices(hosts: HostsSpec): string[] {
   const service = `${hosts.service}.service`;
+  const { dropIns } = layoutOf(hosts);
   return [
     ...RUNNING,
     isOwn(layoutOf(hosts).unit),
     `if own || running ${quote(service)} | grep -q "^PULUMI_ETCD_"; then`,
     ...removeUnit(foundingService(hosts)),
     ...removeUnit(service),
+    `  rm -f ${dropIns}/${MOUNTS}`,
+    `  rmdir ${dropIns} 2>/dev/null || true`,
     "fi",
     "systemctl daemon-reload",
   ];

@@ -14,8 +14,9 @@ import {
   trialScript,
   writeDataScript,
 } from "./data-scripts";
-import { type Host, linesOf } from "./host";
+import type { Host } from "./host";
 import { HostError } from "./host-error";
+import { linesOf } from "./host-state";
 import { sectionsOf } from "./scripts";
 
 const TOOL_TIMEOUT_MS = SNAPSHOT_SECONDS * 1000;

@@ -250,7 +250,13 @@ export class Ssh {
         reject(this.#error("Unreachable", `${host}:${port}: SSH: ${why}`));
       };
       socket.setTimeout(CONNECT_TIMEOUT_MS, () => fail(`no connection within ${CONNECT_TIMEOUT_MS / 1000} s`));
-      socket.once("error", (error: NodeJS.ErrnoException) => fail(error.code ?? error.message));
+      socket.once("error", ({ code, message }: NodeJS.ErrnoException) =>
+        fail(
+          code === "ENOTFOUND"
+            ? `${code}. If it is an alias of ~/.ssh/config, which is not read, set ssh.host`
+            : (code ?? message),
+        ),
+      );
       socket.once("connect", () => {
         socket.setTimeout(0);
         socket.removeAllListeners("error");
@@ -311,8 +317,16 @@ export class Ssh {
       const why = "must be an OpenSSH private key without a passphrase; add a key with a passphrase to an SSH agent";
       return this.#error("Authentication", `ssh.privateKeyFile ${this.access.privateKeyFile} ${why}`);
     }
+    if (/too many authentication failures/i.test(error.message)) {
+      const fix = "Set ssh.privateKeyFile, or remove keys from the agent";
+      return this.#error(
+        "Authentication",
+        `the SSH server at ${host}:${port} has given up before the agent offered a key that it accepts. ${fix}`,
+      );
+    }
     if (error.level === "client-authentication") {
-      return this.#error("Authentication", `the SSH server refuses ${user}@${host}:${port}: ${error.message}`);
+      const fix = "Check ssh.user and ssh.privateKeyFile: ~/.ssh/config is not read";
+      return this.#error("Authentication", `the SSH server refuses ${user}@${host}:${port}: ${error.message}. ${fix}`);
     }
     return this.#error("Unreachable", `${host}:${port}: SSH: ${error.message}`);
   }

@@ -1,5 +1,7 @@
-import type { CodedProblem, HostsSpec } from "../../../config";
-import type { HostState } from "./host";
+import { codedProblem, type HostsSpec } from "../../../config";
+import type { TakeoverProblem } from "../../ports";
+import type { ForeignMember } from "./adoption";
+import type { HostState } from "./host-state";
 
 /**
  * What somebody else has on a host, where this program would write. `adopts`: the service may be taken over, with its
@@ -7,11 +9,11 @@ import type { HostState } from "./host";
  */
 export function strangersOn(
   name: string,
-  { foreign, data, installed, next, kept, strangers, place }: HostState,
+  { foreign, data, installed, next, kept, strangers, place, hasPrivateFolder }: HostState,
   { service, dataDir, configDir }: HostsSpec,
   adopts: boolean,
-): CodedProblem[] {
-  const problems: CodedProblem[] = [];
+): TakeoverProblem[] {
+  const problems: TakeoverProblem[] = [];
   if (foreign !== undefined && !adopts) {
     problems.push({
       code: "ETCD_HOST_MISMATCH",
@@ -32,14 +34,30 @@ export function strangersOn(
       fix: "If this is the data of this member, mark it as docs/hosts-recovery.md says (Start from data without a mark). Otherwise set another folder, or move the files away",
     });
   }
-  if (strangers.length > 0 && !installed) {
-    problems.push({
-      code: "ETCD_HOST_MISMATCH",
-      path: "etcd:configDir",
-      value: configDir,
-      rule: `${name} has files where this program keeps only its own: ${strangers.join(", ")}`,
-      fix: "Set another folder, or move the files away",
-    });
+  const isOpened = hasPrivateFolder && foreign !== undefined && !next;
+  if ((strangers.length > 0 && !installed) || isOpened) {
+    const rule =
+      strangers.length > 0
+        ? `${name} has files where this program keeps only its own: ${strangers.join(", ")}`
+        : `${name} has private files in this folder, which this program would make readable for all users`;
+    // A running etcd reads its certificates at every handshake, so they must stay where they are.
+    const other = `/etc/${service}-pulumi`;
+    const edits: TakeoverProblem["edits"] = other === configDir ? [] : [[["configDir"], other]];
+    const fix = `Set another folder${other === configDir ? "" : `, such as ${other}`}`;
+    problems.push({ ...codedProblem("ETCD_HOST_MISMATCH", "configDir", configDir, rule, fix), edits });
   }
   return problems;
+}
+
+/** An overwritten unit is repaired only if it runs the same member. */
+export function otherEtcdOn(
+  name: string,
+  etcd: ForeignMember["etcd"] | undefined,
+  { service, dataDir }: HostsSpec,
+): TakeoverProblem[] {
+  const found = etcd?.flags["data-dir"] ?? dataDir;
+  if (found === dataDir) return [];
+  const rule = `somebody has replaced the unit on ${name} with one that runs another etcd, on the data in ${found}`;
+  const fix = `If nobody needs that etcd, run \`systemctl stop ${service}\` there, and then the update`;
+  return [codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix)];
 }

@@ -10,6 +10,7 @@ export function nameIn(certificate: string | undefined, host: string): { host?: 
   if (leaf.checkHost(host) !== undefined) return {};
   const names = (leaf.subjectAltName ?? "").split(", ").map((name) => name.split(/:(.*)/));
   const usable = (type: string) => names.find(([found, name = "*"]) => found === type && !name.includes("*"))?.[1];
-  const other = usable("DNS") ?? usable("IP Address");
+  const wildcard = names.find(([, name]) => name?.startsWith("*."))?.[1];
+  const other = usable("DNS") ?? usable("IP Address") ?? wildcard?.replace("*", "member");
   return other === undefined ? {} : { host: other };
 }

@@ -87,7 +87,7 @@ export class Proof {
 
   private async hasAuthentication(): Promise<boolean> {
     const { cluster, members } = this.observation;
-    if (!members || !cluster.spec.auth) return false;
+    if (!members || !cluster.signsIn) return false;
     const { on } = await cluster.retry("the members to answer", async () =>
       cluster.askAny(await cluster.pods(), (address) => cluster.ports.etcd.authentication(address, CALL_DEADLINE_MS)),
     );

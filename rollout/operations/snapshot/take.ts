@@ -88,12 +88,12 @@ async function saveOnHost(
   { what, consequence, advice }: Pick<SnapshotJob, "what" | "consequence" | "advice">,
   keptAs?: string,
 ): Promise<void> {
-  const { snapshots } = (cluster as HostsCluster).ports;
+  const { snapshots, root } = (cluster as HostsCluster).ports;
   const pod = pods.find(({ name }) => name === leader) ?? pods.find(({ ready }) => ready);
   const failure = (why: string): FatalError =>
     new FatalError("ETCD_SNAPSHOT_FAILED", `${what} has failed, so ${consequence}: ${why}. ${advice}`);
   if (!pod) throw failure("no member is ready");
-  const script = snapshotScript(wanted, wanted.backup!, pod.ordinal, keptAs);
+  const script = snapshotScript(wanted, wanted.backup!, pod.ordinal, { keptAs, password: root?.password });
   await untilAnswered(cluster, snapshots.take(pod.name, script), what).catch((error) => {
     throw failure(expected(error, "no-answer", "other").message);
   });

@@ -146,6 +146,46 @@ describe("the component", () => {
   });
 });
 
+describe("with the key of an existing CA", () => {
+  const root = Authority.root("root");
+  const signer = root.intermediate("signer");
+  const keyOf = (authority) => authority.keys.privateKey.export({ type: "pkcs8", format: "pem" });
+  const args = { hosts, tls: {}, ca: root.certificate + signer.certificate, caKey: keyOf(signer) };
+  const SECRET = "4dabf18193072939515e22adb298388d";
+
+  test("that CA signs, and neither its key nor an application's reaches the hosts", async () => {
+    const tls = { clients: [{ name: "orders" }] };
+    const etcd = new EtcdHosts("signed", { ...args, tls, caKey: pulumi.secret(args.caKey), rootPassword: "hush" });
+    const files = etcd.client("orders").files();
+    expect(await resolved(files["tls.crt"])).toBe(CA_A + signer.certificate);
+    expect(await resolved(files["ca.crt"])).toContain(root.certificate);
+    expect(await pulumi.isSecret(files["tls.key"])).toBe(true);
+    expect(await pulumi.isSecret(etcd.caBundle)).toBe(false);
+    const signed = registered.filter(({ type }) => /SignedCert/.test(type)).map(({ inputs }) => inputs);
+    expect(signed).toHaveLength(4);
+    for (const inputs of signed)
+      expect(inputs).toMatchObject({ caCertPem: signer.certificate, caPrivateKeyPem: { [SECRET]: expect.anything() } });
+    const { inputs } = registered.find(({ type }) => type.endsWith("HostRollout"))!;
+    expect(Object.keys(inputs.__leaves.value).sort()).toEqual(["client", "peer", "server"]);
+    expect(inputs.__rootPassword).toMatchObject({ [SECRET]: expect.anything(), value: "hush" });
+    expect(JSON.stringify(inputs)).not.toContain(args.caKey.split("\n")[1]);
+    expect(JSON.stringify(await resolved(etcd.installScripts))).not.toMatch(/hush|orders/);
+    expect(() => etcd.client("order").files()).toThrow("or use one of its names: orders");
+  });
+
+  test.each([
+    [{ caKey: key }, /caKey: holds a key that does not belong to its certificate/],
+    [{ ca: server.certificate, caKey: key }, /caKey: belongs to CN=server, which is no CA/],
+    [{ ca: undefined }, /ca: is required with caKey/],
+    [{ tls: { ca: {} } }, /caKey: cannot be combined with etcd:tls.ca/],
+    [{ certificates: { server } }, /caKey: cannot be combined with certificates/],
+    [{ rootPassword: "hush\n" }, /^(?!.*hush).*rootPassword: must be one line/],
+    [{ extraArgs: { "peer-cert-allowed-cn": "peer" } }, /members would refuse each other/],
+  ])("a mistake is refused: %#", (change, message) => {
+    expect(() => new EtcdHosts(`wrong ${Object.keys(change)}`, { ...args, ...change })).toThrow(message);
+  });
+});
+
 describe("the provider", () => {
   const { spec, access } = parseHosts({ hosts, tls: {} });
   const state = { resourceUrn: "urn:x", spec, access, owner: "me", ca: "A", leaves: { server }, plan: ["x"] };
@@ -156,6 +196,7 @@ describe("the provider", () => {
     ["not if nothing changed", {}, false],
     ["if the hosts differ from the spec", { plan: ["pass 1/1: restart controller"] }, true],
     ["if a certificate changed", { leaves: { server: { ...server, certificate: CA_A } } }, true],
+    ["if the password changed", { rootPassword: "other" }, true],
     ["if the CA changed", { ca: "B" }, true],
     ["if the certificates are not known yet", { leaves: UNKNOWN }, true],
     ["if only the SSH settings changed", { access: { hosts: [] } }, true],

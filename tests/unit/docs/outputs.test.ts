@@ -32,8 +32,8 @@ function fields(file: string, name: string): Record<string, string> {
 
 test.each([
   ["EtcdCluster", "cluster/etcd-cluster"],
-  ["EtcdClient", "cluster/client-types"],
-  ["EtcdClientOptions", "cluster/client-types"],
+  ["EtcdClient", "certificates/client-types"],
+  ["EtcdClientOptions", "certificates/client-types"],
   ["EtcdHosts", "hosts/etcd-hosts"],
   ["Member", "state/outputs"],
   ["Condition", "state/outputs"],

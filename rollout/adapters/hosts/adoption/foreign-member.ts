@@ -3,6 +3,7 @@ import { CLIENT_PORT, type EtcdSpec, type HostsSpec, METRICS_PORT } from "../../
 import {
   CLIENT_STAGE,
   FOREIGN_TEMPLATE,
+  layoutOf,
   leafFiles,
   leafFolder,
   makeFolder,
@@ -10,6 +11,7 @@ import {
   OWNER,
   PEER_STAGE,
   PUT,
+  putFile,
   quote,
   shellScript,
   TEMPLATE_HASH,
@@ -18,17 +20,45 @@ import {
   trustRevision,
 } from "../../../../manifests";
 import type { LivePod, LiveWorkload, SecretMaterial } from "../../../ports";
+import {
+  certificatesBeyond,
+  certificatesOf,
+  chainFault,
+  endOf,
+  firstEnding,
+  inOneLine,
+  purposesOf,
+} from "../../../x509";
 import { handshake, tryGet } from "../../etcd";
-import { SECTION, sectionsOf } from "../scripts";
+import { ANY_FOREIGN, SECTION, sectionsOf } from "../scripts";
 import type { Ssh } from "../ssh";
 import { nameIn } from "../verified-name";
-import { clientPlace, httpPlace, type RunningEtcd } from "./running";
-import { caFiles, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
+import { withConfigFile } from "./config-file";
+import { listingOf } from "./former-certificates";
+import { type RunningEtcd, readRunning, runningScript } from "./running";
+import { caFiles, clientAuthOf, type LeafPaths, leafOfRunning, stageOfRunning, tlsOfRunning } from "./tls";
+import { adoptedDropIn } from "./unit-settings";
+import { clientPlace, httpPlace } from "./urls";
 
 const TIMEOUT_MS = 5000;
 
+const SHOWN = ["server", "peer"] as const;
+
 /** Each has a folder of this name. */
-const ALIASES = ["server", "peer", "client"] as const;
+const ALIASES = [...SHOWN, "client"] as const;
+
+/** Undefined if the service runs no etcd, or one that this program has started. */
+export async function findForeignMember(
+  ssh: Ssh,
+  service: string,
+  address: string,
+): Promise<ForeignMember | undefined> {
+  const etcd = readRunning(await ssh.run(runningScript(service)));
+  const file = etcd?.flags["config-file"];
+  if (!etcd || file === undefined) return etcd && new ForeignMember(ssh, etcd, address);
+  const text = await ssh.run(shellScript([`cat ${quote(file)} 2>/dev/null || true`]));
+  return new ForeignMember(ssh, withConfigFile(etcd, text), address);
+}
 
 /** A member that somebody else has set up, until its takeover. Its certificates are where its flags say. */
 export class ForeignMember {
@@ -43,16 +73,46 @@ export class ForeignMember {
 
   /** The member in the form of a pod. Its uid changes when the process does. */
   async pod(name: string, ordinal: number): Promise<LivePod> {
+    const trouble = await this.#expiry();
     return {
       name,
-      uid: `process-${this.etcd.pid}`,
+      // Without a quorum, systemd keeps restarting the process.
+      uid: trouble ? ANY_FOREIGN : `process-${this.etcd.pid}`,
       ordinal,
       revision: FOREIGN_TEMPLATE,
-      ready: await this.#isHealthy(),
+      ready: !trouble && (await this.#isHealthy()),
+      ...(trouble && { stranded: "expired", trouble }),
       terminating: false,
       annotations: await this.#annotations(),
       ...nameIn((await this.leaf("server"))?.certificate, name),
     };
+  }
+
+  /** Says which certificate that the member shows has expired, or which of their CAs. */
+  async #expiry(): Promise<string | undefined> {
+    const { now } = this.etcd;
+    const [cas, ...leaves] = await Promise.all([this.cas(), this.leaf("server"), this.leaf("peer")]);
+    const ended = leaves
+      .flatMap((leaf) => (leaf ? [firstEnding(leaf.certificate, cas, now)] : []))
+      .find((certificate) => endOf(certificate) < now);
+    return (
+      ended &&
+      `${ended.ca ? "the CA" : "its certificate"} ${inOneLine(ended.subject ?? "")} expired on ${ended.validTo}`
+    );
+  }
+
+  /** Whether its ports trust different CAs. */
+  async hasTwoCas(): Promise<boolean> {
+    const files = await this.#read();
+    const [client = "", peer = ""] = caFiles(this.etcd).map((path) => files[path]);
+    const isOther = certificatesOf(peer).length > 0 && certificatesBeyond(client, peer).length > 0;
+    return isOther && stageOfRunning(this.etcd, this.address).peer === "tls";
+  }
+
+  /** A command that prints the paths of its certificates, and of those beside them. Undefined without TLS. */
+  certificateListing(): string | undefined {
+    const own = SHOWN.flatMap((alias) => leafOfRunning(this.etcd, alias)?.certificate ?? []);
+    return this.#hasTls() ? listingOf(own) : undefined;
   }
 
   /** The annotations of the workload and of its template, as if this program had set the member up. */
@@ -74,7 +134,7 @@ export class ForeignMember {
 
   #hasTls(): boolean {
     const { peer, client } = stageOfRunning(this.etcd, this.address);
-    return peer === "tls" || client === "tls";
+    return peer !== "plain" || client !== "plain";
   }
 
   /** The CA certificates that the member accepts, PEM; empty if it has none. */
@@ -89,24 +149,60 @@ export class ForeignMember {
   /** The certificate that will be in a folder, from the files that the member reads now. */
   async leaf(folder: string): Promise<SecretMaterial | undefined> {
     const alias = ALIASES.find((each) => each === folder);
-    const paths = alias && this.#hasTls() ? leafOfRunning(this.etcd, alias) : undefined;
+    const paths = alias && this.#hasTls() ? await this.#pathsOf(alias) : undefined;
     if (!paths) return undefined;
     const { [paths.certificate]: certificate, [paths.key]: key } = await this.#read();
     return certificate && key ? { certificate, key } : undefined;
   }
 
-  /** Copies the certificates to where the new service file expects them, until they are replaced there. */
-  async copyLeaves(hosts: HostsSpec): Promise<void> {
-    if (!this.#hasTls()) return;
-    const lines = ALIASES.flatMap((alias) => {
-      const leaf = leafOfRunning(this.etcd, alias);
+  async #pathsOf(alias: (typeof ALIASES)[number]): Promise<LeafPaths | undefined> {
+    return alias === "client"
+      ? ((await this.#admittedLeaf()) ?? leafOfRunning(this.etcd, "peer"))
+      : leafOfRunning(this.etcd, alias);
+  }
+
+  /** One of its own certificates that its client port admits. A server's may not be valid for clients, and a peer's may have another CA. */
+  async #admittedLeaf(): Promise<LeafPaths | undefined> {
+    const files = await this.#read();
+    const cas = files[this.etcd.flags["trusted-ca-file"] ?? ""] ?? "";
+    const terms = { now: this.etcd.now, purposes: purposesOf("client") };
+    return (["peer", "server"] as const)
+      .map((alias) => leafOfRunning(this.etcd, alias))
+      .find((paths) => paths && !chainFault(files[paths.certificate] ?? "", cas, terms));
+  }
+
+  /** Whether its client port demands a certificate, and admits none of those that the host has for the member. */
+  async refusesUpdates(): Promise<boolean> {
+    const asks = clientAuthOf(this.etcd) !== "none" && stageOfRunning(this.etcd, this.address).client === "tls";
+    return asks && !(await this.#expiry()) && !(await this.#admittedLeaf());
+  }
+
+  /** Writes what the new service file needs of the former installation, whose files stay as they are. */
+  async prepareTakeover(hosts: HostsSpec): Promise<void> {
+    const { adopted, formerFiles } = layoutOf(hosts);
+    const [content, listing] = [adoptedDropIn(this.etcd), this.certificateListing()];
+    const lines = [
+      ...(content === undefined ? [] : putFile({ path: adopted, mode: "0644", owner: "root:root", content })),
+      ...(listing === undefined ? [] : [`${listing} | put ${quote(formerFiles)} 0644 root:root`]),
+      // The update writes new certificates in the place of expired ones.
+      ...(listing === undefined || (await this.#expiry()) ? [] : await this.#copyLeaves(hosts)),
+    ];
+    if (lines.length > 0) await this.ssh.run(shellScript([...PUT, ...lines]));
+  }
+
+  /** The member goes on with its certificates, until they are replaced in their new place. */
+  async #copyLeaves(hosts: HostsSpec): Promise<string[]> {
+    const sources = await Promise.all(ALIASES.map((alias) => this.#pathsOf(alias)));
+    return ALIASES.flatMap((alias, index) => {
+      const leaf = sources[index];
       if (!leaf) return [];
-      const copies = leafFiles(hosts, alias, leaf).map(
-        ({ path, mode, owner, content: source }) => `put ${quote(path)} ${mode} ${quote(owner)} <${quote(source)}`,
-      );
+      const copies = leafFiles(hosts, alias, leaf).map(({ path, mode, owner, content: source }) => {
+        // A file with both must not make its key readable for everybody.
+        const read = path.endsWith(".crt") ? `sed '/BEGIN.*PRIVATE KEY/,/END.*PRIVATE KEY/d'` : "cat";
+        return `pem=$(${read} <${quote(source)}); printf '%s\\n' "$pem" | put ${quote(path)} ${mode} ${quote(owner)}`;
+      });
       return [...makeFolder(leafFolder(hosts, alias)), ...copies];
     });
-    await this.ssh.run(shellScript([...PUT, ...lines]));
   }
 
   /** Opens a connection to a port. The port for HTTP answers what the metrics port of this program's members does. */
@@ -136,7 +232,7 @@ export class ForeignMember {
   }
 
   async #readFiles(): Promise<Record<string, string>> {
-    const leaves = ALIASES.flatMap((alias) => Object.values(leafOfRunning(this.etcd, alias) ?? {}));
+    const leaves = SHOWN.flatMap((alias) => Object.values(leafOfRunning(this.etcd, alias) ?? {}));
     const paths = [...new Set([...caFiles(this.etcd), ...leaves])];
     if (paths.length === 0) return {};
     const commands = paths.flatMap((path) => [`echo ${quote(SECTION + path)}`, `cat ${quote(path)} || true`, "echo"]);

@@ -1,3 +1,5 @@
-export { ForeignMember } from "./foreign-member";
-export { readRunning, runningScript } from "./running";
-export { takeoverOf } from "./takeover";
+export { ForeignMember, findForeignMember } from "./foreign-member";
+export { formerCertificatesScript, readFormerCertificates } from "./former-certificates";
+export { overwrittenPod } from "./overwritten";
+export { otherProgram, readRunning, runningScript } from "./running";
+export { type Found, takeoverOf } from "./takeover";

@@ -1,256 +1,169 @@
-import {
-  CLIENT_PORT,
-  type CodedProblem,
-  ConfigError,
-  classify,
-  codedProblem,
-  type EtcdSpec,
-  isEtcdFlag,
-  PEER_PORT,
-} from "../../../../config";
-import { finalStage, hostFlags } from "../../../../manifests";
-import { hostOf, type RunningEtcd, schemeOf, urlsOf } from "./running";
-import { caFiles } from "./tls";
-import { breakingSettings, lostSettings } from "./unit-settings";
-
-/** A member that is to be taken over, and the spec for it. */
-interface Candidate {
-  spec: EtcdSpec;
-  ordinal: number;
-  etcd: RunningEtcd;
-}
-
-/** Flags that only a member without data reads. */
-const BOOTSTRAP = /^(initial-|discovery)/;
-
-/** Flags that this program sets by itself, or that have no effect without others. */
-const OWN =
-  /^(name|data-dir|(listen|advertise)-.*|(.*-)?(cert|key|trusted-ca)-file|(peer-)?client-cert-auth|(peer-)?auto-tls)$/;
-
-/** Flags that a member cannot keep, and what to do first. */
-const IMPOSSIBLE: [flag: string, fix: string][] = [
-  ["config-file", "Write the settings of the file as flags into the service file, and restart the service"],
-  ["wal-dir", "Stop etcd, move the folder to `member/wal` in the data directory, and start etcd without the flag"],
-  ["auto-tls", "Give the members certificates of a CA first"],
-  ["peer-auto-tls", "Give the members certificates of a CA first"],
-];
+import { CLIENT_PORT, canonicalIp, goBoolean, isSupported, METRICS_PORT, minorOf, PEER_PORT } from "../../../../config";
+import type { TakeoverProblem } from "../../../ports";
+import { type Candidate, hostOfCandidate, mismatch, nameOf, nextFlags } from "./candidate";
+import { lostFlags, lostVariables } from "./lost-settings";
+import { tlsProblems } from "./tls-problems";
+import { unitProblems } from "./unit-settings";
+import { clientUrls, hostOf, isLoopback, urlsOf } from "./urls";
 
 /** Why a running member cannot be taken over as the spec describes it. */
-export function problemsOf(member: Candidate): CodedProblem[] {
+export function problemsOf(member: Candidate): TakeoverProblem[] {
   const impossible = impossibleFlags(member);
   if (impossible.length > 0) return impossible;
-  return [
-    ...identity(member),
-    ...ports(member),
-    ...httpPort(member),
-    ...addresses(member),
-    ...tls(member),
-    ...lostFlags(member),
-    ...lostVariables(member),
-    ...unit(member),
-  ];
+  const checks = [identity, program, ports, httpPort, addresses, tlsProblems, lostFlags, lostVariables, unitProblems];
+  return checks.flatMap((check) => [...check(member)]);
 }
 
-function nameOf({ spec, ordinal }: Candidate): string {
-  return spec.hosts!.members[ordinal]!.name;
-}
-
-function impossibleFlags(member: Candidate): CodedProblem[] {
+function impossibleFlags(member: Candidate): TakeoverProblem[] {
   const { flags } = member.etcd;
-  const found = IMPOSSIBLE.filter(([flag]) => flags[flag] !== undefined && flags[flag] !== "false");
-  return found.map(([flag, fix]) =>
-    codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "adopt",
-      true,
-      `${nameOf(member)} runs with --${flag}=${flags[flag]}, which cannot be taken over`,
-      fix,
-    ),
-  );
+  const { "config-file": file, "wal-dir": wal, "data-dir": data } = flags;
+  if (file !== undefined && Object.keys(flags).length <= 2) {
+    const rule = `${nameOf(member)} runs with --config-file=${file}, in which no setting can be read`;
+    return [mismatch("adopt", true, rule, "Restore the file with which etcd was started")];
+  }
+  // etcd makes its own certificates only for a port that has none.
+  const isSelfSigned = (plane: string): boolean =>
+    goBoolean(flags[`${plane}auto-tls`] ?? "") === true && flags[`${plane}cert-file`] === undefined;
+  const found: [flag: string, applies: boolean, fix: string][] = [
+    [
+      "wal-dir",
+      wal !== undefined && wal !== `${data}/member/wal`,
+      "On one host after the other, stop etcd, move the folder to `member/wal` in the data directory, and start etcd without the flag",
+    ],
+    ["auto-tls", isSelfSigned(""), "Give the members certificates of a CA first"],
+    ["peer-auto-tls", isSelfSigned("peer-"), "Give the members certificates of a CA first"],
+    [
+      "peer-client-cert-file",
+      (flags["peer-client-cert-file"] ?? flags["peer-cert-file"]) !== flags["peer-cert-file"],
+      "Give the members one peer certificate for both directions first",
+    ],
+  ];
+  return found
+    .filter(([, applies]) => applies)
+    .map(([flag, , fix]) =>
+      mismatch("adopt", true, `${nameOf(member)} runs with --${flag}=${flags[flag]}, which cannot be taken over`, fix),
+    );
 }
 
-function identity(member: Candidate): CodedProblem[] {
-  const { spec, etcd } = member;
+function* identity(member: Candidate): Iterable<TakeoverProblem> {
+  const { spec, etcd, ordinal } = member;
   const name = nameOf(member);
-  const { name: found = "default", "data-dir": data = `${found}.etcd` } = etcd.flags;
-  const problems: CodedProblem[] = [];
+  const { name: found = "default", "data-dir": data } = etcd.flags;
+  const { dataDir } = spec.hosts!;
   if (found !== name) {
     const rule = `the member that runs on this host is called ${found}, and a member keeps its name`;
-    problems.push(codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}].name`, name, rule, `Set the name to ${found}`));
+    yield mismatch(`hosts[${name}].name`, name, rule, `Set the name to ${found}`, [["hosts", ordinal, "name"], found]);
   }
-  if (data.replace(/\/$/, "") !== spec.hosts!.dataDir) {
-    const fix = data.startsWith("/")
-      ? `Set dataDir to ${data}`
-      : "Start etcd with an absolute path in --data-dir, and set dataDir to it";
-    problems.push(
-      codedProblem("ETCD_HOST_MISMATCH", "dataDir", spec.hosts!.dataDir, `the data of ${name} is in ${data}`, fix),
-    );
+  if (data !== dataDir)
+    yield mismatch("dataDir", dataDir, `the data of ${name} is in ${data}`, `Set dataDir to ${data}`, [
+      ["dataDir"],
+      data,
+    ]);
+}
+
+/** An upgrade is an update of its own: until then, a person can go back to the former service file. */
+function program(member: Candidate): TakeoverProblem[] {
+  const { spec, etcd, lacksBinary } = member;
+  const { version, program: path } = etcd;
+  const problems: TakeoverProblem[] = [];
+  if (version !== undefined && isSupported(version) && minorOf(version) !== minorOf(spec.version)) {
+    const rule = `${nameOf(member)} runs etcd ${version}, and members are taken over with the release that they run`;
+    const fix = `Set version to ${version}, and change it in a later update`;
+    problems.push(mismatch("version", spec.version, rule, fix, [["version"], version]));
+  }
+  if (lacksBinary) {
+    const rule = `etcd is not at this path on ${nameOf(member)}, which runs ${path}`;
+    problems.push(mismatch("binary.path", spec.hosts!.binary, rule, `Set it to ${path}`, [["binary", "path"], path]));
   }
   return problems;
 }
 
-function ports(member: Candidate): CodedProblem[] {
-  const { etcd } = member;
+function ports(member: Candidate): TakeoverProblem[] {
   const expected = [
     ["listen-client-urls", CLIENT_PORT],
     ["listen-peer-urls", PEER_PORT],
   ] as const;
   return expected.flatMap(([flag, port]) => {
-    const other = urlsOf(etcd, flag).find((url) => url.port !== String(port));
-    const rule = `${nameOf(member)} listens on ${other?.origin}, but members of pulumi-etcd use port ${port}`;
-    return other
-      ? [codedProblem("ETCD_HOST_MISMATCH", "adopt", true, rule, `Change --${flag} to port ${port} first`)]
-      : [];
+    const other = urlsOf(member.etcd, flag).find((url) => url.port !== String(port));
+    const rule = `${nameOf(member)} listens on ${other?.href.replace(/\/$/, "")}, but members of pulumi-etcd use port ${port}`;
+    return other ? [mismatch("adopt", true, rule, `Change --${flag} to port ${port} first`)] : [];
   });
 }
 
-function httpPort(member: Candidate): CodedProblem[] {
+function httpPort(member: Candidate): TakeoverProblem[] {
   const wanted = member.spec.settings?.httpPort;
   const found = [...new Set(urlsOf(member.etcd, "listen-client-http-urls").map(({ port }) => port))];
   if (found.every((port) => port === String(wanted))) return [];
   const rule = `${nameOf(member)} serves HTTP on port ${found.join(" and ")}, which its clients would lose`;
-  const fix =
-    found.length === 1 ? `Set it to ${found[0]}` : "Start etcd with one port in --listen-client-http-urls first";
-  return [codedProblem("ETCD_HOST_MISMATCH", "settings.httpPort", wanted, rule, fix)];
-}
-
-function clientUrls(etcd: RunningEtcd): URL[] {
-  return [...urlsOf(etcd, "listen-client-urls"), ...urlsOf(etcd, "listen-client-http-urls")];
+  const path = "settings.httpPort";
+  if (found.length > 1 || found[0] === String(METRICS_PORT))
+    return [
+      mismatch(
+        path,
+        wanted,
+        rule,
+        `Start etcd with one port in --listen-client-http-urls first, other than ${METRICS_PORT}`,
+      ),
+    ];
+  return [mismatch(path, wanted, rule, `Set it to ${found[0]}`, [["settings", "httpPort"], Number(found[0])])];
 }
 
 /** Clients and members must find the member where it was. */
-function addresses(member: Candidate): CodedProblem[] {
+function addresses(member: Candidate): TakeoverProblem[] {
   const { spec, ordinal, etcd } = member;
-  const name = nameOf(member);
-  const { address } = spec.hosts!.members[ordinal]!;
-  const next = { ...etcd, flags: hostFlags(spec, ordinal, { stage: finalStage(spec), trustRevision: undefined }) };
-  const problems: CodedProblem[] = [];
+  const { name, address } = hostOfCandidate(member);
   const advertised = urlsOf(etcd, "initial-advertise-peer-urls").map(hostOf);
-  if (spec.replicas > 1 && !advertised.includes(address)) {
-    const rule = `the other members know ${name} as ${advertised.join(", ")}`;
-    problems.push(
-      codedProblem(
-        "ETCD_HOST_MISMATCH",
-        `hosts[${name}].address`,
-        address,
-        rule,
-        `Set the address to ${advertised[0]}`,
-      ),
-    );
-  }
-  const listens = urlsOf(next, "listen-client-urls").map(hostOf);
-  const lost = clientUrls(etcd)
-    .map(hostOf)
-    .find((host) => !covers(listens, host));
-  if (lost !== undefined) {
-    const { listenAddress } = spec.hosts!.members[ordinal]!;
-    const rule = `clients can reach ${name} at ${lost} now, and could not any more`;
-    const fix = "Set listenAddress to 0.0.0.0, which means all addresses";
-    problems.push(codedProblem("ETCD_HOST_MISMATCH", `hosts[${name}].listenAddress`, listenAddress, rule, fix));
-  }
-  return problems;
+  if (spec.replicas === 1 || advertised.includes(address))
+    return listeners(member, hostOfCandidate(member).listenAddress);
+  const [known = address] = advertised;
+  const rule = `the other members know ${name} as ${advertised.join(", ")}`;
+  const wrong = mismatch(
+    `hosts[${name}].address`,
+    address,
+    rule,
+    `Set the address to ${known}`,
+    [["hosts", ordinal, "address"], known],
+    // SSH has reached the host, and must go on doing so.
+    [["hosts", ordinal, "ssh", "host"], address, "unless set"],
+  );
+  const { listenAddress } = hostOfCandidate(member);
+  const isDerived = listenAddress === (canonicalIp(address) ?? "0.0.0.0");
+  return [wrong, ...listeners(member, isDerived ? (canonicalIp(known) ?? "0.0.0.0") : listenAddress)];
 }
 
-function covers(listens: string[], host: string): boolean {
-  const [found, all] = [host === "localhost" ? "127.0.0.1" : host, ["0.0.0.0", "::"]];
-  return listens.some((each) => each === found || all.includes(each));
-}
+const ALL = ["0.0.0.0", "::"];
 
-function tls(member: Candidate): CodedProblem[] {
-  const { spec, etcd } = member;
+function listeners(member: Candidate, listenAddress: string): TakeoverProblem[] {
   const name = nameOf(member);
-  const clients = clientUrls(etcd).map(schemeOf);
-  const isEncrypted = [...clients, ...urlsOf(etcd, "listen-peer-urls").map(schemeOf)].includes("https");
-  if (!isEncrypted) return [];
-  if (!spec.tls) {
-    const rule = `is required, because ${name} uses TLS`;
-    return [codedProblem("ETCD_HOST_MISMATCH", "tls", undefined, rule, "Set tls. A later update can remove it")];
-  }
-  if (caFiles(etcd).length === 0) {
-    const rule = `${name} uses TLS without --trusted-ca-file and --peer-trusted-ca-file, so its CA is not known`;
-    return [
-      codedProblem("ETCD_HOST_MISMATCH", "adopt", true, rule, "Start etcd with the CA in --peer-trusted-ca-file first"),
-    ];
-  }
-  if (new Set(clients).size > 1 && !spec.tls.client.alsoPlaintext) {
-    const rule = `must be true, because ${name} serves some clients without TLS`;
-    const fix = "Set it, and remove it in a later update when all clients use TLS";
-    return [codedProblem("ETCD_HOST_MISMATCH", "tls.client.alsoPlaintext", false, rule, fix)];
-  }
-  return [];
+  const found = clientUrls(member.etcd).map(hostOf);
+  const lost = found.filter((host) => ![listenAddress, "127.0.0.1", "localhost"].includes(host));
+  if (lost.length === 0 || ALL.includes(listenAddress)) return [];
+  const rule = `clients can reach ${name} at ${lost[0]} now, and could not any more`;
+  const fix = "Set listenAddress to 0.0.0.0, which means all addresses";
+  const path = ["hosts", member.ordinal, "listenAddress"];
+  return [mismatch(`hosts[${name}].listenAddress`, listenAddress, rule, fix, [path, "0.0.0.0"])];
 }
 
-/** Settings of etcd do not change by accident: a smaller quota, for example, can end all writes. */
-function lostFlags(member: Candidate): CodedProblem[] {
-  const { spec, etcd } = member;
-  const chosen = Object.entries(etcd.flags).filter(
-    ([flag]) => isEtcdFlag(flag) && !BOOTSTRAP.test(flag) && !OWN.test(flag),
-  );
-  const next = hostFlags(spec, member.ordinal, { stage: finalStage(spec), trustRevision: undefined });
-  const lost = chosen.filter(([flag]) => next[flag] === undefined);
-  const problems = lost.map(([flag, value]) => {
-    const path = { "tls-min-version": "tls.minVersion", "cipher-suites": "tls.cipherSuites" }[flag];
-    const rule = `${nameOf(member)} runs with --${flag}=${value}, and would lose this setting`;
-    return path === undefined
-      ? codedProblem(
-          "ETCD_HOST_MISMATCH",
-          `extraArgs.${flag}`,
-          undefined,
-          rule,
-          `Set it to "${value}", or set the key of \`settings\` for it`,
-        )
-      : codedProblem("ETCD_HOST_MISMATCH", path, undefined, rule, `Set it to ${value}`);
-  });
-  return [...problems, ...impossibleChange(spec, Object.fromEntries(chosen))];
-}
-
-/** While members are restarted, some have the former flags and some the new ones. */
-function impossibleChange(spec: EtcdSpec, flags: Record<string, string>): CodedProblem[] {
-  const { "tls-min-version": _, "cipher-suites": __, ...extraArgs } = flags;
-  try {
-    classify({ ...spec, settings: {}, extraArgs }, spec);
-    return [];
-  } catch (error) {
-    if (error instanceof ConfigError) return error.problems.map((each) => ({ ...each, code: "ETCD_HOST_MISMATCH" }));
-    throw error;
-  }
-}
-
-/** The variables that Go programs read. */
-function lostVariables(member: Candidate): CodedProblem[] {
-  const { spec, etcd } = member;
-  const lost = Object.entries(etcd.variables).filter(
-    ([name]) =>
-      /^GO[A-Z]+$/.test(name) && !spec.extraEnv.some((each) => each.name === name) && !etcd.dropIns.includes(name),
-  );
-  return lost.map(([name, value]) => {
-    const rule = `${nameOf(member)} runs with ${name}=${value}, and would lose this variable`;
-    return codedProblem(
-      "ETCD_HOST_MISMATCH",
-      "extraEnv",
-      undefined,
-      rule,
-      `Add { name: "${name}", value: "${value}" }`,
-    );
-  });
-}
-
-function unit(member: Candidate): CodedProblem[] {
-  const { service } = member.spec.hosts!;
+/** The listeners that change in ways which no argument prevents. */
+export function listenerWarnings(member: Candidate): string[] {
   const { etcd } = member;
-  const name = nameOf(member);
-  const problems: CodedProblem[] = [];
-  const lost = lostSettings(etcd.unit, etcd.dropIns);
-  if (lost.length > 0) {
-    const rule = `the service file on ${name} has settings that the new one does not have: ${lost.join("; ")}`;
-    const fix = `Write them into a drop-in, which stays in force: \`systemctl edit ${service}\``;
-    problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
-  }
-  const breaking = breakingSettings(etcd.dropIns);
-  if (breaking.length > 0) {
-    const rule = `a drop-in of the service on ${name} would also change the new service file: ${breaking.join("; ")}`;
-    const fix = `Move these settings into ${etcd.unitPath}, remove the drop-in, and restart the service`;
-    problems.push(codedProblem("ETCD_HOST_MISMATCH", "service", service, rule, fix));
-  }
-  return problems;
+  const { listenAddress } = hostOfCandidate(member);
+  const next = { ...etcd, flags: nextFlags(member) };
+  const kept = urlsOf(next, "listen-metrics-urls").map(({ origin }) => origin);
+  const metrics = urlsOf(etcd, "listen-metrics-urls").filter(
+    ({ origin }) => !kept.includes(origin.replace("localhost", "127.0.0.1")),
+  );
+  const found = clientUrls(etcd).map(hostOf);
+  const isNew = !isLoopback(listenAddress) && !found.some((host) => host === listenAddress || ALL.includes(host));
+  return [
+    ...metrics.map(
+      ({ origin }) =>
+        `stops serving metrics at ${origin}. Scrape /metrics on the client port, or ${kept[0]} from the host itself`,
+    ),
+    ...(isNew
+      ? [
+          `begins to serve clients at ${listenAddress}, where it does not listen now. To keep them out, use a firewall or set hosts[].listenAddress`,
+        ]
+      : []),
+  ];
 }

@@ -1,11 +1,21 @@
-import { CLIENT_PORT } from "../../../../config";
+import { posix } from "node:path";
 import { annotationsIn, quote, shellScript } from "../../../../manifests";
 import { SECTION, sectionsOf } from "../scripts";
 
-/** An etcd that runs as a systemd service, and was set up by hand or by a package. */
+/** An etcd that runs as a systemd service, and was set up by hand, by an installer or by a package. */
 export interface RunningEtcd {
+  /** Of the service's main process, which may be a shell that has started etcd. */
   pid: string;
-  /** The values of its flags by name, also of those that its environment sets. */
+  program: string;
+  /** Absent if the program does not print it. */
+  version?: string | undefined;
+  user: string;
+  /** Its working directory. */
+  folder: string;
+  /** The host's time, in milliseconds since 1970. */
+  now: number;
+  cpus: string;
+  /** The values of its flags by name, also of those that its environment or its config file sets. Paths are absolute. */
   flags: Record<string, string>;
   /** The other variables of its environment. */
   variables: Record<string, string>;
@@ -13,57 +23,103 @@ export interface RunningEtcd {
   unitPath: string;
   /** Text of its service file. */
   unit: string;
-  /** Text of the drop-ins, which systemd applies to every service file of this name. */
-  dropIns: string;
+  /** The texts of the drop-ins by path. systemd applies them to every service file of this name. */
+  dropIns: Record<string, string>;
 }
 
-/** The values of the flags that a URL is read from, if etcd was started without them. */
-const DEFAULT_URLS = {
-  "listen-client-urls": "http://localhost:2379",
-  "listen-client-http-urls": "",
-  "advertise-client-urls": "http://localhost:2379",
-  "listen-peer-urls": "http://localhost:2380",
-  "initial-advertise-peer-urls": "http://localhost:2380",
-};
+const DROP_IN = "drop-in ";
+
+/** A member without a quorum never reports its start, so systemd keeps restarting it. The script waits out such a pause. */
+const RESTART_PAUSE_SECONDS = 15;
 
 /** Prints what `readRunning` reads. */
 export function runningScript(service: string): string {
   const unit = quote(`${service}.service`);
-  const section = (name: string, command: string) => [`echo "${SECTION}${name}"`, `${command} 2>/dev/null || true`];
+  const section = (name: string, command: string): string[] => [
+    `echo "${SECTION}${name}"`,
+    `${command} 2>/dev/null || true`,
+  ];
   return shellScript([
     `ask() { systemctl show ${unit} --property="$1" | sed -n "s/^$1=//p"; }`,
-    "pid=$(ask MainPID)",
+    `for _ in $(seq ${RESTART_PAUSE_SECONDS}); do [ "$(ask SubState)" = auto-restart ] || break; sleep 1; done`,
+    "main=$(ask MainPID)",
     "path=$(ask FragmentPath)",
-    ...section("pid", 'echo "$pid"'),
+    'children() { for each; do cat "/proc/$each"/task/*/children 2>/dev/null || true; done; }',
+    "pid=$main found=",
+    "for each in $main $(children $main) $(children $(children $main)); do",
+    // A process with another root folder is in a container.
+    '  case $(readlink "/proc/$each/exe" 2>/dev/null) in */etcd*) if [ "/proc/$each/root" -ef / ]; then pid=$each; found=yes; break; fi ;; esac',
+    "done",
+    ...section("pid", 'echo "$main"'),
     ...section("command", `tr "\\0" "\\n" <"/proc/$pid/cmdline"`),
     ...section("environment", `tr "\\0" "\\n" <"/proc/$pid/environ"`),
     ...section("program", 'readlink "/proc/$pid/exe"'),
+    ...section("version", '[ "$found" = yes ] && env -i "/proc/$pid/exe" --version'),
+    ...section("user", 'stat -c %U "/proc/$pid"'),
+    ...section("folder", 'readlink "/proc/$pid/cwd"'),
+    ...section("now", "date +%s"),
+    ...section("cpus", "nproc"),
     ...section("path", 'echo "$path"'),
-    ...section("unit", 'cat "$path"'),
-    ...section("drop-ins", "cat $(ask DropInPaths) </dev/null"),
+    ...section("unit", 'grep "" "$path"'),
+    `for each in $(ask DropInPaths); do echo "${SECTION}${DROP_IN}$each"; grep -s "" "$each" || true; done`,
   ]);
 }
 
-/** Undefined if no etcd runs, or if this program has started it. */
+/** The program of a service that runs something else than etcd, such as a container runtime. */
+export function otherProgram(output: string): string | undefined {
+  const program = programIn(sectionsOf(output));
+  return program === "" || isEtcd(program) ? undefined : program;
+}
+
+function programIn({ program = "" }: Record<string, string>): string {
+  return program.trim().replace(/ \(deleted\)$/, "");
+}
+
+function isEtcd(program: string): boolean {
+  return /\/etcd[^/]*$/.test(program);
+}
+
+/** Undefined if no etcd runs, or if this program has started it. The flags of a config file are not read yet. */
 export function readRunning(output: string): RunningEtcd | undefined {
-  const { pid = "", command = "", environment = "", path = "", ...texts } = sectionsOf(output);
+  const sections = sectionsOf(output);
+  const { command = "", environment = "", version = "", unit = "" } = sections;
+  const line = (name: string): string => sections[name]?.trim() ?? "";
   const lines = environment.split("\n");
-  // Not a shell or a container runtime that starts etcd: their flags are others.
-  const isEtcd = /\/etcd[^/]*$/.test((texts.program ?? "").trim());
-  if (!isEtcd || Object.keys(annotationsIn(lines)).length > 0) return undefined;
+  const program = programIn(sections);
+  if (!isEtcd(program) || Object.keys(annotationsIn(lines)).length > 0) return undefined;
   const variables = Object.fromEntries(
-    lines.flatMap((line) =>
-      line.includes("=") ? [[line.slice(0, line.indexOf("=")), line.replace(/^.*?=/, "")]] : [],
+    lines.flatMap((each) =>
+      each.includes("=") ? [[each.slice(0, each.indexOf("=")), each.replace(/^.*?=/, "")]] : [],
     ),
   );
+  const flags = { ...flagsInEnvironment(variables), ...flagsInCommand(command.split("\n").slice(1, -1)) };
+  const dropIns = Object.entries(sections).filter(([name]) => name.startsWith(DROP_IN));
   return {
-    pid: pid.trim(),
-    flags: { ...flagsInEnvironment(variables), ...flagsInCommand(command.split("\n").slice(1, -1)) },
+    pid: line("pid"),
+    program,
+    version: /^etcd Version: (\S+)/.exec(version)?.[1],
+    user: line("user"),
+    folder: line("folder"),
+    now: Number(line("now")) * 1000,
+    cpus: line("cpus"),
+    flags: normalized(flags, line("folder")),
     variables: Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith("ETCD_"))),
-    unitPath: path.trim(),
-    unit: texts.unit ?? "",
-    dropIns: texts["drop-ins"] ?? "",
+    unitPath: line("path"),
+    unit,
+    dropIns: Object.fromEntries(dropIns.map(([name, text]) => [name.slice(DROP_IN.length), text])),
   };
+}
+
+/** Leaves out empty values, which etcd takes for absent ones, and makes paths absolute. */
+export function normalized(flags: Record<string, string>, folder: string): Record<string, string> {
+  const set = Object.entries(flags).filter(([, value]) => value !== "");
+  const all = { "data-dir": `${flags.name || "default"}.etcd`, ...Object.fromEntries(set) };
+  return Object.fromEntries(
+    Object.entries(all).map(([name, value]) => [
+      name,
+      /-(dir|file)$/.test(name) ? posix.resolve("/", folder, value) : value,
+    ]),
+  );
 }
 
 /** As Go's package `flag` reads them: `--name=value`, `--name value`, or `--name` for `true`. */
@@ -84,49 +140,4 @@ function flagsInCommand(args: string[]): Record<string, string> {
 function flagsInEnvironment(variables: Record<string, string>): Record<string, string> {
   const own = Object.entries(variables).filter(([name]) => /^ETCD_(?!UNSUPPORTED_ARCH$|VERSION$)/.test(name));
   return Object.fromEntries(own.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll("_", "-"), value]));
-}
-
-export function urlsOf({ flags }: RunningEtcd, flag: keyof typeof DEFAULT_URLS): URL[] {
-  const text = flags[flag] ?? DEFAULT_URLS[flag];
-  return text.split(",").flatMap((url) => (URL.canParse(url.trim()) ? [new URL(url.trim())] : []));
-}
-
-/** Host of a URL, without the brackets of an IPv6 address. */
-export function hostOf({ hostname }: URL): string {
-  return hostname.replace(/^\[(.*)\]$/, "$1");
-}
-
-/** Where the host itself reaches the client port. `preferred`: the address that the member will have. */
-export function clientPlace(etcd: RunningEtcd, preferred: string): Place {
-  const urls = urlsOf(etcd, "listen-client-urls").filter(({ port }) => port === String(CLIENT_PORT));
-  return placeOf(urls, preferred);
-}
-
-/** The same for the port that serves HTTP. */
-export function httpPlace(etcd: RunningEtcd, preferred: string): Place & { port: number } {
-  const urls = urlsOf(etcd, "listen-client-http-urls");
-  if (urls.length === 0) return { ...clientPlace(etcd, preferred), port: CLIENT_PORT };
-  const { port } = urls[0]!;
-  return {
-    ...placeOf(
-      urls.filter((url) => url.port === port),
-      preferred,
-    ),
-    port: Number(port),
-  };
-}
-
-interface Place {
-  address: string;
-  scheme: "http" | "https";
-}
-
-function placeOf(urls: URL[], preferred: string): Place {
-  const url = urls.find((each) => hostOf(each) === preferred) ?? urls[0];
-  const host = url ? hostOf(url) : preferred;
-  return { address: /^(localhost|0\.0\.0\.0|::)$/.test(host) ? "127.0.0.1" : host, scheme: schemeOf(url) };
-}
-
-export function schemeOf(url: URL | undefined): "http" | "https" {
-  return url?.protocol === "https:" ? "https" : "http";
 }

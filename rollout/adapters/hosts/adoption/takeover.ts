@@ -1,50 +1,73 @@
-import type { CodedProblem, EtcdSpec } from "../../../../config";
-import { finalStage, hostFlags, layoutOf, trustRevision } from "../../../../manifests";
-import type { Takeover } from "../../../ports";
-import { problemsOf } from "./problems";
-import type { RunningEtcd } from "./running";
+import type { EtcdSpec } from "../../../../config";
+import { layoutOf, trustRevision } from "../../../../manifests";
+import type { Takeover, TakeoverProblem } from "../../../ports";
+import { type Candidate, mismatch, nameOf, nextFlags } from "./candidate";
+import { settingWarnings } from "./lost-settings";
+import { listenerWarnings, problemsOf } from "./problems";
+import { demandedNames, tlsWarnings } from "./tls-problems";
+import { replacedDropIns, unitChanges } from "./unit-settings";
 
-/** What runs on a host. */
-export interface Found {
-  /** A member that somebody else has set up. */
-  etcd?: RunningEtcd | undefined;
+/** What runs on a host. `etcd`: a member that somebody else has set up. */
+export interface Found extends Partial<Pick<Candidate, "etcd" | "lacksBinary" | "hasTwoCas" | "refusesUpdates">> {
+  /** What the service runs instead of etcd. */
+  other?: string | undefined;
   /** Whether this program has installed a member. An interrupted takeover leaves such hosts next to others. */
   isOwn: boolean;
 }
 
+const CONTAINERS =
+  "etcd in a container cannot be adopted: create a new cluster, and restore a snapshot into it (docs/hosts-adoption.md)";
+
 /** The takeover of all members that somebody else has set up. `found`: by host. */
 export function takeoverOf(spec: EtcdSpec, found: Found[]): Takeover {
-  const members = found.flatMap(({ etcd }, ordinal) => (etcd ? [{ spec, ordinal, etcd }] : []));
+  const members = found.flatMap(({ etcd, ...host }, ordinal) => (etcd ? [{ ...host, spec, ordinal, etcd }] : []));
   const problems = [
-    ...found.flatMap(({ etcd, isOwn }, ordinal) => (etcd || isOwn ? [] : [notRunning(spec, ordinal)])),
+    ...found.flatMap(({ etcd, isOwn, other }, ordinal) => (etcd || isOwn ? [] : [notRunning(spec, ordinal, other)])),
     ...members.flatMap(problemsOf),
   ];
   // Settings that all members share are reported once.
-  const isSame = (one: CodedProblem, other: CodedProblem) => one.path === other.path && one.fix === other.fix;
+  const isSame = (one: TakeoverProblem, other: TakeoverProblem): boolean =>
+    one.path === other.path && one.fix === other.fix;
   const distinct = problems.filter((problem, i) => problems.findIndex((each) => isSame(each, problem)) === i);
-  return { problems: distinct, notes: [...keptNotes(spec, members), ...flagNotes(spec, members)] };
-}
-
-function notRunning({ hosts }: EtcdSpec, ordinal: number): CodedProblem {
-  const { service, members } = hosts!;
+  const [ca] = spec.tls?.trustedCAs ?? [];
+  const revision = ca && "pem" in ca ? trustRevision(ca.pem) : undefined;
   return {
-    code: "ETCD_HOST_MISMATCH",
-    path: "etcd:adopt",
-    value: true,
-    rule: `${members[ordinal]!.name} runs no etcd as the service ${service}`,
-    fix: "Start it, or set service to the name of its unit. To create a new cluster, leave adopt out",
+    problems: [...distinct, ...unevenDataDirs(spec, members)],
+    notes: [
+      ...keptNotes(spec, members),
+      ...shared(members, (member) => [...unitNotes(member), ...flagNotes(member, revision)]),
+    ],
+    warnings: shared(members, (member) =>
+      [tlsWarnings, listenerWarnings, settingWarnings, unitWarnings].flatMap((find) => find(member)),
+    ),
+    demandedNames: members.flatMap(demandedNames),
+    versions: Object.fromEntries(
+      members.flatMap((each) => (each.etcd.version ? [[nameOf(each), each.etcd.version]] : [])),
+    ),
   };
 }
 
-interface Member {
-  ordinal: number;
-  etcd: RunningEtcd;
+function notRunning({ hosts }: EtcdSpec, ordinal: number, other: string | undefined): TakeoverProblem {
+  const { service, members } = hosts!;
+  const { name } = members[ordinal]!;
+  if (other)
+    return mismatch("adopt", true, `the service ${service} on ${name} runs ${other} instead of etcd`, CONTAINERS);
+  const fix = `Start it, or set service to the name of its unit. To create a new cluster, leave adopt out. ${CONTAINERS}`;
+  return mismatch("adopt", true, `${name} runs no etcd as the service ${service}`, fix);
 }
 
-function keptNotes({ hosts }: EtcdSpec, members: Member[]): string[] {
+function unevenDataDirs({ hosts }: EtcdSpec, members: Candidate[]): TakeoverProblem[] {
+  const paths = new Set(members.map(({ etcd }) => etcd.flags["data-dir"]));
+  if (paths.size < 2) return [];
+  const rule = `must be the same on all hosts, but the members use ${[...paths].join(", ")}`;
+  const fix = "On one host after the other, stop etcd, move its data to a common path, and start etcd with that";
+  return [mismatch("dataDir", hosts!.dataDir, rule, fix)];
+}
+
+function keptNotes({ hosts }: EtcdSpec, members: Candidate[]): string[] {
   if (members.length === 0) return [];
   const { unit, replaced } = layoutOf(hosts!);
-  const names = members.map(({ ordinal }) => hosts!.members[ordinal]!.name).join(", ");
+  const names = members.map(nameOf).join(", ");
   const paths = [...new Set(members.map(({ etcd }) => etcd.unitPath))];
   const files = paths.map((path) => (path === unit ? `is kept as ${replaced}` : `stays at ${path}`)).join(" or ");
   return [
@@ -52,19 +75,36 @@ function keptNotes({ hosts }: EtcdSpec, members: Member[]): string[] {
   ];
 }
 
-/** One line for each flag that changes. Members with the same change share a line. */
-function flagNotes(spec: EtcdSpec, members: Member[]): string[] {
-  const [ca] = spec.tls?.trustedCAs ?? [];
-  const revision = ca && "pem" in ca ? trustRevision(ca.pem) : undefined;
-  const lines = new Map<string, string[]>();
-  for (const { ordinal, etcd } of members) {
-    const next = hostFlags(spec, ordinal, { stage: finalStage(spec), trustRevision: revision });
-    const names = [...new Set([...Object.keys(etcd.flags), ...Object.keys(next)])].sort();
-    for (const name of names) {
-      if (etcd.flags[name] === next[name]) continue;
-      const line = `--${name}: ${etcd.flags[name] ?? "(none)"} => ${next[name] ?? "(none)"}`;
-      lines.set(line, [...(lines.get(line) ?? []), spec.hosts!.members[ordinal]!.name]);
-    }
-  }
-  return [...lines].map(([line, names]) => (spec.replicas === 1 ? line : `${names.join(", ")}: ${line}`));
+function unitNotes(member: Candidate): string[] {
+  const { kept } = unitChanges(member);
+  return [
+    ...replacedDropIns(member.etcd).map((path) => `${path} is renamed to ${path}.replaced`),
+    ...(kept.length > 0 ? [`these settings of the unit stay, in a drop-in: ${kept.join("; ")}`] : []),
+  ];
+}
+
+function unitWarnings(member: Candidate): string[] {
+  const { lost } = unitChanges(member);
+  const fix = `\`systemctl edit ${member.spec.hosts!.service}\``;
+  return lost.length > 0
+    ? [`loses these settings of its unit: ${lost.join("; ")}. If you need one, add it afterwards with ${fix}`]
+    : [];
+}
+
+/** One line for each flag that changes. */
+function flagNotes(member: Candidate, revision: string | undefined): string[] {
+  const [{ flags }, next] = [member.etcd, nextFlags(member, revision)];
+  return [...new Set([...Object.keys(flags), ...Object.keys(next)])]
+    .sort()
+    .filter((name) => flags[name] !== next[name])
+    .map((name) => `--${name}: ${flags[name] ?? "(none)"} => ${next[name] ?? "(none)"}`);
+}
+
+/** Members with the same line share it. */
+function shared(members: Candidate[], linesOf: (member: Candidate) => string[]): string[] {
+  const names = new Map<string, string[]>();
+  for (const member of members)
+    for (const line of linesOf(member)) names.set(line, [...(names.get(line) ?? []), nameOf(member)]);
+  const isAlone = members[0]?.spec.replicas === 1;
+  return [...names].map(([line, all]) => (isAlone && line.startsWith("--") ? line : `${all.join(", ")}: ${line}`));
 }

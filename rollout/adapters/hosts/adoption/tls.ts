@@ -1,6 +1,7 @@
-import { type Alias, certificateOf, type EtcdSpec } from "../../../../config";
+import { type Alias, type ClientTlsSpec, certificateOf, type EtcdSpec, goBoolean } from "../../../../config";
 import type { MemberTls, Stage } from "../../../../manifests";
-import { clientPlace, type RunningEtcd, schemeOf, urlsOf } from "./running";
+import type { RunningEtcd } from "./running";
+import { clientPlace, clientUrls, hostOf, isLoopback, schemeOf, urlsOf } from "./urls";
 
 /** Paths of a certificate and its key. */
 export interface LeafPaths {
@@ -13,10 +14,19 @@ type MemberAlias = Exclude<Alias, "metrics-exporter">;
 /** What the member speaks now. */
 export function stageOfRunning(etcd: RunningEtcd, preferred: string): Stage {
   const stage = { http: "plain", https: "tls" } as const;
+  const { address, scheme } = clientPlace(etcd, preferred);
+  const urls = clientUrls(etcd);
+  const isPlainThere = urls.some((url) => schemeOf(url) === "http" && hostOf(url) === address && !isLoopback(address));
+  const hasBoth = (scheme === "http" || isPlainThere) && urls.some((url) => schemeOf(url) === "https");
   return {
     peer: stage[schemeOf(urlsOf(etcd, "listen-peer-urls")[0])],
-    client: stage[clientPlace(etcd, preferred).scheme],
+    client: hasBoth ? "bridge" : stage[scheme],
   };
+}
+
+export function clientAuthOf({ flags }: RunningEtcd): ClientTlsSpec["auth"] {
+  if (goBoolean(flags["client-cert-auth"] ?? "")) return "required";
+  return flags["trusted-ca-file"] ? "verify" : "none";
 }
 
 function leafIn({ flags }: RunningEtcd, plane: "" | "peer-"): LeafPaths | undefined {
@@ -29,15 +39,10 @@ export function caFiles({ flags }: RunningEtcd): string[] {
   return [...new Set([flags["trusted-ca-file"], flags["peer-trusted-ca-file"]])].filter((file) => file !== undefined);
 }
 
-/**
- * The certificate that the member uses for a purpose. A peer's certificate is always valid for clients, too, because
- * peers connect to each other; a server's may not be.
- */
-export function leafOfRunning(etcd: RunningEtcd, alias: MemberAlias): LeafPaths | undefined {
+/** The certificate that the member shows on a port. A port without TLS will get that of the other. */
+export function leafOfRunning(etcd: RunningEtcd, alias: "server" | "peer"): LeafPaths | undefined {
   const [server, peer] = [leafIn(etcd, ""), leafIn(etcd, "peer-")];
-  if (alias === "server") return server ?? peer;
-  if (alias === "peer") return peer ?? server;
-  return caFiles(etcd).length === 1 ? (peer ?? server) : (server ?? peer);
+  return alias === "server" ? (server ?? peer) : (peer ?? server);
 }
 
 /**
@@ -54,6 +59,8 @@ export function tlsOfRunning(etcd: RunningEtcd, { tls }: Pick<EtcdSpec, "tls">):
       { alias: "peer", secretName: isOther ? "peer" : folder("peer") },
       { alias: "client", secretName: folder("client") },
     ],
-    client: { auth: etcd.flags["trusted-ca-file"] ? "required" : "none", alsoPlaintext: false },
+    client: { auth: clientAuthOf(etcd), alsoPlaintext: false },
+    minVersion: tls?.minVersion,
+    cipherSuites: tls?.cipherSuites,
   };
 }

@@ -1,4 +1,9 @@
-import { OPEN_FILES } from "../../../../manifests";
+import { posix } from "node:path";
+import { layoutOf, OPEN_FILES } from "../../../../manifests";
+import type { TakeoverProblem } from "../../../ports";
+import { DEFINES_PROCESS } from "../scripts";
+import { type Candidate, mismatch, nameOf } from "./candidate";
+import type { RunningEtcd } from "./running";
 
 /** A line of a service file, such as `LimitNOFILE=40000`. */
 interface Setting {
@@ -7,45 +12,93 @@ interface Setting {
   value: string;
 }
 
-/** Settings that the new service file has as well, or replaces. */
-const REPLACED =
-  /^(Description|Documentation|Type|NotifyAccess|ExecStart|Restart|RestartSec|User|Group|Environment|EnvironmentFile|PassEnvironment|Timeout(Start|Stop)?Sec|StartLimit\w+|WorkingDirectory|Standard(Output|Error)|SyslogIdentifier|KillMode|PermissionsStartOnly|NoNewPrivileges|ProtectSystem|WantedBy|Alias)$/;
+/** Settings that the takeover reads from the process, or that only describe the service. */
+const READ = /^(Description|Documentation|Type|NotifyAccess|ExecStart|Environment|EnvironmentFile|PassEnvironment)$/;
+
+/** Settings that the new service file decides, and those that would run or need files of the former installation. */
+const NOT_KEPT =
+  /^(Restart|RestartSec|User|Group|DynamicUser|Timeout(Start|Stop)?Sec|StartLimit\w+|(Working|Root)Directory|Standard(Output|Error)|SyslogIdentifier|KillMode|PermissionsStartOnly|PIDFile|Exec\w+|Condition\w+|Assert\w+)$/;
+
+/** Those of them that the new service file has, too. */
+const SAME = ["Restart=on-failure", "RestartSec=5", "RestartSec=5s", "WantedBy=multi-user.target"];
 
 const DEPENDENCY = /^(After|Before|Wants|Requires)$/;
 
 /** Units that the service needs no longer, or that are there whenever it starts. */
 const COMMON =
-  /^((network|network-online|network-pre|local-fs|remote-fs|nss-lookup|time-sync|basic|sysinit|multi-user)\.target|(syslog|network|systemd-networkd|NetworkManager)\.service)$/;
+  /^((network|network-online|network-pre|local-fs|nss-lookup|basic|sysinit|multi-user)\.target|(syslog|network|systemd-networkd|NetworkManager)\.service)$/;
 
-/** Settings in a drop-in that do not fit to another service file. */
-const OVERRIDES = /^(Exec\w+|Type|User|Group|EnvironmentFile|WorkingDirectory)$/;
-
-/** The settings of a service file that the new one would not have. Drop-ins apply to the new one, too. */
-export function lostSettings(unit: string, dropIns: string): string[] {
-  const kept = new Set(settingsIn(dropIns).map(({ name }) => name));
-  const lost = settingsIn(unit).filter((setting) => !kept.has(setting.name) && matters(setting));
-  return lost.map(({ section, name, value }) => `[${section}] ${name}=${value}`);
+function definesProcess(text: string): boolean {
+  return new RegExp(DEFINES_PROCESS.replaceAll("[[:space:]]", "[ \\t]"), "m").test(text);
 }
 
-/** The settings of drop-ins that would break the new service file. */
-export function breakingSettings(dropIns: string): string[] {
-  const breaking = settingsIn(dropIns).filter(
-    ({ name, value }) => OVERRIDES.test(name) || (name === "Environment" && /\bETCD_/.test(value)),
-  );
-  return breaking.map(({ name, value }) => `${name}=${value}`);
+/** The drop-ins that stay in force. The others would break the new service file, and are set aside like the former one. */
+export function keptDropIns({ dropIns }: RunningEtcd): Record<string, string> {
+  return Object.fromEntries(Object.entries(dropIns).filter(([, text]) => !definesProcess(text)));
+}
+
+export function replacedDropIns({ dropIns }: RunningEtcd): string[] {
+  return Object.keys(dropIns).filter((path) => definesProcess(dropIns[path]!));
+}
+
+function replacedSettings(etcd: RunningEtcd): Setting[] {
+  const texts = [etcd.unit, ...replacedDropIns(etcd).map((path) => etcd.dropIns[path]!)];
+  return texts.flatMap(settingsIn).filter(matters);
+}
+
+function isKept({ section, name }: Setting): boolean {
+  return section !== "Install" && !NOT_KEPT.test(name);
+}
+
+function lineOf({ name, value }: Setting): string {
+  return `${name}=${value}`;
+}
+
+/** The settings that go into a drop-in, and those that the member loses. */
+export function unitChanges({ spec, etcd }: Candidate): { kept: string[]; lost: string[] } {
+  const all = replacedSettings(etcd);
+  const same = [...SAME, ...["User", "Group"].map((name) => `${name}=${spec.hosts!.user}`)];
+  const lost = all.filter((setting) => !isKept(setting)).map(lineOf);
+  return { kept: all.filter(isKept).map(lineOf), lost: lost.filter((line) => !same.includes(line)) };
+}
+
+/** The text of that drop-in; undefined if no setting stays. */
+export function adoptedDropIn(etcd: RunningEtcd): string | undefined {
+  const kept = replacedSettings(etcd).filter(isKept);
+  if (kept.length === 0) return undefined;
+  const lines = [...new Set(kept.map(({ section }) => section))].flatMap((section) => [
+    `[${section}]`,
+    ...kept.filter((each) => each.section === section).map(lineOf),
+  ]);
+  return [
+    "# Settings of the former service file. pulumi-etcd has written them once, and you may change them.",
+    ...lines,
+  ].join("\n");
+}
+
+/** A drop-in in another folder belongs to a package, or applies to other services, too. */
+export function unitProblems(member: Candidate): TakeoverProblem[] {
+  const hosts = member.spec.hosts!;
+  const { dropIns } = layoutOf(hosts);
+  return replacedDropIns(member.etcd)
+    .filter((path) => posix.dirname(path) !== dropIns)
+    .map((path) => {
+      const rule = `the drop-in ${path} on ${nameOf(member)} would also change how the new service file starts etcd`;
+      return mismatch("service", hosts.service, rule, `Move it to ${dropIns}, and run \`systemctl daemon-reload\``);
+    });
 }
 
 function matters({ name, value }: Setting): boolean {
   if (name === "LimitNOFILE") return !(Number(value.split(":")[0]) <= OPEN_FILES);
   if (DEPENDENCY.test(name)) return !value.split(/\s+/).every((unit) => COMMON.test(unit));
-  return !REPLACED.test(name);
+  return !READ.test(name);
 }
 
 function settingsIn(text: string): Setting[] {
   let section = "";
   return text
-    .replace(/\\\n/g, " ")
-    .split("\n")
+    .replace(/\\\r?\n/g, " ")
+    .split(/\r?\n/)
     .flatMap((line) => {
       section = /^\s*\[(\w+)\]/.exec(line)?.[1] ?? section;
       const [, name, value] = /^\s*(\w+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];

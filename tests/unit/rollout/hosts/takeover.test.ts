@@ -11,7 +11,7 @@ const { spec } = parseHosts({ name: "db", hosts }, []);
 const overriding = (port, methods) => new Proxy(port, { get: (_, key) => methods[key] ?? port[key]?.bind(port) });
 
 /** Checks a takeover in which the first calls of one method get no answer. `own`: members that are taken over already. */
-async function takeOver(method, unanswered, change = (answer) => answer, own = [], problems = []) {
+async function takeOver(method, unanswered, change = (answer) => answer, own = [], found = {}) {
   const scenario = new HostsScenario(3, [20]);
   await scenario.until({});
   let calls = 0;
@@ -24,11 +24,11 @@ async function takeOver(method, unanswered, change = (answer) => answer, own = [
     const asFound = (pod) =>
       own.includes(pod.name) ? { ...pod, ready: false } : { ...pod, revision: FOREIGN_TEMPLATE };
     const foreign = {
-      hosts: overriding(ports.hosts, { takeover: async () => ({ problems, notes: ["takes over"] }) }),
+      hosts: overriding(ports.hosts, { takeover: async () => ({ problems: [], notes: ["takes over"], ...found }) }),
       members: overriding(ports.members, { pods: async (...args) => (await ports.members.pods(...args)).map(asFound) }),
       etcd: overriding(etcd, { [method]: ask }),
     };
-    return checkHosts({ ...ports, ...foreign }, spec);
+    return checkHosts({ ...ports, ...foreign }, { spec, leaves: {} }).then(({ notes }) => notes);
   });
 }
 
@@ -53,9 +53,9 @@ test("an interrupted takeover goes on while the member that it has restarted is 
   expect(await takeOver("versions", 0, undefined, ["db-2"])).toEqual(["takes over"]);
 });
 
-test("a version that is too old is named before other problems, also if it is told late", async () => {
+test("a version that is too old is named before other problems, also if no member answers", async () => {
   const problems = [{ path: "etcd:tls", rule: "is required", fix: "Set tls" }];
-  const old = () => ({ server: "3.4.23" });
-  await expect(takeOver("versions", 3, old, [], problems)).rejects.toThrow("db-0 runs etcd 3.4.23");
-  await expect(takeOver("versions", Infinity, old, [], problems)).rejects.toThrow("etcd:tls: is required");
+  const refusal = (versions) => takeOver("versions", Infinity, undefined, [], { problems, versions });
+  await expect(refusal({ "db-0": "3.4.23" })).rejects.toThrow("db-0 runs etcd 3.4.23");
+  await expect(refusal({ "db-0": "3.7.5" })).rejects.toThrow("etcd:tls: is required");
 });

@@ -24,7 +24,7 @@ async function restored(spec, user = undefined, isOnHosts = false) {
 test("data with authentication is refused if nobody could log in to it", async () => {
   await expect(restored(plainSpec())).rejects.toThrow(/^etcd:auth.secretName: is required.*any password/);
   const { spec } = parseHosts({ hosts: [{ name: "db-0", address: "10.0.0.1" }] }, []);
-  await expect(restored(spec, undefined, true)).rejects.toThrow(/^etcd:tls: is required/);
+  await expect(restored(spec, undefined, true)).rejects.toThrow(/^etcd:rootPassword: is required.*any password/);
 });
 
 test("a client certificate is enough", async () => {

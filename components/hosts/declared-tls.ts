@@ -1,0 +1,114 @@
+import * as pulumi from "@pulumi/pulumi";
+import {
+  applicationOf,
+  certificateOf,
+  type LeafAlias,
+  type LeafSpec,
+  type ParsedHosts,
+  type PemLeaf,
+  parseHosts,
+  type TrustedCa,
+} from "../../config";
+import type { HostMaterial } from "../../manifests";
+import { mapInput } from "../arguments/inputs";
+import type { ReadArgs } from "../arguments/read-args";
+import { casToKeep } from "../certificates/former-ca";
+import { OwnCa, type OwnLeaf } from "../certificates/own-ca";
+import { keepProtectedCas } from "../certificates/protected-cas";
+import { casOfHosts } from "../certificates/stored-cas";
+import { readLastUpdate } from "../resources/own-state";
+import { signWithGivenCa } from "./given-ca";
+import { handedCa, handedLeaves } from "./handed-pem";
+
+export interface HostCertificate {
+  /** PEM, with the intermediate certificates in any order. */
+  certificate: pulumi.Input<string>;
+  /** PEM. */
+  key: pulumi.Input<string>;
+}
+
+/** The arguments with which a program provides certificates or a CA. */
+export interface GivenTls {
+  /** `peer` and `client` default to the server's certificate. Pulumi keeps them as secrets. */
+  certificates?:
+    | { server: HostCertificate; peer?: HostCertificate | undefined; client?: HostCertificate | undefined }
+    | undefined;
+  /** The CA certificates that members accept, PEM. Members trust a new CA before its certificates are served. */
+  ca?: pulumi.Input<string> | undefined;
+  /**
+   * The private key of a CA in `ca`, PEM. The program then issues and renews all certificates with that CA, as it does with
+   * `tls.ca`. The key stays in the state, encrypted, and never reaches a host.
+   */
+  caKey?: pulumi.Input<string> | undefined;
+}
+
+export type HandedLeaves = HostMaterial["leaves"];
+
+export interface DeclaredTls {
+  /** PEM. */
+  ca?: pulumi.Input<string> | undefined;
+  /** Those of the members. */
+  leaves: pulumi.Output<HandedLeaves>;
+  /** All that the program issues. */
+  issued: OwnLeaf[];
+}
+
+interface Component {
+  name: string;
+  parent: pulumi.Resource;
+}
+
+/** Keeps the generations of `tls.ca` from before a paused change. Returns a server certificate of each. */
+export async function declareFormerCas(
+  { name, parent }: Component,
+  { shape: { own }, real }: ReadArgs<ParsedHosts>,
+  owner: pulumi.Output<string>,
+): Promise<pulumi.Output<PemLeaf>[]> {
+  const last = await readLastUpdate("HostRollout", { name, parent }, owner);
+  const server = mapInput(real, serverOfOwnCa);
+  return casToKeep(last ? casOfHosts(last) : [], own?.ca).map((ca) =>
+    OwnCa.former(name, ca, { parent }, server, own?.rotate),
+  );
+}
+
+/** The members' CA and certificates: those of the cluster's own CA, of an existing one, or those that the program provides. */
+export function declareTls(
+  { name, parent }: Component,
+  { certificates, ca, caKey }: GivenTls,
+  { shape, real }: ReadArgs<ParsedHosts>,
+  former?: Promise<unknown>,
+): DeclaredTls {
+  const { spec, own } = shape;
+  if (!spec.tls) return { leaves: pulumi.secret<HandedLeaves>({}), issued: [] };
+  if (!own) return { leaves: asSecret(handedLeaves(name, certificates)), ca: handedCa(name, ca), issued: [] };
+  const leafOf = (alias: LeafAlias): pulumi.Input<LeafSpec> =>
+    mapInput(real, (hosts) => certificateOf(hosts.own, alias)!);
+  // A CA that the pause refuses must not take the place of the present one.
+  const opts = { parent, dependsOn: former?.then(() => []) };
+  const made = own.ca && new OwnCa(name, own, own.ca, opts, leafOf);
+  keepProtectedCas(name, parent, own, opts);
+  const issued = made?.leaves ?? signWithGivenCa(name, own, { ca, caKey: caKey! }, opts, leafOf);
+  const ofMembers = issued.filter(({ alias }) => applicationOf(alias) === undefined);
+  const trusted = mapInput(real, (hosts) => hosts.own?.trustedCAs ?? []);
+  return {
+    ca: bundle(made?.certificate ?? handedCa(name, ca)!, trusted),
+    leaves: asSecret(Object.fromEntries(ofMembers.map(({ alias, certificate, key }) => [alias, { certificate, key }]))),
+    issued,
+  };
+}
+
+function asSecret(leaves: Record<string, pulumi.Input<HostCertificate>>): pulumi.Output<HandedLeaves> {
+  return pulumi.secret(pulumi.output(leaves)) as pulumi.Output<HandedLeaves>;
+}
+
+/** On hosts, trusted CAs are always given as PEM. */
+function bundle(ca: pulumi.Input<string>, trusted: pulumi.Input<TrustedCa[]>): pulumi.Output<string> {
+  const pems = (all: TrustedCa[]): string[] => all.flatMap((each) => ("pem" in each ? each.pem : []));
+  return pulumi.all([ca, trusted]).apply(([own, others]) => [own, ...pems(others as TrustedCa[])].join("\n"));
+}
+
+/** If the program provides the certificates now, it has the defaults of `tls.ca`. */
+export function serverOfOwnCa({ own, spec }: ParsedHosts): LeafSpec {
+  const tls = own ?? parseHosts({ name: spec.name, hosts: spec.hosts!.members, tls: { ca: {} } }, []).own;
+  return certificateOf(tls, "server")!;
+}

@@ -1,0 +1,63 @@
+import { parse } from "yaml";
+import { isEtcdFlag } from "../../../../config";
+import { normalized, type RunningEtcd } from "./running";
+
+/* From embed/config.go of etcd 3.5.37, 3.6.18 and 3.7.5. */
+
+const SECTIONS: Record<string, string> = {
+  "client-transport-security": "",
+  "peer-transport-security": "peer-",
+  "socket-options": "socket-",
+};
+
+/** Keys whose flag has another name, with the prefix of their section. */
+const RENAMED: Record<string, string> = {
+  "allowed-hostname": "client-cert-allowed-hostname",
+  "peer-allowed-cn": "peer-cert-allowed-cn",
+  "peer-allowed-hostname": "peer-cert-allowed-hostname",
+  "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
+};
+
+/** etcd ignores these flags' names at the top of the file. */
+const ONLY_IN_SECTIONS = /(cert|key|ca|crl)-file$|client-cert-auth$|auto-tls$|cert-allowed-|^socket-/;
+
+/** The file has these in nanoseconds. */
+const DURATION =
+  /^grpc-keepalive-|(batch|sleep|notify)-interval$|(corrupt|hash|downgrade)-check-time$|warning-.*-duration$/;
+
+/** The member with the flags that its config file stands for. With such a file, etcd ignores all flags and variables. */
+export function withConfigFile(etcd: RunningEtcd, text: string): RunningEtcd {
+  const flags = entriesOf(readYaml(text)).flatMap(([key, value]): [string, unknown][] => {
+    const prefix = SECTIONS[key];
+    if (prefix !== undefined) return entriesOf(value).map(([name, inner]) => [prefix + name, inner]);
+    return ONLY_IN_SECTIONS.test(key) ? [] : [[key, value]];
+  });
+  const known = flags
+    .map(([key, value]) => [RENAMED[key] ?? key, value] as const)
+    .filter(([flag]) => isEtcdFlag(flag))
+    .map(([flag, value]) => [flag, typeof value === "bigint" && DURATION.test(flag) ? duration(value) : textOf(value)]);
+  const file = etcd.flags["config-file"]!;
+  return { ...etcd, flags: { ...normalized(Object.fromEntries(known), etcd.folder), "config-file": file } };
+}
+
+/** A file that was deleted or damaged since etcd's start has no settings. */
+function readYaml(text: string): unknown {
+  try {
+    return parse(text, { version: "1.1", intAsBigInt: true, uniqueKeys: false, logLevel: "error" });
+  } catch {
+    return undefined;
+  }
+}
+
+function entriesOf(section: unknown): [string, unknown][] {
+  if (typeof section !== "object" || section === null) return [];
+  return Object.entries(section).map(([key, value]) => [key.toLowerCase(), value]);
+}
+
+function textOf(value: unknown): string {
+  return [value ?? []].flat().join(",");
+}
+
+function duration(nanoseconds: bigint): string {
+  return nanoseconds % 1_000_000_000n === 0n ? `${nanoseconds / 1_000_000_000n}s` : `${nanoseconds}ns`;
+}

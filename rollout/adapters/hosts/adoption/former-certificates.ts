@@ -1,0 +1,27 @@
+import { quote, shellScript } from "../../../../manifests";
+import type { FormerCertificate } from "../../../ports";
+import { SECTION, sectionsOf } from "../scripts";
+
+/** Lists the certificates beside these files. A folder of the system's CAs is left out. */
+export function listingOf(paths: string[]): string {
+  const folders = [...new Set(paths.map((path) => path.replace(/\/[^/]*$/, "")))].filter(
+    (folder) => !/^(|\/etc|\/etc\/(ssl|pki\/tls)\/certs)$/.test(folder),
+  );
+  const files = [...paths.map(quote), ...folders.map((folder) => `${quote(folder)}/*`)];
+  return `{ grep -ls "BEGIN CERTIFICATE" ${files.join(" ")} </dev/null || true; } | sort -u`;
+}
+
+/** Prints the certificates whose paths a command lists, but no key that is in the same file. */
+export function formerCertificatesScript(listing: string): string {
+  return shellScript([
+    `${listing} | while read -r path; do`,
+    `  echo "${SECTION}$path"`,
+    `  sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$path" 2>/dev/null || true`,
+    "  echo",
+    "done",
+  ]);
+}
+
+export function readFormerCertificates(host: string, output: string): FormerCertificate[] {
+  return Object.entries(sectionsOf(output)).map(([path, certificate]) => ({ host, path, certificate }));
+}

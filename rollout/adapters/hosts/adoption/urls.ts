@@ -1,0 +1,66 @@
+import { CLIENT_PORT } from "../../../../config";
+import type { RunningEtcd } from "./running";
+
+/** The values of the flags that a URL is read from, if etcd was started without them. */
+const DEFAULT_URLS = {
+  "listen-client-urls": "http://localhost:2379",
+  "listen-client-http-urls": "",
+  "advertise-client-urls": "http://localhost:2379",
+  "listen-metrics-urls": "",
+  "listen-peer-urls": "http://localhost:2380",
+  "initial-advertise-peer-urls": "http://localhost:2380",
+};
+
+export function urlsOf({ flags }: RunningEtcd, flag: keyof typeof DEFAULT_URLS): URL[] {
+  const text = flags[flag] ?? DEFAULT_URLS[flag];
+  return text.split(",").flatMap((url) => (URL.canParse(url.trim()) ? [new URL(url.trim())] : []));
+}
+
+/** Host of a URL, without the brackets of an IPv6 address. */
+export function hostOf({ hostname }: URL): string {
+  return hostname.replace(/^\[(.*)\]$/, "$1");
+}
+
+/** Where the host itself reaches the client port. `preferred`: the address that the member will have. */
+export function clientPlace(etcd: RunningEtcd, preferred: string): Place {
+  const urls = urlsOf(etcd, "listen-client-urls").filter(({ port }) => port === String(CLIENT_PORT));
+  return placeOf(urls, preferred);
+}
+
+/** The same for the port that serves HTTP. */
+export function httpPlace(etcd: RunningEtcd, preferred: string): Place & { port: number } {
+  const urls = urlsOf(etcd, "listen-client-http-urls");
+  if (urls.length === 0) return { ...clientPlace(etcd, preferred), port: CLIENT_PORT };
+  const { port } = urls[0]!;
+  return {
+    ...placeOf(
+      urls.filter((url) => url.port === port),
+      preferred,
+    ),
+    port: Number(port),
+  };
+}
+
+interface Place {
+  address: string;
+  scheme: "http" | "https";
+}
+
+function placeOf(urls: URL[], preferred: string): Place {
+  const url =
+    urls.find((each) => hostOf(each) === preferred) ?? urls.find((each) => !isLoopback(hostOf(each))) ?? urls[0];
+  const host = url ? hostOf(url) : preferred;
+  return { address: /^(localhost|0\.0\.0\.0|::)$/.test(host) ? "127.0.0.1" : host, scheme: schemeOf(url) };
+}
+
+export function schemeOf(url: URL | undefined): "http" | "https" {
+  return url?.protocol === "https:" ? "https" : "http";
+}
+
+export function clientUrls(etcd: RunningEtcd): URL[] {
+  return [...urlsOf(etcd, "listen-client-urls"), ...urlsOf(etcd, "listen-client-http-urls")];
+}
+
+export function isLoopback(host: string): boolean {
+  return /^(localhost|127\..*|::1)$/.test(host);
+}

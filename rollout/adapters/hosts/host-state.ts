@@ -1,0 +1,165 @@
+import type { HostsSpec } from "../../../config";
+import {
+  annotationsIn,
+  environmentOf,
+  type HostLayout,
+  isSameUnit,
+  layoutOf,
+  placeIn,
+  TEMPLATE_HASH,
+  TRUST_BUNDLE_KEY,
+  type UnitPlace,
+} from "../../../manifests";
+import type { Schedule } from "../../ports";
+import { stampOf } from "./copied-binary";
+
+export interface HostState {
+  /** Annotations of the template from which the running process was started; absent if none runs. */
+  running?: Record<string, string>;
+  /** Annotations of the installed service file; absent if none is installed. */
+  installed?: Record<string, string>;
+  /** Annotations of the next service file, which may not be installed yet. */
+  next?: Record<string, string>;
+  /**
+   * Whether somebody has edited the installed service file (it differs from the next one, but has its hash), or made the
+   * member run another program than the copied etcd.
+   */
+  edited: boolean;
+  installedText: string;
+  /** The next service file. */
+  nextText: string;
+  /** Whether the member has that file, but for the hash, which changes with the list of hosts. */
+  isUpToDate: boolean;
+  /** Whether the copied etcd, which the next service file starts, is missing or was replaced. */
+  lacksBinary: boolean;
+  /** Annotations of the workload. */
+  record?: Record<string, string>;
+  /** Certificates and CAs that etcd reads, and the trust bundle for clients on the same host. */
+  needed: string[];
+  /** The files in the folder for certificates. */
+  files: string[];
+  /** The first names in the data directory. */
+  data: string[];
+  /** The first files in the folder for certificates, if this program has never written to the host. */
+  strangers: string[];
+  /** Service file of the same name that was not written by this program. Its package may have installed it. */
+  foreign?: string;
+  /** Whether somebody has replaced this program's service file with another. The member then counts as installed and edited. */
+  overwritten: boolean;
+  /** The paths of the certificates that the host had before its adoption. */
+  formerFiles: string[];
+  /** Whether the config folder has files, and only its owner may enter it. */
+  hasPrivateFolder: boolean;
+  /** Whether there is a program at the path of the spec. */
+  hasBinary: boolean;
+  /** The certificate in the server's folder, PEM. */
+  leaf: string;
+  /** Properties of the service, as `systemctl show` prints them. */
+  service: Record<string, string>;
+  /** The end of the member's log, if its service has failed and does not run again yet. */
+  log: string;
+  /** The first bytes of a file of etcd's write-ahead log; absent if there is none. */
+  logHead?: Buffer;
+  /** The free space for the data directory, in bytes; absent if that does not exist. */
+  freeBytes?: number;
+  /** The content of bootstrap.env. */
+  bootstrap: string;
+  /** The mark of data that was kept; empty if there is none. */
+  kept: string;
+  hasLease: boolean;
+  place: UnitPlace;
+  /** This host's copy of the `Notes`. */
+  notes: string;
+  copies: string[];
+  schedule: Schedule;
+}
+
+/** Interprets the output of `inspectScript`. */
+export function readState(hosts: HostsSpec, sections: Record<string, string>): HostState {
+  const { service = "", process = "", unit = "", next = "", record = "" } = sections;
+  const { files = "", data = "", strangers = "", leaf = "", log = "" } = sections;
+  const properties = Object.fromEntries(
+    service
+      .split("\n")
+      .flatMap((line) => [/^(\w+)=(.*)$/.exec(line)?.slice(1) ?? []])
+      .filter((pair) => pair.length === 2),
+  );
+  const running = annotationsIn(process.split("\n"));
+  const written = annotationsIn(environmentOf(unit));
+  const wanted = annotationsIn(environmentOf(next));
+  const overwritten = unit !== "" && !(TEMPLATE_HASH in written) && next !== "" && Boolean(sections.marks);
+  const installed = overwritten ? wanted : written;
+  const own = overwritten || !(TEMPLATE_HASH in written) ? next : unit;
+  const isNext = TEMPLATE_HASH in installed && installed[TEMPLATE_HASH] === wanted[TEMPLATE_HASH];
+  const runsOther = TEMPLATE_HASH in running && isOtherProgram(hosts, sections.program, next);
+  return {
+    running: TEMPLATE_HASH in running ? running : undefined,
+    installed: TEMPLATE_HASH in installed ? installed : undefined,
+    next: next ? wanted : undefined,
+    edited: isNext && (unit !== next || runsOther),
+    installedText: unit,
+    nextText: next,
+    isUpToDate: isSameUnit(unit, next) && !runsOther,
+    lacksBinary: isOtherProgram(hosts, sections.binary || "none", next),
+    record: record ? JSON.parse(record) : undefined,
+    needed: filesIn(overwritten ? next : unit, layoutOf(hosts)),
+    files: linesOf(files),
+    data: linesOf(data),
+    strangers: linesOf(strangers),
+    foreign: TEMPLATE_HASH in installed ? undefined : foreignUnit(layoutOf(hosts).unit, unit, properties),
+    overwritten,
+    formerFiles: linesOf(sections.former ?? ""),
+    hasPrivateFolder: Boolean(sections.private),
+    hasBinary: Boolean(sections.binary),
+    leaf,
+    service: properties,
+    log,
+    ...dataIn(sections),
+    ...spaceIn(sections),
+    schedule: scheduleIn(sections),
+    place: placeIn(own),
+  };
+}
+
+/** Whether a program, by the time of its modification, is not the copied etcd that the next service file starts. */
+function isOtherProgram({ binary }: HostsSpec, modified = "", next: string): boolean {
+  const stamp = next.includes(`\nExecStart=${binary} `) ? stampOf(binary) : undefined;
+  return stamp !== undefined && !["", stamp].includes(modified.trim());
+}
+
+function filesIn(unit: string, { trust }: HostLayout): string[] {
+  const own = [...unit.matchAll(/^ *--(?:peer-)?(?:cert|key|trusted-ca)-file=(\S+)/gm)].map(([, path]) => path!);
+  return own.length > 0 ? [...new Set([...own, `${trust}/${TRUST_BUNDLE_KEY}`])] : [];
+}
+
+/** The service file that systemd uses, or would use, for a service that was not installed by this program. */
+function foreignUnit(unit: string, written: string, { LoadState, FragmentPath }: Record<string, string>) {
+  if (FragmentPath) return FragmentPath;
+  // systemd has no file for some services, such as masked ones.
+  return written !== "" || !["", "not-found"].includes(LoadState ?? "") ? unit : undefined;
+}
+
+function dataIn({
+  head,
+  bootstrap = "",
+  kept = "",
+  lease,
+  notes = "",
+  copies = "",
+}: Record<string, string>): Pick<HostState, "logHead" | "bootstrap" | "kept" | "hasLease" | "notes" | "copies"> {
+  const logHead = head ? Buffer.from(head.replace(/\s/g, ""), "hex") : undefined;
+  return { logHead, bootstrap, kept: kept.trim(), hasLease: Boolean(lease), notes, copies: linesOf(copies) };
+}
+
+function spaceIn({ free = "" }: Record<string, string>): Pick<HostState, "freeBytes"> {
+  const [, blocks, size] = /^(\d+) (\d+)$/m.exec(free) ?? [];
+  return blocks === undefined ? {} : { freeBytes: Number(blocks) * Number(size) };
+}
+
+function scheduleIn({ schedule: files = "", timer = "", failure }: Record<string, string>): Schedule {
+  return { files, isActive: timer.includes("ActiveState=active"), failure: failure?.trim() };
+}
+
+export function linesOf(text: string): string[] {
+  return text.split("\n").filter((line) => line !== "");
+}

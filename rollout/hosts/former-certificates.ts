@@ -1,0 +1,55 @@
+import type { X509Certificate } from "node:crypto";
+import { WARN_MS } from "../checks";
+import { type HostsCluster, readBundle } from "../cluster";
+import type { FormerCertificate } from "../ports";
+import { certificatesOf, chainsTo, endOf } from "../x509";
+
+const MAX_PATHS = 12;
+
+interface Coming {
+  isTakeover: boolean;
+  /** The CAs that members trust after the update, PEM. Undefined if the preview does not know them. */
+  ca: string | undefined;
+}
+
+/**
+ * Names the certificate files from before a takeover, which other programs may go on reading: at the takeover, before members stop
+ * trusting them, and before they expire.
+ */
+export async function formerCertificateWarnings(cluster: HostsCluster, { isTakeover, ca }: Coming): Promise<string[]> {
+  const { ports } = cluster;
+  const files = ((await ports.hosts.formerCertificates?.()) ?? []).flatMap(withLeaf);
+  if (files.length === 0) return [];
+  const [now, bundle = ""] = [ports.clock.now(), await readBundle(cluster)];
+  const working = files.filter(({ certificate, leaf }) => chainsTo(certificate, bundle) && endOf(leaf) > now);
+  const dropped = working.filter(({ certificate }) => ca !== undefined && !chainsTo(certificate, ca));
+  const ending = working.filter(({ leaf }) => endOf(leaf) - now < WARN_MS);
+  const fix = "Give the programs that read them certificates of etcd:tls.clients";
+  if (isTakeover) return [`nothing renews these files on the hosts from now on: ${listOf(files)}. ${fix}`];
+  if (dropped.length > 0) return [`members stop accepting these files on the hosts: ${listOf(dropped)}. ${fix}`];
+  return ending.length > 0
+    ? [`nothing renews these files on the hosts: ${listOf(ending)}. ${fix}, and delete the files`]
+    : [];
+}
+
+type Parsed = FormerCertificate & { leaf: X509Certificate };
+
+/** CAs and damaged files are left out. */
+function withLeaf(file: FormerCertificate): Parsed[] {
+  try {
+    const [leaf] = certificatesOf(file.certificate);
+    return leaf && !leaf.ca ? [{ ...file, leaf }] : [];
+  } catch {
+    return [];
+  }
+}
+
+/** Each path once, with its first expiry on any host. */
+function listOf(files: Parsed[]): string {
+  const sorted = files.toSorted((a, b) => endOf(a.leaf) - endOf(b.leaf));
+  const entries = sorted
+    .filter(({ path }, index) => sorted.findIndex((each) => each.path === path) === index)
+    .map(({ path, leaf }) => `${path} (valid until ${new Date(endOf(leaf)).toISOString().slice(0, 10)})`);
+  const more = entries.length - MAX_PATHS;
+  return entries.slice(0, MAX_PATHS).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

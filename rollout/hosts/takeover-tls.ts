@@ -1,0 +1,146 @@
+import { canonicalIp, codedProblem, hostSans } from "../../config";
+import { type HostsCluster, readBundle } from "../cluster";
+import type { ArgumentEdit, LivePod, Takeover, TakeoverProblem } from "../ports";
+import { askedOffer, certificatesOf, coversName, endOf, firstEndingCa } from "../x509";
+import type { HostsRequest } from "./actions";
+import { Code } from "./arguments-block";
+import { handedProblems, namesOfLeaf } from "./handed";
+import { serverLeaves } from "./pause";
+import type { HandedLeaf } from "./tls";
+
+const EXPIRED = "docs/hosts-expired.md";
+
+/** The members' certificates. */
+interface Present {
+  leaves: HandedLeaf[];
+  /** What is to blame if members refuse new connections. */
+  expired: "certificates" | "ca" | undefined;
+}
+
+/** What the program lacks to take over members with TLS: a source of certificates, and the names that the present ones have. */
+export async function sourceProblems(
+  cluster: HostsCluster,
+  request: HostsRequest,
+  { demandedNames = [], problems }: Takeover,
+  pods: LivePod[],
+): Promise<TakeoverProblem[]> {
+  const { ports, spec } = cluster;
+  const [bundle, byHost] = await Promise.all([readBundle(cluster), serverLeaves(cluster)]);
+  const leaves = [...byHost.values()];
+  if (!bundle || leaves.length === 0) return [];
+  const now = ports.clock.now();
+  const isCaOver = leaves.some(({ certificate }) => {
+    const ca = firstEndingCa(certificate, bundle, now);
+    return ca !== undefined && endOf(ca) < now;
+  });
+  const isOver = pods.some(({ stranded }) => stranded === "expired");
+  const present: Present = { leaves, expired: isOver ? (isCaOver ? "ca" : "certificates") : undefined };
+  // The block gives these hosts other names or addresses.
+  const wrong = problems.filter(({ path }) => /^etcd:hosts\[.*\.(name|address)$/.test(path)).map(({ value }) => value);
+  const lost = lostNames(request, present, wrong);
+  const forIssued = [...nameEdits(lost), ...demandedNames];
+  if (!request.ownServer) {
+    const [fault] = await handedProblems(ports, request);
+    return !spec.tls || (fault && isNoNewCertificate(request, present))
+      ? [noSource(present, request.leaves.server && fault, forIssued)]
+      : pauseProblems(request, present);
+  }
+  const flagged = demandedNames.length > 0 && !Object.keys(spec.extraArgs).some((flag) => /cert-allowed/.test(flag));
+  const demanded = codedProblem(
+    "ETCD_HOST_MISMATCH",
+    "tls.certificates",
+    undefined,
+    "must have the names that the members' flags admit",
+    "Add them",
+  );
+  return [
+    ...pauseProblems(request, present),
+    ...(request.hasCaKey ? [...expiredSigner(request, now), ...nameProblems(lost)] : []),
+    ...(flagged ? [{ ...demanded, edits: demandedNames }] : []),
+  ];
+}
+
+/** A fault of another certificate is for its owner to correct. */
+function isNoNewCertificate({ leaves: { server } }: HostsRequest, { leaves }: Present): boolean {
+  const idOf = ({ certificate }: HandedLeaf): string | undefined => certificatesOf(certificate)[0]?.fingerprint256;
+  return !server || leaves.some((leaf) => idOf(leaf) === idOf(server));
+}
+
+const WITH_KEY: ArgumentEdit[] = [
+  [["ca"], new Code('readFileSync("ca.pem", "utf8")')],
+  [["caKey"], new Code('pulumi.secret(readFileSync("ca-key.pem", "utf8"))')],
+];
+
+function noSource({ expired }: Present, fault: TakeoverProblem | undefined, names: ArgumentEdit[]): TakeoverProblem {
+  const own: ArgumentEdit = [["tls", "ca"], {}];
+  const [why, fix, edits]: [string, string, ArgumentEdit[]] =
+    expired === "ca"
+      ? [
+          "their CA has expired",
+          `Set tls.ca, and give clients new files. To keep the CA instead, see ${EXPIRED}`,
+          [own],
+        ]
+      : expired
+        ? [
+            "theirs have expired",
+            `Pass their CA as ca, and its private key as caKey. Without that key, see ${EXPIRED}`,
+            WITH_KEY,
+          ]
+        : [
+            fault ? `not all can use certificates.server (${fault.rule})` : "the program has none",
+            "Set tls.ca and tls.pauseCAChange, with which each host keeps its own until the clients have moved to a new CA. To keep the CA instead, pass it as ca, and its private key as caKey",
+            [own, [["tls", "pauseCAChange"], true]],
+          ];
+  const removed: ArgumentEdit[] = fault ? [[["certificates"], undefined]] : [];
+  const problem = codedProblem(
+    "ETCD_HOST_MISMATCH",
+    "tls",
+    undefined,
+    `the members need certificates, and ${why}`,
+    fix,
+  );
+  return { ...problem, edits: [[["tls"], {}, "unless set"], ...edits, ...removed, ...names] };
+}
+
+function pauseProblems({ spec }: HostsRequest, { expired }: Present): TakeoverProblem[] {
+  if (!expired || !spec.tls?.pauseCAChange) return [];
+  const rule = "cannot keep certificates that have expired";
+  const fix = `Remove it. To keep the clients' files, sign with their CA instead (${EXPIRED})`;
+  const problem = codedProblem("ETCD_CERTIFICATE_UNUSABLE", "tls.pauseCAChange", true, rule, fix);
+  return [{ ...problem, edits: [[["tls", "pauseCAChange"], undefined]] }];
+}
+
+/** Known before anything is signed. */
+function expiredSigner({ ca = "" }: HostsRequest, now: number): TakeoverProblem[] {
+  const cas = certificatesOf(ca);
+  if (cas.length === 0 || cas.some((each) => endOf(each) > now)) return [];
+  const fix = `Renew it with the same key, or set etcd:tls.ca instead of caKey (${EXPIRED})`;
+  return [codedProblem("ETCD_CERTIFICATE_UNUSABLE", "ca", undefined, `expired on ${cas[0]!.validTo}`, fix)];
+}
+
+/** The names under which clients may reach a member now, and that the issued certificate would lack. */
+function lostNames({ spec, ownServer }: HostsRequest, { leaves }: Present, wrong: unknown[]): string[] {
+  const asked = ownServer ? askedOffer(ownServer).names : Object.values(hostSans(spec.hosts!, spec.tls)).flat();
+  const coming = asked.filter((name) => !wrong.includes(name));
+  const present = leaves.flatMap(namesOfLeaf).filter((name) => canonicalIp(name) ?? /^[*\w.-]+$/.test(name));
+  return [...new Set(present)].filter((name) => !coversName(coming, name));
+}
+
+function nameEdits(names: string[]): ArgumentEdit[] {
+  const byKey = {
+    dnsNames: names.filter((name) => !canonicalIp(name)),
+    ipAddresses: names.filter((name) => canonicalIp(name)),
+  };
+  return Object.entries(byKey)
+    .filter(([, some]) => some.length > 0)
+    .map(([key, some]) => [["tls", "certificates", { alias: "server" }, key], some]);
+}
+
+function nameProblems(lost: string[]): TakeoverProblem[] {
+  if (lost.length === 0) return [];
+  const rule = `lacks ${lost.join(", ")}, which the members' certificates have, and clients may connect to`;
+  const fix = "Add these names. A later update can remove them";
+  return [
+    { ...codedProblem("ETCD_HOST_MISMATCH", "tls.certificates[server]", undefined, rule, fix), edits: nameEdits(lost) },
+  ];
+}

@@ -48,7 +48,7 @@ export PULUMI_ETCD_E2E_ROWS := $(ROWS)
 test-e2e: build ## SUITE=main, operations, faults, pairs, petsets, applications, vault, gitops, network, zones or large; or FILE=PATH.
 	@$(COUNTED) $(or $(SUITE),$(if $(FILE),,main)) $(FILE)
 
-test-hosts: build ## SUITE=hosts, systemd, host-faults, apiserver or monitoring; or FILE=tests/hosts/faults/NAME.test.ts.
+test-hosts: build ## SUITE=hosts, systemd, adoption, host-faults, apiserver or monitoring; or FILE=tests/hosts/faults/NAME.test.ts.
 	@node tools/test.ts $(or $(SUITE),$(if $(FILE),,hosts)) $(FILE)
 
 test-release: build ## Every test that has not passed on this code yet; a part with SUITE=A,B or FILE=PATH.

@@ -8,6 +8,7 @@ const common = require("./tests/jest-common");
 const PROJECTS = {
   systemd: ["hosts/systemd/"],
   apiserver: ["hosts/apiserver/"],
+  adoption: ["hosts/adoption/"],
   "hosts-full": ["hosts/ssh/.*-full\\.test"],
   hosts: ["hosts/"],
   monitoring: ["integration/monitoring/"],

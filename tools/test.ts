@@ -33,7 +33,7 @@ const suiteOf = (file: string): string | undefined =>
 const stray = files.find((file) => !suiteOf(file));
 if (stray !== undefined) {
   report(
-    `"${stray}" is not a test file below tests/e2e or tests/hosts/faults. Run others with npm run jest -- PATTERN`,
+    `"${stray}" is not a test file below tests/e2e, tests/hosts/adoption or tests/hosts/faults. Run others with npm run jest -- PATTERN`,
   );
   process.exit(2);
 }

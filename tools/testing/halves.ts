@@ -4,7 +4,7 @@ import { endToEnd } from "./end-to-end.ts";
 import { adapters, hosts, programs, quickUnit, simulation, slowUnit } from "./projects.ts";
 import { SUITES, type Suite } from "./suites.ts";
 
-/* CI runs the suites lint, typecheck, unit, simulation, hosts and main. These two halves divide them. */
+/* CI runs the suites lint, typecheck, unit, simulation, hosts and main, and one file of adoption. These two halves divide them. */
 
 /** Removes and adds TLS, changes the CA and rotates, on three members under load. */
 const MAIN_JOB = "tests/e2e/three-members.test.ts";
@@ -28,6 +28,7 @@ export const SECOND_HALF: Record<string, Suite> = {
   programs,
   adapters,
   hosts,
+  adoption: { ...SUITES.adoption!, files: ["tests/hosts/adoption/one-layout.test.ts"] },
   main: {
     files: SUITES.main!.files!.filter((file) => file !== MAIN_JOB),
     run: (files) => endToEnd(files, { petSets: true, folder }),

@@ -65,6 +65,7 @@ export const SUITES: Record<string, Suite> = {
         ["etcd-3.6"],
       ),
   },
+  adoption: { files: filesOf("hosts/adoption/*"), run: adoption },
   apiserver: { run: apiserver },
   monitoring: { run: monitoring },
   install: { run: () => jest("installations", ["--runInBand", "--verbose", ...projects("install")], process.env) },
@@ -93,6 +94,18 @@ async function apiserver(): Promise<Tally> {
     PULUMI_ETCD_KUBE_APISERVER: kubernetesBinary("kube-apiserver"),
   };
   return onMachines("kube-apiserver", ["--runInBand", ...projects("apiserver")], [], env);
+}
+
+/** The same. Clients hold locks, so one file runs at a time. */
+export async function adoption(files: string[]): Promise<Tally> {
+  await ensureTools(pulumiTools);
+  const env = { ...process.env, ...(await environment()) };
+  return onMachines(
+    "adoption",
+    [...files, "--runInBand", "--verbose", ...projects("adoption")],
+    ["etcd-3.6", "etcd-3.5"],
+    env,
+  );
 }
 
 /** The machines and the tests have a network of their own, which ends with the tests. */

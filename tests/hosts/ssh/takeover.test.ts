@@ -62,7 +62,7 @@ async function tooOld(own: OwnHost): Promise<void> {
     );
   etcdctl("put", "order", "paid");
   const refusal = /runs etcd 3\.4\.\d+, .* by hand to (\S+): .* run `systemctl restart etcd`\. Then set version to \1/;
-  expect(() => request("3.4.15")).toThrow(/docs\/hosts.md \(An etcd that is too old\)/);
+  expect(() => request("3.4.15")).toThrow(/docs\/hosts-adoption.md \(An etcd that is too old\)/);
   await expect(cluster.plan(cluster.request({}))).rejects.toThrow(refusal);
   const [, version] = refusal.exec(await cluster.plan(request("3.7.5")).then(String, String))!;
   host.inside(

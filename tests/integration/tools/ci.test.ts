@@ -38,6 +38,7 @@ describe("the halves of CI", () => {
       "{unit,simulation}/**/*",
       "integration/!(monitoring|install|fetch)/**/*",
       "hosts/ssh/**/!(*-full)",
+      "hosts/adoption/one-layout",
       "e2e/{,faults/}!(*-full)",
     ].flatMap(filesOf);
     expect([...first, ...second].sort()).toEqual(["lint", "typecheck", ...files].sort());

@@ -1,5 +1,6 @@
 import { parseHosts } from "../../../../config";
 import { readRunning, takeoverOf } from "../../../../rollout/adapters/hosts/adoption";
+import { withConfigFile } from "../../../../rollout/adapters/hosts/adoption/config-file";
 import { handMadeUnit } from "../hand-made";
 
 const machine = (name: string, address: string) => ({ name, address, inside: () => "" });
@@ -12,6 +13,8 @@ interface Setup {
   environment?: string[];
   unit?: string;
   dropIns?: string;
+  dropInPath?: string;
+  version?: string;
   program?: string;
 }
 
@@ -28,7 +31,11 @@ function printed(
     program,
     path: "/etc/systemd/system/etcd.service",
     unit,
-    "drop-ins": dropIns,
+    version: `etcd Version: ${more.version ?? "3.7.5"}\nGit SHA: 0`,
+    user: "root",
+    folder: "/",
+    cpus: "4",
+    ...(dropIns && { [`drop-in ${more.dropInPath ?? "/etc/systemd/system/etcd.service.d/override.conf"}`]: dropIns }),
   };
   return Object.entries(sections)
     .map(([name, body]) => `pulumi-etcd-section ${name}\n${body}\n`)
@@ -68,7 +75,9 @@ test("a member of this program, and a service that is no etcd, are not found", (
 });
 
 test("the usual service file can be taken over; the notes say what stays and which flags change", () => {
-  expect(takeover({})).toMatchInlineSnapshot(`
+  const { notes, problems, warnings } = takeover({});
+  expect(warnings).toEqual([]);
+  expect({ notes, problems }).toMatchInlineSnapshot(`
 {
   "notes": [
     "takes over controller-0: the data, the cluster's ID, and the members' IDs and names stay. The former service file is kept as /etc/systemd/system/etcd.service.replaced; the files that it names stay, too",
@@ -128,11 +137,38 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
     { environment: ["GOMAXPROCS=2"] },
     'etcd:extraEnv: controller-0 runs with GOMAXPROCS=2, and would lose this variable. Add { name: "GOMAXPROCS", value: "2" }',
   ],
+  ["another release", {}, { version: "3.5.37" }, "Set version to 3.5.37"],
   [
-    "a config file",
+    "a flag that only looks like one for a new cluster",
     {},
-    { arguments: ["--config-file=/etc/etcd/etcd.yaml"] },
-    "etcd:adopt: controller-0 runs with --config-file=/etc/etcd/etcd.yaml, which cannot be taken over.",
+    { arguments: ["--initial-election-tick-advance=false"] },
+    "etcd:extraArgs.initial-election-tick-advance",
+  ],
+  [
+    "the retention of `defaults: 2` in the place of another",
+    { defaults: 2 },
+    { arguments: ["--auto-compaction-retention=8"] },
+    'would keep one hour of history instead. Set it to "8"',
+  ],
+  [
+    "another user for a member that reads files of its own",
+    { extraArgs: { "client-crl-file": "/etc/etcd/crl" } },
+    { arguments: ["--client-crl-file=/etc/etcd/crl"] },
+    "etcd:user: controller-0 runs as root",
+  ],
+  ["a common name that would become the user", {}, { arguments: ["--client-cert-auth=false"] }, "Set it to verify"],
+  ["clients that would need no certificate", { tls: { client: { auth: "none" } } }, {}, "Set it to required"],
+  [
+    "clients that would need a certificate",
+    {},
+    { arguments: ["--client-cert-auth=false", "--trusted-ca-file="] },
+    "Set it to none",
+  ],
+  [
+    "plaintext for all in the place of plaintext for local clients",
+    { tls: { client: { alsoPlaintext: true } } },
+    { arguments: ["--listen-client-urls=https://10.240.0.10:2379,http://127.0.0.1:2379"] },
+    "etcd:tls.client.plaintextOnLoopback: must be true",
   ],
   [
     "a folder for the log",
@@ -155,21 +191,15 @@ test.each<[string, Record<string, unknown>, Setup, string]>([
   [
     "clients without TLS",
     {},
-    { arguments: ["--listen-client-urls=https://10.240.0.10:2379,http://127.0.0.1:2379"] },
+    { arguments: ["--listen-client-urls=https://10.240.0.10:2379,http://10.240.0.10:2379"] },
     "etcd:tls.client.alsoPlaintext: must be true, because controller-0 serves some clients without TLS.",
   ],
   ["a cluster that would lose TLS", { tls: null }, {}, "etcd:tls: is required, because controller-0 uses TLS."],
   [
-    "settings of the service file that would be lost",
+    "a drop-in of a package that would break the new service file",
     {},
-    { unit: "[Unit]\nAfter=network.target data.mount\n[Service]\nExecStart=/x\nNice=-5\nLimitNOFILE=40000\n" },
-    "etcd:service: the service file on controller-0 has settings that the new one does not have: [Unit] After=network.target data.mount; [Service] Nice=-5. Write them into a drop-in, which stays in force: `systemctl edit etcd`",
-  ],
-  [
-    "a drop-in that would break the new service file",
-    {},
-    { dropIns: "[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd\nMemoryMax=2G\n" },
-    "etcd:service: a drop-in of the service on controller-0 would also change the new service file: ExecStart=/usr/local/bin/etcd.",
+    { dropIns: "[Service]\nUser=nobody\n", dropInPath: "/usr/lib/systemd/system/etcd.service.d/user.conf" },
+    "Move it to /etc/systemd/system/etcd.service.d",
   ],
 ])("refuses %s, and says what to do", (_what, raw, setup, problem) => {
   expect(problemsIn(raw, setup)).toEqual([expect.stringContaining(problem)]);
@@ -181,6 +211,9 @@ test.each<[string, Record<string, unknown>, Setup]>([
   ["a variable in extraEnv", { extraEnv: [{ name: "GOGC", value: "50" }] }, { environment: ["GOGC=50"] }],
   ["drop-ins that stay in force", {}, { unit: "[Service]\nNice=-5\n", dropIns: "[Service]\nNice=-5\n" }],
   ["every address", { hosts: [{ name: host.name, address: host.address, listenAddress: "0.0.0.0" }] }, {}],
+  ["a variable that the release ignores", {}, { environment: ["ETCD_PROXY=off", "ETCD_ENABLE_V2=true"] }],
+  ["etcd's defaults", {}, { arguments: ["--max-wals=5", "--pre-vote=True", "--grpc-keepalive-interval=2h0m0s"] }],
+  ["Go's default", {}, { environment: ["GOMAXPROCS=4"] }],
   ["unknown variables of containers", {}, { environment: ["ETCD_VERSION=v3.7.3"] }],
 ])("accepts %s", (_what, raw, setup) => {
   expect(problemsIn(raw, setup)).toEqual([]);
@@ -200,4 +233,73 @@ test("with several members, each must keep the address that the others know", ()
     "etcd:hosts[controller-0].address: Set the address to 10.240.0.10",
     "etcd:hosts[controller-1].address: Set the address to 10.240.0.11",
   ]);
+});
+
+test("each setting of a unit and of a drop-in that starts etcd is kept or named", () => {
+  const { problems, notes, warnings } = takeover(
+    {},
+    {
+      unit: "[Unit]\nAfter=network.target data.mount\n[Service]\nNice=-5\nLimitNOFILE=40000\nExecStartPre=/unlock\n",
+      dropIns: "[Service]\r\nExecStart=\r\nExecStart=/usr/local/bin/etcd\r\nMemoryMax=2G\r\nRestart=always\r\n",
+      environment: ["HTTPS_PROXY=http://user:secret@proxy"],
+    },
+  );
+  expect(problems).toEqual([]);
+  expect(notes).toContainEqual(
+    expect.stringMatching(/drop-in: After=network.target data.mount; Nice=-5; MemoryMax=2G$/),
+  );
+  expect(warnings).toEqual([
+    expect.stringContaining("loses the variables HTTPS_PROXY. "),
+    expect.stringContaining("loses these settings of its unit: ExecStartPre=/unlock; Restart=always. "),
+  ]);
+});
+
+test("a member that only its host could reach gets a warning", () => {
+  const { warnings } = takeover({}, { arguments: ["--listen-client-urls=https://127.0.0.1:2379"] });
+  expect(warnings).toEqual([expect.stringContaining("begins to serve clients at 10.240.0.10")]);
+});
+
+test("a container is named, with the way out", () => {
+  const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] });
+  const [{ rule, fix }] = takeoverOf(spec, [{ isOwn: false, other: "/usr/bin/docker" }]).problems;
+  expect(`${rule}. ${fix}`).toMatch(/runs \/usr\/bin\/docker instead of etcd. .* restore a snapshot/);
+});
+
+describe("a config file", () => {
+  const running = readRunning(printed("ExecStart=/usr/bin/etcd --config-file etcd.yml --name=ignored"))!;
+
+  test("takes the place of all flags, and is read as etcd reads it", () => {
+    const text = [
+      "\uFEFFname: 'one'",
+      "data-dir:",
+      "wal-dir:",
+      "quota-backend-bytes: 9007199254740993",
+      "grpc-keepalive-timeout: 30000000000",
+      "strict-reconfig-check: no",
+      "cert-file: /ignored/at/the/top",
+      "unknown: 1",
+      "log-outputs: [stderr, /var/log/etcd.log]",
+      "client-transport-security: {cert-file: pki/a.crt, client-cert-auth: true}",
+      "peer-transport-security: {allowed-cn: [a, b], auto-tls: false}",
+    ];
+    expect(withConfigFile(running, text.join("\r\n")).flags).toEqual({
+      "config-file": "/etcd.yml",
+      name: "one",
+      "data-dir": "/one.etcd",
+      "quota-backend-bytes": "9007199254740993",
+      "grpc-keepalive-timeout": "30s",
+      "strict-reconfig-check": "false",
+      "log-outputs": "stderr,/var/log/etcd.log",
+      "cert-file": "/pki/a.crt",
+      "client-cert-auth": "true",
+      "peer-cert-allowed-cn": "a,b",
+      "peer-auto-tls": "false",
+    });
+  });
+
+  test.each(["", "name: [one"])("that is gone or damaged is refused: %j", (text) => {
+    const { spec } = parseHosts({ hosts: [{ name: host.name, address: host.address }] });
+    const { problems } = takeoverOf(spec, [{ etcd: withConfigFile(running, text), isOwn: false }]);
+    expect(problems.map(({ fix }) => fix)).toEqual(["Restore the file with which etcd was started"]);
+  });
 });

@@ -1,0 +1,3 @@
+import { describeLayouts, IN_CI } from "./table";
+
+describeLayouts((name) => name !== IN_CI);
